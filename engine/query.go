@@ -105,12 +105,12 @@ var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "
 type Sample struct {
 	Size int
 	Seed string
-	// UpTo, unless empty, maps districts to log lengths, as in a seal. Only cases opened within those
-	// entries are drawn. A query may then filter by changing data, such as the state, only if the
-	// client asks about the past.
+	// UpTo, unless empty, maps districts to log lengths, as in a seal. The draw then reads those entries,
+	// and takes its cases and what it filters by from them alone. A query may filter by changing data,
+	// such as the state, only if the client asks about the past.
 	UpTo map[string]int64
-	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log does not
-	// match its seal.
+	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log or a register
+	// does not match its seal.
 	Seals []seal.Checkpoint
 }
 

@@ -5,43 +5,31 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// checkSeals holds the logs against a sample's seals, and returns the sample with their sizes in UpTo.
-func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
+// bounded returns a copy of the sample that has the sizes of its seals in UpTo.
+func (s Sample) bounded() *Sample {
 	upTo := map[string]int64{}
 	maps.Copy(upTo, s.UpTo)
 	for _, sealed := range s.Seals {
 		upTo[sealed.District] = sealed.Log.N
-		now, _, err := c.client.engine.registry.Trees(ctx, sealed.District)
-		if errors.Is(err, ErrNotFound) || err == nil && sealed.Log.N > now.Log.N {
-			continue // a district of another copy is left out, and the draw refuses a log that is too short
-		}
-		if err != nil {
-			return nil, err
-		}
-		then, err := node.ReadTrees(ctx, c.client.engine.store, store.District{Name: sealed.District, Log: sealed.Log.N, Register: now.Register.N})
-		if err != nil {
-			return nil, tenant.Wrap(err)
-		}
-		if then.Log != sealed.Log {
-			return nil, errs.New(ErrConflict, "the log of «%s» disagrees with the seal", sealed.District).
-				WithHint("audit it against the seals")
-		}
 	}
 	s.UpTo = upTo
-	return &s, nil
+	return &s
 }
 
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
@@ -66,60 +54,150 @@ type lot struct {
 	rank [sha256.Size]byte
 }
 
+func (s *Sample) lotOf(item listItem) lot {
+	return lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(s.Seed + "\n" + item.view.Number))}
+}
+
 // draw returns the cases of a query's sample, and how it was drawn.
 func (c *call) draw(ctx context.Context, district string, q *Query) (page []listItem, doc *view.Sample, err error) {
-	if q.Sample, err = c.checkSeals(ctx, *q.Sample); err != nil {
-		return nil, nil, err
-	}
+	q.Sample = q.Sample.bounded()
 	if err := c.checkSample(q); err != nil {
 		return nil, nil, err
 	}
-	var lots []lot
 	q.Own, q.Limit = true, 0
-	l := lister{call: c, q: q}
-	err = l.list(ctx, district, func(item listItem) bool {
-		lots = append(lots, lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(q.Sample.Seed + "\n" + item.view.Number))})
-		return true
-	})
+	doc = &view.Sample{Seed: q.Sample.Seed}
+	doc.UpTo, err = c.sampleBounds(ctx, district, q.Sample.UpTo)
+	if err != nil {
+		return nil, nil, err
+	}
+	var lots []lot
+	if len(q.Sample.UpTo) == 0 {
+		lots, err = c.listedLots(ctx, district, q, doc.UpTo)
+	} else {
+		lots, err = c.sealedLots(ctx, *q, doc.UpTo)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
 	if err := c.unlessMissing(); err != nil {
 		return nil, nil, err
 	}
-	doc = &view.Sample{Seed: q.Sample.Seed}
-	if doc.UpTo, err = c.sampleBounds(ctx, district, q.Sample.UpTo); err != nil {
-		return nil, nil, err
-	}
-	later, err := c.openedAfter(ctx, doc.UpTo)
-	if err != nil {
-		return nil, nil, err
-	}
-	lots = slices.DeleteFunc(lots, func(l lot) bool { return doc.UpTo[l.District] == 0 || later[l.Key] })
 	slices.SortFunc(lots, func(a, b lot) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
 	doc.Among = len(lots)
-	var keys []store.Key
-	for _, drawn := range lots[:min(len(lots), q.Sample.Size)] {
-		keys = append(keys, drawn.Key)
+	page, err = c.loadDrawn(ctx, q, lots[:min(len(lots), q.Sample.Size)])
+	return page, doc, err
+}
+
+// listedLots returns the lots of a sample without a seal. It finds the cases as any list does.
+func (c *call) listedLots(ctx context.Context, district string, q *Query, bounds map[string]int64) (lots []lot, err error) {
+	l := lister{call: c, q: q}
+	err = l.list(ctx, district, func(item listItem) bool {
+		lots = append(lots, q.Sample.lotOf(item))
+		return true
+	})
+	if err != nil {
+		return nil, err
 	}
-	for chunk := range slices.Chunk(keys, pageSize) {
-		items, err := l.loadItems(ctx, chunk)
+	later, err := c.openedAfter(ctx, bounds)
+	return slices.DeleteFunc(lots, func(l lot) bool { return bounds[l.District] == 0 || later[l.Key] }), err
+}
+
+// sealedLots returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
+// no summary and no stored state of a case, because the operator could change those once the seed is known.
+func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) (lots []lot, err error) {
+	for _, log := range slices.Sorted(maps.Keys(bounds)) {
+		lengths, err := c.sealedCases(ctx, log, bounds[log], q.Sample.Seals)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		for i := range items {
-			if items[i].view == nil {
-				continue
+		ctx, sealed, err := c.overJournals(ctx, lengths)
+		if err != nil {
+			return nil, err
+		}
+		var ids []string
+		for k := range lengths {
+			ids = append(ids, k.Case.String())
+		}
+		slices.Sort(ids)
+		for chunk := range slices.Chunk(ids, pageSize) {
+			q.IDs = chunk
+			l := lister{call: sealed, q: &q}
+			err := l.list(ctx, log, func(item listItem) bool {
+				if item.log == log {
+					lots = append(lots, q.Sample.lotOf(item))
+				}
+				return true
+			})
+			if err != nil {
+				return nil, err
 			}
-			if err := l.complete(ctx, &items[i]); err != nil {
-				return nil, nil, err
-			}
-			page = append(page, items[i])
+		}
+		if err := sealed.unlessMissing(); err != nil {
+			return nil, err
 		}
 	}
-	return page, doc, nil
+	return lots, nil
+}
+
+// sealedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
+// those entries or the register disagree with a seal of that size.
+func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []seal.Checkpoint) (map[store.Key]int64, error) {
+	stored := c.client.engine.store
+	lengths, tree, err := node.CasesUpTo(ctx, stored, log, size)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	agrees := tree.N == size
+	for _, sealed := range seals {
+		if sealed.District != log || sealed.Log.N != size {
+			continue
+		}
+		then, err := node.ReadTrees(ctx, stored, store.District{Name: log, Register: sealed.Register.N})
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		agrees = agrees && tree == sealed.Log && then.Register == sealed.Register
+	}
+	if !agrees {
+		return nil, errs.New(ErrConflict, "the log of «%s» disagrees with the seal", log).
+			WithHint("audit it against the seals")
+	}
+	return lengths, nil
+}
+
+// overJournals begins a query like c, in which each of some cases is the fold of the given number of its entries.
+func (c *call) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, *call, error) {
+	journals := node.NewOverlay(c.client.engine.store, c.now, false)
+	for k, length := range lengths {
+		journals.EndAt(k, length)
+	}
+	return c.client.beginOver(ctx, journals)
+}
+
+// loadDrawn reads the drawn cases from their whole journals.
+func (c *call) loadDrawn(ctx context.Context, q *Query, drawn []lot) (page []listItem, err error) {
+	whole := map[store.Key]int64{}
+	for _, d := range drawn {
+		whole[d.Key] = math.MaxInt64
+	}
+	ctx, folded, err := c.overJournals(ctx, whole)
+	if err != nil {
+		return nil, err
+	}
+	l := lister{call: folded, q: q}
+	for _, d := range drawn {
+		if err := l.collectProjected(ctx, d.District, []uuid.UUID{d.Case}); err != nil {
+			return nil, err
+		}
+	}
+	for i := range l.loaded {
+		if err := l.complete(ctx, &l.loaded[i]); err != nil {
+			return nil, err
+		}
+	}
+	return l.loaded, nil
 }
 
 // sampleBounds returns up to which position a sample draws from each log of a district's lineage, or of all districts

@@ -54,7 +54,8 @@ func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	}
 }
 
-// EndAt hides the entries of a case after seq. Call it before using the overlay.
+// EndAt hides the entries of a case after seq, and makes its row the fold of the others, whatever row is stored.
+// Call it before using the overlay.
 func (s *Overlay) EndAt(k store.Key, seq int64) { s.lastSeq[k] = seq }
 
 // Close leaves the store below open.
@@ -205,8 +206,8 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 // did not exist yet. The next timer of a refolded case is unknown, so its row is due at once.
 func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
 	k := keyOf(&row)
-	last, isCut := s.lastSeq[k]
-	if row.Seq == 0 || !row.At.After(s.at) && (!isCut || last >= row.Seq) {
+	_, isCut := s.lastSeq[k]
+	if row.Seq == 0 || !row.At.After(s.at) && !isCut {
 		return row, nil
 	}
 	s.mu.Lock()

@@ -1,0 +1,68 @@
+package replay_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/seal"
+)
+
+// The operator knows the seed, and wants the case "late" out of the samples.
+func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
+	late := fmt.Sprintf("case_id = x'%x'", [16]byte(uuid.MustParse(id("late"))))
+	for _, x := range []struct {
+		statement string
+		fails     bool
+	}{
+		{"delete from summary where " + late, false},
+		{"update summary set procedure = 'other' where " + late, false},
+		{"update cases set doc = (select doc from cases where number = 1) where " + late, false},
+		{"update cases set at = 1 where " + late, false},
+		{"update cases set number = 9 where " + late, true},
+		{"delete from cases where " + late, true},
+		{"update journal set seq = 99 where seq = 2 and " + late, true},
+		{"update journal set bytes = cast(replace(bytes, 'binh', 'minh') as blob) where " + late, true},
+	} {
+		t.Run(x.statement, func(t *testing.T) {
+			db := newSQLite(t)
+			w := newWard(t, db.open(t))
+			w.play(week()...)
+			sample := engine.Sample{Size: 3, Seed: "lottery 48213", Seals: []seal.Checkpoint{w.seals["ward"][2].Checkpoint}}
+			draw := func(at time.Time, q engine.Query) (drawn []string, err error) {
+				w.start(w.store)
+				q.Sample = &sample
+				found, err := w.engine.Operator().At(at).Cases(t.Context(), q)
+				for _, c := range found.Cases {
+					drawn = append(drawn, c.Number+" "+c.State)
+				}
+				return drawn, err
+			}
+			honest, err := draw(time.Time{}, engine.Query{Procedure: "permit"})
+			if err != nil || len(honest) != 3 {
+				t.Fatalf("drawn %v: %v", honest, err)
+			}
+			if db.exec(t, x.statement) == 0 {
+				t.Fatal("nothing was changed")
+			}
+			got, err := draw(time.Time{}, engine.Query{Procedure: "permit"})
+			if x.fails {
+				if !errors.Is(err, engine.ErrConflict) {
+					t.Errorf("drawn %v: %v", got, err)
+				}
+				return
+			}
+			if err != nil || fmt.Sprint(got) != fmt.Sprint(honest) {
+				t.Errorf("drawn %v, want %v: %v", got, honest, err)
+			}
+			got, err = draw(monday.Add(2*day), engine.Query{State: "sign"})
+			if err != nil || fmt.Sprint(got) != "[ward-260302-0002 sign]" {
+				t.Errorf("drawn %v from those that awaited a signature on Wednesday: %v", got, err)
+			}
+		})
+	}
+}
