@@ -191,8 +191,8 @@ func TestAConflictWithAScheduledFileIsToldToItsAuthorAndRecorded(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
 	history, err := admin.For(c.Operator().Within("ward").In(i18n.EN)).DistrictHistory(t.Context())
 	Must(t, err)
-	if got := history.Changes[len(history.Changes)-1].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
-		t.Errorf("the last record: %s", got)
+	if got := history.Changes[len(history.Changes)-2].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
+		t.Errorf("the record before the end of the plan: %s", got)
 	}
 }
 

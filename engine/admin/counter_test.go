@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // openUntil gives a district the same hours from Monday to Saturday, in one line.
@@ -30,24 +29,19 @@ func wantCounterHours(c *City, want string) {
 }
 
 func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
-	for _, isDescribed := range []bool{true, false} {
-		c := VirtualCity(t)
-		c.Load(editedFile(c, openUntil(12)))
-		if !isDescribed {
-			Must(t, c.Store.PutItems(t.Context(), "ward", []store.Item{{Kind: "overlay"}}))
-		}
-		next := stormCalendar(t)
-		data := next.Data()
-		data.Name = "vietnam"
-		next, err := calendar.New(data)
-		Must(t, err)
-		Must(t, ErrOf(admin.For(c.Client).Adopt(t.Context(), admin.Adoption{Calendar: next})))
-		wantCounterHours(c, "[08:00-12:00]")
-		c.CheckAudit()
-	}
+	c := VirtualCity(t)
+	c.Load(editedFile(c, openUntil(12)))
+	next := stormCalendar(t)
+	data := next.Data()
+	data.Name = "vietnam"
+	next, err := calendar.New(data)
+	Must(t, err)
+	Must(t, ErrOf(admin.For(c.Client).Adopt(t.Context(), admin.Adoption{Calendar: next})))
+	wantCounterHours(c, "[08:00-12:00]")
+	c.CheckAudit()
 }
 
-// The register does not record how a file wrote its hours. That must not look like a later change of the hours.
+// A calendar does not keep the way in which a file wrote its hours. That must not look like a later change of the hours.
 func TestAStaleFileChangesCounterHours(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, openUntil(12)))

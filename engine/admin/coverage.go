@@ -220,7 +220,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 	if c.Registry.Present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.Today.Registry.Plans(ctx, "")
+	plans, err := c.Today.Registry.UncheckedPlans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, tenant.Wrap(err)
 	}

@@ -18,7 +18,6 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -198,8 +197,6 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 	}
 	c.Load(full)
 	check("with every key")
-	Must(t, c.Store.PutItems(t.Context(), "ward", []store.Item{{Kind: "overlay"}}))
-	check("recorded by an older program")
 
 	own := DistrictFile(Replaced(Ward, "vietnam", "own"))
 	own.Beside = func(name string) ([]byte, error) {

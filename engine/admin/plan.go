@@ -39,7 +39,11 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 			return err
 		}
 	}
-	return call.Registry.PutPlan(ctx, district, id, nil)
+	by, err := call.AuthorIn(ctx, district)
+	if err != nil {
+		return err
+	}
+	return call.Registry.DropPlan(ctx, &plans[i], by)
 }
 
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept

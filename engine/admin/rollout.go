@@ -169,7 +169,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.Registry.Plans(ctx, "")
+	plans, err := r.Registry.UncheckedPlans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {

@@ -412,7 +412,7 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 		}
 	}
 	if len(rewritten) > 0 {
-		if err := x.Registry.ReplacePlans(ctx, nil, rewritten); err != nil {
+		if err := x.Registry.ReplacePlans(ctx, nil, rewritten, l.by); err != nil {
 			return err
 		}
 	}
@@ -421,5 +421,5 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 			return err
 		}
 	}
-	return x.Registry.ReplacePlans(ctx, replaced, planned)
+	return x.Registry.ReplacePlans(ctx, replaced, planned, l.by)
 }

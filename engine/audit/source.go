@@ -149,6 +149,10 @@ func (s *storeSource) Names(district string) ([]store.Item, error) {
 	return slices.DeleteFunc(items, func(item store.Item) bool { return item.Name == "" }), err // without the district's title
 }
 
+func (s *storeSource) Plans(district string) ([]store.Item, error) {
+	return kv.Plan.Items(s.ctx, s.store, district)
+}
+
 func (s *storeSource) HasRegisterGrown(district string) (bool, error) {
 	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
 		return true, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -172,6 +173,10 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			}
 			return r.Say("webhook %s added: the entries of cases are posted to %s", id, w.Host)
 		})
+	case register.OverlayKind:
+		return r.Say("the description of the calendar was updated; working days and hours stay the same"), nil
+	case register.ScheduleKind:
+		return describeAs(ch, r.schedule)
 	case register.OmissionKind:
 		return describeAs(ch, func(_ string, _, o *register.Omission) string {
 			file := r.Say("their file scheduled for ") + r.zone.FormatDate(o.On)
@@ -549,4 +554,21 @@ func (d *District) Unattended(id, number string, h casefile.Holder, due time.Tim
 		why = i18n.T("%v; still due %s", why, d.formatDue(due))
 	}
 	return view.UnattendedCase{Case: id, Number: number, Holder: d.Holder(h), Due: timeOrNull(due), Message: why.In(d.Lang)}
+}
+
+// schedule describes a record of scheduled changes, by their dates.
+func (r *changeDescriber) schedule(_ string, _, changes *register.Schedule) string {
+	var parts []string
+	for _, key := range slices.Sorted(maps.Keys(*changes)) {
+		_, id, _ := strings.Cut(key, "/")
+		on := r.zone.FormatDate(register.PlanDate(id))
+		part := r.Say("a change is scheduled for %s", on)
+		if (*changes)[key].Digest == "" {
+			part = r.Say("the change for %s is no longer pending", on)
+		}
+		if !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	return strings.Join(parts, "; ")
 }

@@ -108,6 +108,15 @@ func (t Table) Items(ctx context.Context, s store.Items, district string) ([]sto
 	return s.Items(ctx, t.kind, district)
 }
 
+// Values returns the values of some items of one table and district, by name.
+func Values(items []store.Item) map[string][]byte {
+	values := make(map[string][]byte, len(items))
+	for _, item := range items {
+		values[item.Name] = item.Value
+	}
+	return values
+}
+
 // Write atomically stores and deletes items of one district. The items may belong to different tables.
 // If one belongs to no table, Write stores nothing and returns store.ErrInvalid.
 func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {

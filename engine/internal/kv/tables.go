@@ -14,10 +14,11 @@ var (
 	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
 	// name. An audit compares it with the register, so an outline with other content needs a new table.
 	Outline = declare("outline", ToBackup, DerivedFromNames)
-	// Overlay holds how a district's file described its calendar, under the empty name. The register
-	// has only the resulting calendar.
+	// Overlay holds how a district's file described its calendar, under the empty name. Only releases
+	// before 0.3.0 wrote it. The description is now in the register.
 	Overlay = declare("overlay", ToBackup, Nobody)
 	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
+	// The register has the digest of each.
 	Plan = declare("plan", ToBackup, OfficerInValue)
 	// Revision holds the digest of each district file that an engine was opened with, under the file's
 	// revision number. A "?" follows the digest until the file has been loaded completely.

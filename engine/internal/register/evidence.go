@@ -27,11 +27,13 @@ const (
 	WebhookKind      = "webhook"       // a webhook was added, changed or removed; the key is its id
 	ApprovalKind     = "approval"      // the epochs so far were approved; the key is the id of [State.LastSignOut]
 	OmissionKind     = "omission"      // a scheduled file was not recorded, or not all of it; the key is its id
+	ScheduleKind     = "schedule"      // changes were scheduled for a date, or are no longer scheduled
+	OverlayKind      = "overlay"       // a file describes the calendar in force in another way
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind:
 		return true
 	}
 	return false
@@ -87,7 +89,7 @@ type Omission struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Reminder, Credential, Webhook or Omission, or an empty struct for an approval.
+// List, Erasure, Reminder, Credential, Webhook, Omission or Schedule, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
@@ -126,6 +128,10 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		if err = json.Unmarshal([]byte(r.Body), &body); !body.IsRemoved { // a removal that then fails must not end a suspension
 			s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 		}
+	case ScheduleKind:
+		err = s.addSchedule(r)
+	case OverlayKind:
+		s.overlay = r.Body
 	case OmissionKind:
 		err = json.Unmarshal([]byte(r.Body), new(Omission))
 	default:

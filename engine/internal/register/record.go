@@ -50,6 +50,9 @@ type Record struct {
 	// ReachesFinishedWork is set in a calendar record that also applies to work which was finished late. Every
 	// correction of a calendar has it, unless release 0.2.0 or an earlier one recorded it.
 	ReachesFinishedWork bool
+	// Overlay is set in a calendar record, unless release 0.2.0 or an earlier one recorded it. It says in JSON which
+	// part of the calendar is the district's own, so that the district's file can be rebuilt.
+	Overlay string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -71,6 +74,7 @@ const (
 	tagBy
 	tagVirtual
 	tagReachesFinishedWork
+	tagOverlay
 )
 
 // seal sets Bytes and Hash from the other fields.
@@ -92,6 +96,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagBy, r.By)
 	w.Bool(tagVirtual, r.Virtual)
 	w.Bool(tagReachesFinishedWork, r.ReachesFinishedWork)
+	w.Text(tagOverlay, r.Overlay)
 	return w.Bytes()
 }
 
@@ -113,6 +118,7 @@ func Decode(b []byte) (Record, error) {
 		Hash:     journal.Hash(b),
 	}
 	rec.ReachesFinishedWork = r.Bool(tagReachesFinishedWork)
+	rec.Overlay = r.Text(tagOverlay)
 	return rec, r.Done()
 }
 

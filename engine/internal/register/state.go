@@ -51,6 +51,8 @@ type State struct {
 	names      Names               // in force
 	namings    map[string][]naming // by officer, in the order of their records
 
+	schedule         Schedule
+	overlay          string // of the latest calendar
 	headBeforeEpochs [32]byte
 }
 
@@ -61,6 +63,7 @@ type calendarRecord struct {
 	calendar *calendar.Calendar
 
 	reachesFinishedWork bool
+	hasOverlay          bool
 }
 
 type frameworkRecord struct {
@@ -131,7 +134,7 @@ func (s *State) fold(records []Record) error {
 				reason = s.addEpoch(r)
 			case ApprovalKind:
 				reason = s.addApproval(r)
-			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind:
+			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverlayKind:
 				reason = s.addEvidence(r)
 			case RevisionKind:
 				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {
@@ -212,7 +215,10 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork})
+	s.calendars = append(slices.Clip(s.calendars), calendarRecord{
+		at: r.At, by: r.By, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork, hasOverlay: r.Overlay != "",
+	})
+	s.overlay = r.Overlay
 	return reason
 }
 
@@ -346,6 +352,9 @@ func (s *State) LatestCalendar() *calendar.Calendar {
 	return s.calendars[len(s.calendars)-1].calendar
 }
 
+// LatestOverlay returns the description of the calendar recorded last, as in [Record.Overlay], or "".
+func (s *State) LatestOverlay() string { return s.overlay }
+
 // Organisation returns the Timeline.
 func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
 
@@ -414,6 +423,20 @@ func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Ti
 // RecordsForCalendar is like RecordsForFacts, and also puts a calendar in force unless it is.
 func (s *State) RecordsForCalendar(cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
+}
+
+// WithOverlay adds the description of the calendar to the result of RecordsForFile or RecordsForCalendar. It becomes
+// a part of the record that changes the calendar. If only the description changes, it gets a record of OverlayKind.
+func (s *State) WithOverlay(records []Record, overlay, by string, at time.Time) ([]Record, error) {
+	switch {
+	case len(records) > 0 && records[0].Kind == CalendarKind:
+		records[0].Overlay = overlay
+	case overlay != s.overlay:
+		records = slices.Insert(records, 0, Record{Kind: OverlayKind, Body: overlay})
+	default:
+		return records, nil
+	}
+	return s.chain(records, by, at)
 }
 
 // calendarChange returns the record that puts a calendar in force, or none if it is.

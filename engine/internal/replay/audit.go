@@ -47,6 +47,8 @@ type Source interface {
 	ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error)
 	// Names returns the items with the names of a district's officers.
 	Names(district string) ([]store.Item, error)
+	// Plans returns the items with a district's scheduled changes.
+	Plans(district string) ([]store.Item, error)
 	// HasRegisterGrown reports whether a register has grown since the audit began, so that what was read
 	// of its district may be newer.
 	HasRegisterGrown(district string) (bool, error)
@@ -109,7 +111,7 @@ type StoredCase struct {
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
 //   - each summary against the one that a node would write, the counts of the summaries, and the sweep bounds;
-//   - officers' names against the commitments in the register, and lists against their digests;
+//   - officers' names against the commitments in the register, and lists and scheduled changes against their digests;
 //   - the private values and attachments against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
 //     clock is real or virtual as the first record of each register says;
@@ -225,7 +227,7 @@ func (a *audit) run() error {
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
 		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors, a.auditCases, a.auditLog, a.auditLastInstant,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditTotals)
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditPlans, a.auditTotals)
 		if err != nil {
 			return err
 		}

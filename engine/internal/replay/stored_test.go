@@ -2,6 +2,7 @@ package replay_test
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ func readStored(t *testing.T) (classes map[string][]string, unproved []string) {
 		case line == "" || line[0] == '#':
 		case line[0] == '[':
 			section = strings.Trim(line, "[]")
+		case section == "register":
 		case section == "unproved":
 			_, sentence, _ := strings.Cut(line, "| ")
 			unproved = append(unproved, sentence)
@@ -73,6 +75,41 @@ func TestEverythingStoredHasAClass(t *testing.T) {
 	t.Run("PostgreSQL", func(t *testing.T) {
 		columns(t, newPostgres(t), `select table_name || '.' || column_name from information_schema.columns where table_schema = 'motcua'`)
 	})
+}
+
+func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
+	search := func(pattern, glob string) (matches [][]string) {
+		files, err := filepath.Glob(glob)
+		must(t, err)
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			must(t, err)
+			matches = append(matches, regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1)...)
+		}
+		if len(matches) == 0 {
+			t.Fatalf("%s has no %s", glob, pattern)
+		}
+		return matches
+	}
+	effects := map[string][]string{}
+	for _, m := range search(`(?m)^- ([a-z -]+): (.+)`, "stored.txt") {
+		for kind := range strings.FieldsSeq(m[1]) {
+			effects[kind] = append(effects[kind], m[2])
+		}
+	}
+	isUsed := map[string]bool{}
+	for _, m := range search(`\bkv\.(\w+)`, "../tenant/*.go") {
+		isUsed[m[1]] = true
+	}
+	for _, m := range search(`(\w+) = declare\("([^"]+)"`, "../kv/tables.go") {
+		table, kind := m[1], m[2]
+		switch {
+		case len(effects[kind]) != 1:
+			t.Errorf("the section [register] of stored.txt must list %s once", kind)
+		case isUsed[table] && effects[kind][0] == "No effect.":
+			t.Errorf("package tenant uses kv.%s; check it against the register before it feeds a record, and say so in stored.txt", table)
+		}
+	}
 }
 
 func TestTheGuidePrintsWhatIsNotProved(t *testing.T) {

@@ -100,7 +100,11 @@ func (r *Registry) RecordAdoptions(ctx context.Context, district string, list []
 				if log == district && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
 					return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
 				}
-				return s.RecordsForCalendar(cal, list[0].facts(s), by, now)
+				records, err := s.RecordsForCalendar(cal, list[0].facts(s), by, now)
+				if err != nil {
+					return nil, err
+				}
+				return s.WithOverlay(records, jsonOf(kept), by, now)
 			}
 			var facts []organisation.Fact
 			for _, a := range list {
@@ -118,10 +122,7 @@ func (r *Registry) RecordAdoptions(ctx context.Context, district string, list []
 			l.Continued = append(l.Continued, l.registerUpdate)
 		}
 	}
-	if cal != nil {
-		err = r.saveOverlay(ctx, district, kept)
-	}
-	err = cmp.Or(err, r.correctCases(ctx, &l))
+	err = r.correctCases(ctx, &l)
 	return l.Adjusted, err
 }
 
@@ -239,7 +240,7 @@ func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bo
 	if err != nil {
 		return err == nil && len(done) > 0, cmp.Or(err, heldUp)
 	}
-	err = r.ReplacePlans(ctx, done, nil)
+	err = r.ReplacePlans(ctx, done, nil, plans[0].By)
 	return err == nil && len(done) > 0, cmp.Or(err, heldUp)
 }
 

@@ -31,7 +31,6 @@ func (r *Registry) RebasedCalendar(ctx context.Context, district *register.State
 		return nil, rebased, err
 	}
 	if inForce := district.LatestCalendar(); isUnsplit(inForce, cal, kept.Overlay.Sessions) {
-		rebased.Version = inForce.Version()
 		return inForce, rebased, nil
 	}
 	return cal, rebased, nil
@@ -58,31 +57,58 @@ func BaseCalendarName(d calendar.Data) string {
 func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" + d.Edition }
 
 // keptOverlay is how a district's file described its calendar: as a base calendar and an overlay of the district's
-// own hours and closures. It is the value of [kv.Overlay].
+// own hours and closures. The register holds it as JSON.
 type keptOverlay struct {
 	// Version is the version of the resulting calendar.
 	Version string `json:"version"`
-	// Name is the name of the base calendar. Base is nil if Config.Calendars supplied that calendar.
+	// Name is the name of the base calendar. Base is nil if that calendar was adopted, or comes from Config.Calendars.
 	Name    string           `json:"name"`
 	Base    *calendar.Data   `json:"base,omitempty"`
 	Overlay calendar.Overlay `json:"overlay"`
 }
 
-// saveOverlay stores the description of a district's calendar.
-func (r *Registry) saveOverlay(ctx context.Context, district string, kept keptOverlay) error {
-	return r.replaceItems(ctx, district, kv.Overlay.JSON("", kept))
-}
-
-// overlayOf returns the description of the calendar that is in force in a district.
+// overlayOf returns the description of the latest calendar in a register.
 func (r *Registry) overlayOf(ctx context.Context, s *register.State) (kept keptOverlay, err error) {
+	if recorded := s.LatestOverlay(); recorded != "" {
+		err := json.Unmarshal([]byte(recorded), &kept)
+		return kept, Wrap(err)
+	}
 	value, err := kv.Overlay.Bytes(ctx, r.Store, s.District, "")
 	if err != nil {
 		return kept, Wrap(err)
 	}
-	if json.Unmarshal(value, &kept) == nil && kept.Version == s.LatestCalendar().Version() {
+	if json.Unmarshal(value, &kept) == nil && r.reproduces(kept, s.LatestCalendar()) {
 		return kept, nil
 	}
-	return r.deriveOverlay(s.District, s.LatestCalendar(), nil), nil
+	return r.deriveOverlay(s.District, s.LatestCalendar(), adoptedBase(s)), nil
+}
+
+// adoptedBase returns the base calendar that a district has adopted, or nil.
+func adoptedBase(s *register.State) *calendar.Data {
+	if a := s.Timeline.Adoption(organisation.BaseCalendar); a != nil {
+		return a.Calendar
+	}
+	return nil
+}
+
+// reproduces reports whether a description that an earlier release stored outside the register gives the recorded
+// calendar. If the edition of its base is no longer available, the overlay must add nothing to that calendar.
+func (r *Registry) reproduces(kept keptOverlay, recorded *calendar.Calendar) bool {
+	base := recorded.Data()
+	base.Name = BaseCalendarName(base)
+	if kept.Version != recorded.Version() || kept.Name != base.Name {
+		return false
+	}
+	if kept.Base != nil {
+		base = *kept.Base
+	} else if r.config.Calendars != nil {
+		configured, err := r.config.Calendars(kept.Name)
+		if err == nil && configured.Data().Edition == base.Edition {
+			base = configured.Data()
+		}
+	}
+	cal, _, err := overlaid(&base, kept.Overlay)
+	return err == nil && (cal.Version() == recorded.Version() || isUnsplit(recorded, cal, kept.Overlay.Sessions))
 }
 
 // deriveOverlay is overlayOf for a calendar whose description is not stored. The overlay is what the calendar has
@@ -202,7 +228,7 @@ func (r *Registry) loadCalendar(
 	return cal, kept, nil
 }
 
-// overlaid returns a base calendar with a district's overlay, and the description of the result.
+// overlaid returns an adopted base calendar with a district's overlay, and the description of the result.
 func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, keptOverlay, error) {
 	cal, err := calendar.New(*base)
 	if err != nil {
@@ -212,7 +238,7 @@ func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, kept
 	if err != nil {
 		return nil, keptOverlay{}, errs.Invalid(err)
 	}
-	return cal, keptOverlay{Version: cal.Version(), Name: base.Name, Base: base, Overlay: o}, nil
+	return cal, keptOverlay{Version: cal.Version(), Name: base.Name, Overlay: o}, nil
 }
 
 // adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names

@@ -15,7 +15,8 @@
 // them, so a lineage has one log for each of its districts.
 //
 // An adoption sets the version of a procedure, or the base calendar, that a district uses. No district file can
-// undo it. A plan is a district file or an adoption that is scheduled for a date.
+// undo it. A plan is a district file or an adoption that is scheduled for a date. It is stored outside the register,
+// which has its digest, and is used only if it matches (plan_seal.go).
 //
 // # Where to start
 //

@@ -2,15 +2,18 @@ package tenant
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
 // CurrentFile returns a district as a district file, and the position of its register for [LoadOptions]. It reads
 // the register and the names afresh. An adopted procedure has version 0 in the file. An unknown district is an
-// ErrNotFound.
+// ErrNotFound, and a name that the register never recorded is an ErrConflict.
 func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisation.File, int64, error) {
 	orgs := &organisations{registry: r, ctx: ctx}
 	if orgs.find(district); orgs.err != nil { // so that the register is fresh
@@ -30,11 +33,53 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 		return nil, 0, err
 	}
 	f, err := r.fileOf(ctx, state, names.Officers, kept)
+	if err != nil {
+		return nil, 0, err
+	}
+	if err := r.checkNamesAreRecorded(ctx, state, f.People()); err != nil {
+		return nil, 0, err
+	}
 	if names.District.String() != district {
 		f.Title = names.District
 	}
 	f.Base = fileBase(state, f.Title)
-	return f, state.Position, err
+	return f, state.Position, nil
+}
+
+// checkNamesAreRecorded returns ErrConflict if the stored name or login of any of some people is one to which the
+// register has never committed. Otherwise the next person to change the district would record it as their own change.
+// An earlier or later commitment is enough, because a load may be under way or may have been interrupted.
+func (r *Registry) checkNamesAreRecorded(ctx context.Context, state *register.State, people map[string]organisation.Person) error {
+	items, err := kv.Name.Items(ctx, r.Store, state.District)
+	if err != nil {
+		return Wrap(err)
+	}
+	for _, item := range items {
+		if _, isListed := people[item.Name]; !isListed {
+			continue
+		}
+		name, err := kv.Decode[register.Name](item)
+		if err != nil {
+			return Wrap(err)
+		}
+		commitment := name.Commitment()
+		if commitment == state.Names()[item.Name] {
+			continue
+		}
+		records, err := r.Node.Districts.Records(ctx, state.District, 0)
+		if err != nil {
+			return Wrap(err)
+		}
+		commits := func(x register.Record) bool {
+			var names register.Names
+			return x.Kind == register.NamesKind && json.Unmarshal([]byte(x.Body), &names) == nil && names[item.Name] == commitment
+		}
+		if !slices.ContainsFunc(records, commits) {
+			return errs.New(errs.ErrConflict, "the name that is stored for «%s» is not the one that the register has recorded", item.Name).
+				WithHint("load a district file that has the right names, without its line «base»")
+		}
+	}
+	return nil
 }
 
 // fileOf returns a state of a register as a district file, without its title and its base.

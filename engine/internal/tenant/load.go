@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -113,7 +112,7 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 		return l, WrapFileError(err)
 	}
 	l = f.result()
-	if l.registerUpdate, err = r.recordFile(ctx, f.File, f.calendar, f.framework, f.opts.By, f.opts.Position); err != nil {
+	if l.registerUpdate, err = r.recordFile(ctx, f.File, f, f.opts.Position); err != nil {
 		return l, err
 	}
 	orgs := &organisations{registry: r, ctx: ctx}
@@ -122,12 +121,12 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 		if orgs.err != nil {
 			return l, Wrap(orgs.err)
 		}
-		update, err := r.recordFile(ctx, f.ForContinued(name, before), f.calendar, f.framework, f.opts.By, 0)
+		update, err := r.recordFile(ctx, f.ForContinued(name, before), f, 0)
 		if l.Continued = append(l.Continued, update); err != nil {
 			return l, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), r.saveTitle(ctx, f.File), r.saveOverlay(ctx, f.District, f.overlay)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), r.saveTitle(ctx, f.File)); err != nil {
 		return l, err
 	}
 	withdrawn, withdrawnErr := r.withdrawalWarnings(ctx, f.DistrictFile, f.before)
@@ -140,16 +139,24 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 
 // recordFile appends the differences between a file and its district's register. It stores the names that the file
 // gives, and erases the name of each officer whom the file lists without one.
-func (r *Registry) recordFile(
-	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, position int64,
-) (registerUpdate, error) {
+// The calendar, the indicators and the author are those of checked.
+func (r *Registry) recordFile(ctx context.Context, f *organisation.File, checked *checkedFile, position int64) (registerUpdate, error) {
+	by := checked.opts.By
 	return r.AppendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
 		if err := checkIsCurrent(f, position, s); err != nil {
 			return nil, err
 		}
-		records, err := s.RecordsForFile(f, cal, framework, by, now)
+		records, err := s.RecordsForFile(f, checked.calendar, checked.framework, by, now)
+		if err != nil {
+			return nil, err
+		}
+		records, err = s.WithOverlay(records, jsonOf(checked.overlay), by, now)
 		if err != nil || s.Position > 0 {
 			return records, err
+		}
+		records, err = r.withWaitingPlans(ctx, s, records, by, now)
+		if err != nil {
+			return nil, err
 		}
 		epoch, err := r.Node.InheritedEpoch(ctx, now)
 		if err != nil || epoch.ID == "" {

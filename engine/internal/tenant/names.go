@@ -109,7 +109,7 @@ func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by stri
 		return err
 	}
 	erased, err := kv.ForgetOfficer(ctx, r.Store, logs, officer, map[kv.Table]kv.Eraser{
-		kv.Plan:  func() (bool, error) { return r.forgetInPlans(ctx, district, logs, officer) },
+		kv.Plan:  func() (bool, error) { return r.forgetInPlans(ctx, district, logs, officer, by) },
 		kv.Alert: func() (bool, error) { return r.forgetAlerts(ctx, logs, officer) },
 	})
 	if err != nil {

@@ -2,6 +2,8 @@ package tenant
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"math"
 	"slices"
 	"time"
@@ -10,10 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan].
+// Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
+// register commits to its digest, so that nobody can alter what will be recorded under the name of its author.
 type Plan struct {
 	// At is the time at which the date begins. By is the author, as the register will name them.
 	At time.Time `json:"at"`
@@ -34,12 +38,16 @@ type Plan struct {
 	Rights []string   `json:"rights,omitempty"`
 	// IsAlone is as in [LoadOptions].
 	IsAlone bool `json:"alone,omitempty"`
+	// Salt keeps the digest of a file from revealing a name that is erased later.
+	Salt []byte `json:"salt,omitempty"`
 	// Adoption is set if the plan is an adoption. Of the fields above, such a plan has only At and By.
 	Adoption *Adoption `json:"adoption,omitempty"`
 
 	// District and ID are the key of the plan's item, and [Registry.Plans] sets them. The id begins with the
 	// date, as YYYY-MM-DD.
 	District, ID string `json:"-"`
+
+	digest string // of the item from which the plan was read
 }
 
 // planAuthor is the officer who scheduled a file.
@@ -48,21 +56,29 @@ type planAuthor struct {
 	Door              string // always empty; it keeps the stored form of version 0.1.0
 }
 
-// PutPlan stores a plan of a district, and replaces any plan with the same id. The id must begin with the plan's
-// date, as YYYY-MM-DD. If p is nil, PutPlan removes the plan.
-func (r *Registry) PutPlan(ctx context.Context, district, id string, p *Plan) error {
-	item := kv.Plan.Deletion(id)
-	if p != nil {
-		item = kv.Plan.JSON(id, p)
+func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
+
+// putFile stores a scheduled file with a new salt, and replaces any plan with the same District and ID.
+func (r *Registry) putFile(ctx context.Context, p Plan, by string) error {
+	p.Salt = make([]byte, 32)
+	if _, err := io.ReadFull(r.config.Random, p.Salt); err != nil {
+		return fmt.Errorf("cannot generate a salt: %w", err)
 	}
-	err := kv.Write(ctx, r.Store, district, item)
-	r.plans.recheck()
-	return Wrap(err)
+	old, err := r.Plans(ctx, p.District)
+	if err != nil {
+		return err
+	}
+	old = slices.DeleteFunc(old, func(o Plan) bool { return o.ID != p.ID })
+	return r.ReplacePlans(ctx, old, []Plan{p}, by)
 }
 
-// ReplacePlans removes some plans and stores others, under their District and ID. It writes each district in one
-// transaction, and those that get plans first.
-func (r *Registry) ReplacePlans(ctx context.Context, old, plans []Plan) (err error) {
+// ReplacePlans removes some plans and stores others, under their District and ID. The registers record that first,
+// with by as the author. It then writes the items of each district in one transaction, beginning with the districts
+// that get plans. If that fails, an audit reports the new plans until the call is repeated.
+func (r *Registry) ReplacePlans(ctx context.Context, old, plans []Plan, by string) (err error) {
+	if err := r.recordPlans(ctx, old, plans, by); err != nil {
+		return err
+	}
 	var districts []string
 	items := map[string][]store.Item{}
 	add := func(p Plan, item store.Item) {
@@ -74,7 +90,7 @@ func (r *Registry) ReplacePlans(ctx context.Context, old, plans []Plan) (err err
 		}
 	}
 	for _, p := range plans {
-		add(p, kv.Plan.JSON(p.ID, &p))
+		add(p, p.item())
 	}
 	for _, p := range old {
 		add(p, kv.Plan.Deletion(p.ID))
@@ -95,14 +111,11 @@ func (s *planSchedule) recheck() {
 }
 
 // Date returns the date on which a stored plan takes effect.
-func (p *Plan) Date() calendar.Date {
-	on, _ := calendar.ParseDate(p.ID[:min(len(p.ID), len(time.DateOnly))])
-	return on
-}
+func (p *Plan) Date() calendar.Date { return register.PlanDate(p.ID) }
 
-// DropPlan removes a plan that [Registry.Plans] has returned.
-func (r *Registry) DropPlan(ctx context.Context, p *Plan) error {
-	return Wrap(kv.Plan.Delete(ctx, r.Store, p.District, p.ID))
+// DropPlan removes a plan that [Registry.Plans] has returned. The register records by as the author of the removal.
+func (r *Registry) DropPlan(ctx context.Context, p *Plan, by string) error {
+	return r.ReplacePlans(ctx, []Plan{*p}, nil, by)
 }
 
 // PlannedDates returns the dates for which a district has scheduled files, in order and without duplicates. It
@@ -118,21 +131,28 @@ func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calenda
 	return dates, Wrap(err)
 }
 
-// Plans returns the plans of a district, or of all districts for "", sorted by date. If some districts do not
-// answer, it returns the plans of the others with a *node.MissingError.
+// Plans returns the plans of a district, sorted by date. It omits those that do not match the register.
 func (r *Registry) Plans(ctx context.Context, district string) ([]Plan, error) {
+	plans, err := r.UncheckedPlans(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return r.genuinePlans(ctx, plans)
+}
+
+// UncheckedPlans returns the stored plans of a district, or of all districts for "", sorted by date. It reads no
+// register, so nothing may be recorded from the result. If some districts do not answer, it returns the plans of the
+// others with a *node.MissingError.
+func (r *Registry) UncheckedPlans(ctx context.Context, district string) ([]Plan, error) {
 	items, readErr := r.Items(ctx, kv.Plan, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, Wrap(err)
 	}
-	plans := make([]Plan, len(items))
-	for i, item := range items {
-		p, err := kv.Decode[Plan](item)
-		if err != nil {
-			return nil, Wrap(err)
+	var plans []Plan
+	for _, item := range items {
+		if p, err := decodePlan(item); err == nil { // an audit reports the others
+			plans = append(plans, p)
 		}
-		p.District, p.ID = item.District, item.Name
-		plans[i] = p
 	}
 	slices.SortStableFunc(plans, func(a, b Plan) int { return a.At.Compare(b.At) })
 	return plans, readErr

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // planPollInterval is how often an engine checks for plans. It is short enough that a plan stored by another engine
@@ -42,7 +43,7 @@ func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool,
 	if now.UnixMicro() < r.plans.next.Load() {
 		return false, nil // another caller has done it
 	}
-	plans, readErr := r.Plans(ctx, "")
+	plans, readErr := r.UncheckedPlans(ctx, "")
 	if _, err := node.Missing(readErr); err != nil {
 		return false, Wrap(err)
 	}
@@ -100,8 +101,16 @@ func (r *Registry) ApplyPlansOf(ctx context.Context, district string, now time.T
 	return r.TryApplyPlans(ctx, now)
 }
 
-// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and then removes them.
+// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and then removes them. It
+// skips those that do not match the register.
 func (r *Registry) applyBatch(ctx context.Context, batch []Plan) (applied bool, err error) {
+	batch, err = r.genuinePlans(ctx, batch)
+	if err != nil || len(batch) == 0 {
+		return false, err
+	}
+	if slices.ContainsFunc(batch, func(p Plan) bool { return p.By != batch[0].By }) {
+		batch[0].By = register.CommandLine // they are recorded together, and the author of some is not proved
+	}
 	if r.IsVirtual {
 		if err := r.Store.Advance(ctx, batch[0].At); err != nil {
 			return false, Wrap(err)
@@ -137,7 +146,7 @@ func (r *Registry) applyFile(ctx context.Context, p *Plan) error {
 	if err != nil {
 		return err
 	}
-	if err := r.DropPlan(ctx, p); err != nil {
+	if err := r.DropPlan(ctx, p, p.By); err != nil {
 		return err
 	}
 	_, err = r.dropSuperseded(ctx, &l, time.Time{})

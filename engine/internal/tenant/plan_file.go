@@ -57,7 +57,7 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 		return l, err
 	}
 	l.Records = 0
-	return l, r.PutPlan(ctx, p.District, p.ID, &p)
+	return l, r.putFile(ctx, p, p.By)
 }
 
 // recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
@@ -170,7 +170,7 @@ func (r *Registry) discard(ctx context.Context, p *Plan) error {
 	if err := r.recordOmission(ctx, p, nil); err != nil {
 		return err
 	}
-	return r.DropPlan(ctx, p)
+	return r.DropPlan(ctx, p, p.By)
 }
 
 // recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
@@ -225,9 +225,16 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Fault: procedure.Fault{Warning: true}, Message: message})
 }
 
-// reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author. It adds
-// a warning to l for each.
+// reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author, and the
+// damaged ones whose date has come. It adds a warning to l for each.
 func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) error {
+	damaged, err := r.dropDamagedPlans(ctx, l.District, now)
+	if err != nil {
+		return err
+	}
+	for _, p := range damaged {
+		l.warnOfPlan(&p, i18n.T("the change scheduled for %s did not match the register and has been discarded; if it is still wanted, make it again", p.Date()))
+	}
 	dropped, err := r.dropSuperseded(ctx, l, now)
 	if err != nil {
 		return err

@@ -3,11 +3,13 @@ package tenant
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -16,13 +18,13 @@ import (
 // forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
 // the plans of any district that is going to continue the lineage. It reports whether a plan had any such values.
 // It skips districts outside the lineage that do not answer.
-func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []string, officer string) (found bool, err error) {
+func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []string, officer, by string) (found bool, err error) {
 	r.names.Delete(district) // another engine may have changed the name
 	names, err := r.DisplayNames(ctx, district)
 	if err != nil {
 		return false, err
 	}
-	plans, err := r.Plans(ctx, "")
+	plans, err := r.UncheckedPlans(ctx, "")
 	if missing, other := node.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
 		return false, Wrap(err)
 	}
@@ -31,12 +33,30 @@ func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []st
 		if !isTheirs || !p.forget(officer, names.Officers) {
 			continue
 		}
-		if err := r.PutPlan(ctx, p.District, p.ID, &p); err != nil {
+		if err := r.putErased(ctx, p, by); err != nil {
 			return false, err
 		}
 		found = true
 	}
 	return found, nil
+}
+
+// putErased stores an unchecked plan from which personal values were erased. If the plan did not match the register
+// when it was read, it gets no new commitment.
+//
+// The new salt is the hash of the old one, which is thereby erased. So an erasure that was interrupted after its
+// commitment writes the matching item when it is repeated.
+func (r *Registry) putErased(ctx context.Context, p Plan, by string) error {
+	salt := sha256.Sum256(p.Salt)
+	p.Salt = salt[:]
+	genuine, err := r.genuinePlans(ctx, []Plan{p})
+	if err != nil {
+		return err
+	}
+	if len(genuine) == 0 {
+		return Wrap(kv.Write(ctx, r.Store, p.District, p.item()))
+	}
+	return r.ReplacePlans(ctx, nil, genuine, by)
 }
 
 // takesOver reports whether the plan's district is going to continue a district, and to keep an officer of that

@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -141,12 +142,16 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 			people[id] = person
 		}
 	}
-	kept, err := r.overlayOf(ctx, now)
+	described := then
+	if then.LatestOverlay() == "" {
+		described = now
+	}
+	kept, err := r.overlayOf(ctx, described)
 	if err != nil {
 		return nil, err
 	}
 	if cal := then.LatestCalendar(); cal != nil && cal.Version() != kept.Version {
-		kept = r.deriveOverlay(edited.District, cal, kept.Base, current.Sessions, edited.Sessions)
+		kept = r.deriveOverlay(edited.District, cal, cmp.Or(adoptedBase(then), kept.Base), current.Sessions, edited.Sessions)
 	}
 	base, err = r.fileOf(ctx, then, people, kept)
 	switch title {

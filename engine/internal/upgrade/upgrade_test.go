@@ -267,6 +267,10 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 		must(t, err)
 		equal(t, "the new officer at "+step.at.String(), d.Names["cuc"], step.want)
 	}
+	history, err := admin.For(in.operator()).DistrictHistory(t.Context())
+	must(t, err)
+	first := slices.IndexFunc(history.Changes, func(ch view.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
+	equal(t, "the author of a file that no register has committed to", history.Changes[first].By, "command line")
 }
 
 // checkDeliveries checks that the release and this version together delivered each entry exactly
