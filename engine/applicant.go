@@ -1,14 +1,16 @@
 package engine
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -24,12 +26,15 @@ const (
 	resubmissionWindow = 30 * 24 * time.Hour
 	// maxApplicantCases is how many earlier cases of an applicant are considered.
 	maxApplicantCases = 20
+	// maxNamesakes is how many cases with one name, number or scan are examined.
+	maxNamesakes = 200
 )
 
 // recognise stores a handle of Opening.Applicant with the opening. Unless the caller named a case
 // to follow, it makes the new case follow the applicant's latest case of this procedure that was
 // recently withdrawn or refused, or their case of any procedure that was recently voided.
-// It may be a new matter all the same, which only people can tell.
+// It may be a new matter all the same, which only people can tell. A withdrawn or refused case that
+// matches by name alone is not followed, but only recorded for the finding refiled.
 func (c *call) recognise(ctx context.Context, r *request) error {
 	f := r.newCase
 	if r.opening.Applicant != "" {
@@ -45,45 +50,79 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 	if f.Follows != "" {
 		return nil
 	}
-	keys, err := c.casesByHandle(ctx, r)
+	byHandle, err := c.casesByHandle(ctx, r)
 	if err != nil {
 		return err
 	}
-	named, err := c.casesByName(ctx, r)
+	who := c.applicantOfOpening(ctx, r)
+	similar, err := c.similarCases(ctx, r.key.District, who, byHandle)
 	if err != nil {
 		return err
 	}
-	for _, k := range named {
-		if !slices.Contains(keys, k) {
-			keys = append(keys, k)
-		}
-	}
-	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil || len(keys) == 0 {
-		return err
-	}
-	rows, err := c.node.Rows(ctx, keys)
+	candidates, err := c.earlierCases(ctx, r, who, similar, byHandle)
 	if err != nil {
 		return err
 	}
-	var candidates []store.Row
-	for _, row := range rows {
-		earlier, err := c.decodeRow(ctx, &row)
-		if err != nil {
+	for _, earlier := range candidates {
+		isLinked, err := c.inferPredecessor(ctx, r, earlier, similar)
+		if err != nil || isLinked {
 			return err
-		}
-		may, err := c.mayFollow(ctx, r, earlier.Machine)
-		if err != nil {
-			return err
-		}
-		isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier)
-		if err != nil {
-			return err
-		}
-		if may && isKnown {
-			candidates = append(candidates, row)
 		}
 	}
-	return c.inferPredecessor(ctx, r, f, candidates)
+	return nil
+}
+
+// earlierCase is a case that an opening may resubmit.
+type earlierCase struct {
+	node.StoredCase
+	isNamesake bool // see casefile.Predecessor.Namesake
+}
+
+// earlierCases selects from rows the cases of an opening's applicant that may have ended recently. Those of namesakes
+// come last.
+func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows []store.Row, byHandle []store.Key) ([]earlierCase, error) {
+	var own, namesakes []earlierCase
+	for i := range rows {
+		row := &rows[i]
+		if !mayHaveEndedRecently(row, r.now) {
+			continue
+		}
+		earlier, err := c.decodeRow(ctx, row)
+		if err != nil {
+			return nil, err
+		}
+		if !earlier.Voided && earlier.Procedure != r.opening.Procedure {
+			continue
+		}
+		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
+		if err != nil {
+			return nil, err
+		}
+		how := who.compare(theirs)
+		if slices.Contains(byHandle, store.Key{District: row.District, Case: row.Case}) {
+			how = samePerson
+		}
+		if how == different || how == sameName && earlier.Machine.Confidential {
+			continue
+		}
+		candidate := earlierCase{StoredCase: earlier, isNamesake: how == sameName && !earlier.Voided}
+		if candidate.isNamesake {
+			namesakes = append(namesakes, candidate)
+		} else {
+			own = append(own, candidate)
+		}
+	}
+	return append(own, namesakes...), nil
+}
+
+// mayHaveEndedRecently reports whether a case was withdrawn, refused or voided within resubmissionWindow, or may have
+// been ended by a timer that has not fired yet.
+func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
+	if !row.Wake.IsZero() && !row.Wake.After(now) {
+		return true
+	}
+	outcome := procedure.Outcome(row.Outcome)
+	return (mayResubmit(outcome) || outcome == procedure.Cancelled) && now.Sub(row.At) <= resubmissionWindow
 }
 
 // casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening.
@@ -111,65 +150,57 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 	return keys, nil
 }
 
-// casesByName returns recent cases of an opening's applicant that no case follows, and that the handle
-// may not find: voided ones of any procedure, and those in which the applicant was corrected.
-func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, err error) {
-	who := c.applicantOfOpening(ctx, r)
-	if who.isUnknown() {
+// similarCases returns the cases of a lineage that may be an applicant's, and that the caller may know of: those that
+// their handle has found, those that a search finds, and those that were recently voided. The last changed comes first.
+func (c *call) similarCases(ctx context.Context, district string, who applicant, byHandle []store.Key) ([]store.Row, error) {
+	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
-	keys, err := c.recentlyVoided(ctx, r.key.District)
+	logs, err := c.registry.Logs(ctx, district)
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range who.ids {
-		ids, err := c.searchPastHidden(ctx, r.key.District, maxApplicantCases, func(limit int) ([]uuid.UUID, error) {
-			return c.store.Search(ctx, r.key.District, text, limit)
-		})
+	voided, err := c.recentlyVoided(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	found := map[store.Key]bool{}
+	for _, k := range slices.Concat(byHandle, voided) {
+		found[k] = true
+	}
+	for _, log := range logs {
+		ids, err := c.searchEach(ctx, log, who.searchTexts())
 		if err != nil {
 			return nil, err
 		}
 		for _, id := range ids {
-			if k := (store.Key{District: r.key.District, Case: id}); !slices.Contains(keys, k) {
-				keys = append(keys, k)
-			}
+			found[store.Key{District: log, Case: id}] = true
 		}
 	}
-	if len(keys) == 0 {
-		return nil, nil
-	}
-	rows, err := c.node.Rows(ctx, keys)
-	if err != nil {
+	keys, err := withoutHidden(ctx, c, slices.Collect(maps.Keys(found)), func(k *store.Key) store.Key { return *k })
+	if err != nil || len(keys) == 0 {
 		return nil, err
 	}
-	for i := range rows {
-		row := &rows[i]
-		outcome := procedure.Outcome(row.Outcome)
-		if outcome != procedure.Cancelled && (!mayResubmit(outcome) || len(who.ids) == 0) || r.now.Sub(row.At) > resubmissionWindow {
-			continue
-		}
-		earlier, err := c.decodeRow(ctx, row)
+	rows, err := c.node.Rows(ctx, keys)
+	slices.SortFunc(rows, func(a, b store.Row) int {
+		return cmp.Or(b.At.Compare(a.At), cmp.Compare(b.Number.Count, a.Number.Count), bytes.Compare(b.Case[:], a.Case[:]))
+	})
+	return rows, err
+}
+
+// searchEach returns the distinct cases of a log that have a search value which begins with one of the texts.
+func (c *call) searchEach(ctx context.Context, log string, texts []string) ([]uuid.UUID, error) {
+	var ids []uuid.UUID
+	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
+		found, err := c.searchPastHidden(ctx, log, maxNamesakes, func(limit int) ([]uuid.UUID, error) {
+			return c.store.Search(ctx, log, text, limit)
+		})
 		if err != nil {
 			return nil, err
 		}
-		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
-		if err != nil {
-			return nil, err
-		}
-		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
-		if !isRenamed && !(earlier.Voided && who.is(theirs)) {
-			continue
-		}
-		k := store.Key{District: row.District, Case: row.Case}
-		isFollowed, err := c.isFollowed(ctx, k)
-		if err != nil {
-			return nil, err
-		}
-		if !isFollowed {
-			found = append(found, k)
-		}
+		ids = append(ids, found...)
 	}
-	return found, nil
+	return store.Distinct(ids, len(ids)), nil
 }
 
 // rememberVoided stores an item for a voided case, and removes the items that are too old to matter.
@@ -222,35 +253,62 @@ func (a *applicant) add(d *describe.Case, name, value string) {
 
 func (a applicant) isUnknown() bool { return len(a.ids)+len(a.numbers)+len(a.names) == 0 }
 
-// is reports whether two applicants are the same, by the surest thing that is known of both.
-func (a applicant) is(b applicant) bool {
-	for _, both := range [][2][]string{{a.ids, b.ids}, {a.numbers, b.numbers}, {a.names, b.names}} {
-		if len(both[0]) > 0 && len(both[1]) > 0 {
-			return slices.ContainsFunc(both[0], func(text string) bool { return slices.Contains(both[1], text) })
-		}
+// searchTexts returns the texts by which a search finds the applicant's cases.
+func (a applicant) searchTexts() []string { return slices.Concat(a.ids, a.numbers, a.names) }
+
+// likeness is the result of comparing the applicants of two cases.
+type likeness int
+
+const (
+	different  likeness = iota
+	sameName            // nothing surer is known of both
+	samePerson          // the id or the identity number is the same
+)
+
+// compare is the one test that recognises an applicant. It uses the surest thing that is known of both: the id, else
+// the identity number, else the name.
+func (a applicant) compare(b applicant) likeness {
+	ours, theirs, result := a.names, b.names, sameName
+	switch {
+	case len(a.ids) > 0 && len(b.ids) > 0:
+		ours, theirs, result = a.ids, b.ids, samePerson
+	case len(a.numbers) > 0 && len(b.numbers) > 0:
+		ours, theirs, result = a.numbers, b.numbers, samePerson
 	}
-	return false
+	if slices.ContainsFunc(ours, func(text string) bool { return slices.Contains(theirs, text) }) {
+		return result
+	}
+	return different
 }
 
+// is reports whether two applicants are the same, if only by name.
+func (a applicant) is(b applicant) bool { return a.compare(b) != different }
+
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
-func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (a applicant, err error) {
+func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (applicant, error) {
+	k := node.CaseKey(l.District, l.ID)
+	private, err := c.store.Private(ctx, k.District, k.Case)
+	if err != nil {
+		return applicant{}, tenant.Wrap(err)
+	}
+	return c.applicantIn(ctx, l, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq > seq }))
+}
+
+// applicantIn returns the applicant that private values of a case name.
+func (c *call) applicantIn(ctx context.Context, l node.StoredCase, private []store.PrivateValue) (a applicant, err error) {
 	d := &describe.Case{File: l.Case, Machine: l.Machine}
 	if err := c.addProcedure(ctx, d); err != nil {
 		return a, err
 	}
-	k := node.CaseKey(l.District, l.ID)
-	private, err := c.store.Private(ctx, k.District, k.Case)
 	for _, p := range private {
-		if p.Seq <= seq {
-			a.add(d, p.Name, string(p.Value))
-		}
+		a.add(d, p.Name, string(p.Value))
 	}
 	for _, list := range [...][]string{a.numbers, a.names} { // correcting the value that Opening.Applicant repeats corrects both
 		if len(a.ids) > 0 && len(list) > 0 && list[0] == a.ids[0] {
 			a.ids = append(a.ids, list[1:]...)
 		}
 	}
-	return a, tenant.Wrap(err)
+	return a, nil
 }
 
 // applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they
@@ -268,6 +326,11 @@ func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant)
 	if c.addProcedure(ctx, d) != nil {
 		return a
 	}
+	return r.applicant(d)
+}
+
+// applicant returns the applicant that an opening names. d is a case of its procedure.
+func (r *request) applicant(d *describe.Case) (a applicant) {
 	a.add(d, record.ApplicantName, r.opening.Applicant)
 	for name, value := range r.cmd.Values {
 		a.add(d, name, value)
@@ -285,32 +348,61 @@ func (e *Engine) handle(ctx context.Context, r *request, district string) ([]byt
 	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
 }
 
-// inferPredecessor makes c follow the case among rows that it resubmits, if there is one.
-func (e *Engine) inferPredecessor(ctx context.Context, r *request, c *casefile.Case, rows []store.Row) error {
-	slices.SortFunc(rows, func(a, earlier store.Row) int { return earlier.At.Compare(a.At) })
-	for _, row := range rows {
-		ending := !row.Wake.IsZero() && !row.Wake.After(r.now) // it may have ended without a sweep
-		outcome := procedure.Outcome(row.Outcome)
-		ended := (mayResubmit(outcome) || outcome == procedure.Cancelled) && r.now.Sub(row.At) <= resubmissionWindow
-		if !ending && !ended || slices.ContainsFunc(rows, func(other store.Row) bool { return other.Follows == row.Case }) {
-			continue
+// inferPredecessor makes an earlier case the predecessor of an opening, if the opening resubmits it, and reports
+// whether it did. similar is the result of similarCases.
+func (c *call) inferPredecessor(ctx context.Context, r *request, earlier earlierCase, similar []store.Row) (bool, error) {
+	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
+		return false, err
+	}
+	if isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier.StoredCase); err != nil || !isKnown {
+		return false, err
+	}
+	p, err := c.node.Predecessor(ctx, node.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
+	if err != nil {
+		return false, err
+	}
+	state, err := c.node.Districts.Get(ctx, r.newCase.District)
+	if err != nil {
+		return false, err
+	}
+	ago := r.now.Sub(p.Ended)
+	isRecent := mayResubmit(p.Outcome) && ago <= resubmissionWindow || p.TakesOver(state.LatestCalendar(), r.now)
+	if ago < 0 || !isRecent {
+		return false, nil
+	}
+	if isTaken, err := c.isResubmitted(ctx, earlier, similar); err != nil || isTaken {
+		return false, err
+	}
+	if earlier.isNamesake {
+		r.newCase.Predecessor = p.OfNamesake(earlier.ID)
+		return true, nil
+	}
+	p.Inferred = true
+	r.newCase.Follows = earlier.ID
+	r.newCase.Predecessor = p
+	return true, nil
+}
+
+// isResubmitted reports whether an earlier case is the predecessor of another already. A match by name does not keep
+// the applicant's own next case from following it.
+func (c *call) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
+	k := node.CaseKey(earlier.District, earlier.ID)
+	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == k.Case }) {
+		return true, nil
+	}
+	for i := range similar {
+		if !earlier.isNamesake || similar[i].At.Before(earlier.Opened) {
+			break
 		}
-		earlier, err := e.node.Predecessor(ctx, store.Key{District: row.District, Case: row.Case}, r.opening.Procedure, r.now)
+		other, err := c.decodeRow(ctx, &similar[i])
 		if err != nil {
-			return err
+			return false, err
 		}
-		state, err := e.node.Districts.Get(ctx, c.District)
-		if err != nil {
-			return err
-		}
-		ago := r.now.Sub(earlier.Ended)
-		if ago >= 0 && (mayResubmit(earlier.Outcome) && ago <= resubmissionWindow || earlier.TakesOver(state.LatestCalendar(), r.now)) {
-			earlier.Inferred = true
-			c.Follows, c.Predecessor = row.Case.String(), earlier
-			return nil
+		if other.Predecessor.Namesake == earlier.ID {
+			return true, nil
 		}
 	}
-	return nil
+	return c.isFollowed(ctx, k)
 }
 
 // mayResubmit reports whether an outcome lets the applicant hand the case in again.

@@ -95,7 +95,7 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 	if q.Own = true; !who.isOutsider() {
 		return nil
 	}
-	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
+	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.FollowUp || q.SettledBy != "" || q.Applicants || q.Details {
 		return errs.New(ErrDenied, "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {
@@ -147,6 +147,9 @@ func (c *call) page(ctx context.Context, district string, q *Query) (page []list
 		if err := l.complete(ctx, &page[i]); err != nil {
 			return page, next, err
 		}
+	}
+	if q.FollowUp {
+		slices.SortStableFunc(page, func(a, b listItem) int { return compareFollowUps(a.view.FollowUp[0], b.view.FollowUp[0]) })
 	}
 	return page, next, nil
 }
@@ -229,6 +232,11 @@ func (l *lister) matchesSummary(s *store.Summary) bool {
 // matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
 func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, error) {
 	q, c := l.q, item.own
+	if q.FollowUp {
+		if hasAny, err := l.addFollowUps(ctx, item); err != nil || !hasAny {
+			return false, err
+		}
+	}
 	if q.Settled == "" && !q.isCirculating() {
 		return true, nil
 	}

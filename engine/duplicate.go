@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -16,12 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxNamesakes is how many cases with one name or scan are examined for a duplicate.
-const maxNamesakes = 200
-
 // Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open
-// cases of the same procedure that have the same applicant's name or o.Applicant, ignoring letter
-// case and diacritics, or that were opened with a document whose first file is the same. It leaves
+// cases of the same procedure that have the same applicant, or that were opened with a document whose
+// first file is the same. Applicants are compared by the surest thing that both cases have: o.Applicant,
+// else the identity number, else the name, ignoring letter case and diacritics. Duplicates leaves
 // out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
@@ -48,18 +44,17 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 // duplicates returns the numbers of the open cases, other than self, that have the procedure of d
 // and something in common with an opening.
 func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r *request) (numbers []string, err error) {
-	wanted := r.likenesses(d.ApplicantField())
-	var ids []uuid.UUID
-	for _, w := range wanted {
-		found, err := c.searchPastHidden(ctx, d.File.District, maxNamesakes, func(limit int) ([]uuid.UUID, error) {
-			return c.store.Search(ctx, d.File.District, string(w.Value), limit)
-		})
-		if err != nil {
-			return nil, err
-		}
-		ids = append(ids, found...)
+	who := r.applicant(d)
+	scans := r.scans()
+	texts := who.searchTexts()
+	for _, scan := range scans {
+		texts = append(texts, string(scan.Value))
 	}
-	for _, id := range store.Distinct(ids, len(ids)) {
+	ids, err := c.searchEach(ctx, d.File.District, texts)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
 		if id.String() == self {
 			continue
 		}
@@ -81,10 +76,14 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		isWanted := func(p store.PrivateValue) bool {
-			return slices.ContainsFunc(wanted, func(w store.PrivateValue) bool { return p.Name == w.Name && bytes.Equal(p.Value, w.Value) })
+		theirs, err := c.applicantIn(ctx, other, private)
+		if err != nil {
+			return nil, err
 		}
-		if may && slices.ContainsFunc(private, isWanted) {
+		isSameScan := func(p store.PrivateValue) bool {
+			return slices.ContainsFunc(scans, func(scan store.PrivateValue) bool { return p.Name == scan.Name && bytes.Equal(p.Value, scan.Value) })
+		}
+		if may && (who.is(theirs) || slices.ContainsFunc(private, isSameScan)) {
 			numbers = append(numbers, other.Number)
 		}
 	}
@@ -92,14 +91,8 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 	return numbers, nil
 }
 
-// likenesses returns the search values that a duplicate of an opening would share with it. field
-// has the applicant's name.
-func (r *request) likenesses(field string) (wanted []store.PrivateValue) {
-	for _, name := range [][2]string{{field, r.cmd.Values[field]}, {record.ApplicantName, r.opening.Applicant}} {
-		if values := record.SearchValues(name[0], name[1]); len(values) > 0 {
-			wanted = append(wanted, values[0]) // the other has the same words backwards
-		}
-	}
+// scans returns the search values of the files of an opening.
+func (r *request) scans() (wanted []store.PrivateValue) {
 	for name, ids := range r.cmd.Documents {
 		files, _ := parseAttachment(ids) // the opening itself reports a malformed one
 		wanted = append(wanted, record.ScanSearchValues(name, files)...)

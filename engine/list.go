@@ -164,6 +164,8 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		l.directBudget = pageSize
 	case q.TakenInBy != "":
 		collect = l.collectTakenIn
+	case q.FollowUp:
+		collect = l.collectFollowUps
 	}
 	for _, log := range logs {
 		if err := collect(ctx, log); err != nil {
@@ -345,7 +347,7 @@ func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryS
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
-	case l.q.Open || l.q.isCirculating() || l.q.Task != "":
+	case l.q.Open || l.q.FollowUp || l.q.isCirculating() || l.q.Task != "":
 		s.Status = store.Open
 	case l.q.Ended:
 		s.Status = store.Ended

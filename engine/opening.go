@@ -24,6 +24,9 @@ import (
 // applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
 // their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 //
+// The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
+// followed; it can only give the new case the finding refiled. A confidential case is never linked by name.
+//
 // # Receiving for another district
 //
 // An officer may also open a case [Client.Within] another district that names the same province, if they have one of

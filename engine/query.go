@@ -61,6 +61,9 @@ type Query struct {
 	// each case of the page.
 	Circulating bool
 	Between     [2]string
+	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
+	// it. Each page begins with its loops. The filter costs one more read for each case of the page.
+	FollowUp bool
 	// External selects the external cases, and Own selects the cases that motcua runs.
 	External, Own bool
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.

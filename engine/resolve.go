@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -137,7 +138,12 @@ func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) 
 	if noun == NounMove {
 		return moveCandidates(d).Find(noun, typed)
 	}
-	return findingCandidates(d).Find(noun, typed)
+	id, err := findingCandidates(d).Find(noun, typed)
+	indicator, _, _ := strings.Cut(typed, ":")
+	if why := finding.Retirement(indicator); err != nil && !why.IsZero() {
+		return "", &errs.Error{Kind: ErrInvalid, Message: why}
+	}
+	return id, err
 }
 
 // resolve resolves a unit, officer, procedure or state in a district or, for "", in all districts that the caller may

@@ -106,3 +106,28 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", `<p class="readers">Vũ Thị Mới</p>`)
 	}
 }
+
+func TestTheDeskOfAHeadLinksToUnansweredFindings(t *testing.T) {
+	p := newFixture(t)
+	p.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
+	late := p.fileCase("Trần Thị Nở")
+	p.move(late, "an", "claim") // the head of the desk is named, so the finding goes to Chi
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	loop := p.fileCase("Hà Văn Tư")
+	for range 3 {
+		p.move(loop, "binh", "submit")
+		p.press("chi", p.get("chi", "/cases/"+loop+"?do=send_back"), loop, "send_back", url.Values{"value.reason": {"Không thuộc thẩm quyền"}})
+	}
+	const address = "/cases?findings"
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
+	if strings.Contains(p.get("an", "/").text+p.get("binh", "/").text, address) {
+		t.Error("a party to the findings has the link")
+	}
+	list := p.get("chi", address)
+	p.expect(list, http.StatusOK, loop, late)
+	if strings.Index(list.text, loop) > strings.Index(list.text, late) {
+		t.Error("the loop does not come first")
+	}
+	p.press("an", p.get("an", "/cases/"+late), late, engine.AnswerFinding, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">1 hồ sơ`)
+}

@@ -54,6 +54,9 @@ func (req *request) showCaseList() error {
 	if officer := params.Get("officer"); officer != "" {
 		return req.showCasesOf(officer)
 	}
+	if params.Has("findings") {
+		return req.showFollowUps()
+	}
 	district := params.Get("district")
 	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("settled"))})
 	if err != nil {
@@ -134,6 +137,24 @@ func (req *request) showCasesOf(officer string) error {
 	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
 		page.ReassignURL = reassignURL(officer)
 	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come first.
+func (req *request) showFollowUps() error {
+	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: engine.ByDue, Applicants: true})
+	if err != nil {
+		return err
+	}
+	page := req.newListPage(req.home.District, &found)
+	for i := range page.Rows {
+		row := &page.Rows[i]
+		row.Findings = found.Cases[i].FollowUp
+		row.Inherited = "" // a finding says itself who is responsible
+	}
+	page.Heading = req.say("Unanswered findings in the units that you lead")
+	page.Total = len(page.Rows)
+	page.layout = req.newLayout(page.Heading, "/")
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 

@@ -34,6 +34,7 @@ type deskPage struct {
 	Total, Late, Today, Unclaimed int
 	PoolUnits                     string // where the unclaimed cases are
 	Calls                         int    // cases that wait for the applicant
+	FollowUp                      int    // cases with an unanswered finding that goes to the user, as a head
 
 	Since      string // what happened after this instant is new
 	Lists      []deskList
@@ -61,6 +62,7 @@ type caseRow struct {
 	Left, Due              string
 	Inherited              string // where the case became late, if not with its holder
 	Doubt                  string
+	Findings               []view.Finding // those that the user should follow up
 	Remark                 string         // what happened last, or what else the user should know
 	IsNew                  bool           // somebody else has acted since the user last saw the desk
 	Phone, Dial            string         // as it was entered, and the digits to call
@@ -140,6 +142,11 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		CanSelect: len(w.held)+len(w.pool)+len(w.unstaffed) > 1,
 	}
 	page.count(req, &w)
+	followUp, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true})
+	if err != nil && !errors.Is(err, engine.ErrDenied) {
+		return err
+	}
+	page.FollowUp = len(followUp.Cases)
 	b := &deskBuilder{request: req, open: open, lastVisit: req.noteVisit(), pageSize: listRows, hasPrimary: page.CanReceive || open != nil || q.Has("do")}
 	page.Since = b.lastVisit.UTC().Format(time.RFC3339Nano)
 	isBulk := page.CanSelect && q.Has("many") || req.r.URL.Path == "/many"

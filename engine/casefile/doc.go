@@ -162,5 +162,6 @@ package casefile
 // office files, unless the requester filed it.
 //
 // Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates",
-// "A case keeps its officer" and "Requests and objections" in the package's description.
+// "A case keeps its officer" and "Requests and objections" in the package's description. An opening may also record
+// a match by name; see [Predecessor].
 const RulesEdition = 3

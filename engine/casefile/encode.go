@@ -427,6 +427,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 			c.end()
 		}
 		c.tallies(16, &pred.Stops)
+		str(c, 17, &pred.Namesake)
 		c.endOptional()
 	}
 }

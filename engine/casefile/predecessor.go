@@ -18,6 +18,9 @@ import (
 type Predecessor struct {
 	// Inferred means that nobody named the earlier case: it was found by its applicant.
 	Inferred bool
+	// Namesake is the id of the earlier case if only the applicant's name links the two, from rules edition 3. That may
+	// be another person's case, so the new case does not follow it, and the snapshot serves only for a finding.
+	Namesake string
 	// FirstOpened is when the first case of the chain was opened.
 	FirstOpened time.Time
 	// Seq is the earlier case's last entry. The other fields describe the case after that
@@ -51,6 +54,15 @@ type Predecessor struct {
 	// Stops counts, with Clocks, the requests for documents and the suspensions of the voided case. One that
 	// had not ended at the void is left out, so that the replacement can repeat it. The list is never modified.
 	Stops []Tally
+}
+
+// OfNamesake returns what an opening records of an earlier case, with the given id, that was matched by name alone.
+// It omits whatever would move a clock or exclude an officer.
+func (p *Predecessor) OfNamesake(id string) Predecessor {
+	return Predecessor{
+		Inferred: true, Namesake: id, FirstOpened: p.FirstOpened, Seq: p.Seq, Unit: p.Unit, Officer: p.Officer,
+		Outcome: p.Outcome, Ended: p.Ended, EndedBy: p.EndedBy, Clock: p.Clock, Since: p.Since, Due: p.Due,
+	}
 }
 
 // clock returns the named clock of a voided case, or nil.
@@ -265,6 +277,9 @@ func (p *PredecessorBuilder) Matches(opening *Entry, cal *calendar.Calendar) boo
 	recorded := &opening.Opening.Predecessor
 	want := p.predecessorUnder(opening.Rules, opening.Opening.Procedure)
 	want.Inferred = recorded.Inferred
+	if opening.Rules >= 3 && opening.Opening.Follows == "" {
+		want = want.OfNamesake(recorded.Namesake)
+	}
 	want.dropUnlessTakenOver(cal, opening.At)
 	return bytes.Equal(want.encode(), recorded.encode())
 }
@@ -366,10 +381,10 @@ func (p *PredecessorBuilder) runsOn(clock string) bool {
 	return p.isRefused && !slices.ContainsFunc(p.c.Clocks, func(t Timer) bool { return t.Stopped.After(stopped) })
 }
 
-// Received returns when the case was first received: its own receipt or, if it has a
-// predecessor, that of the first case of the chain.
+// Received returns when the case was first received: its own receipt or, if it follows
+// another case, that of the first case of the chain.
 func (c *Case) Received() time.Time {
-	if c.Predecessor.FirstOpened.IsZero() || c.Arrived.Before(c.Predecessor.FirstOpened) {
+	if c.Predecessor.FirstOpened.IsZero() || c.Predecessor.Namesake != "" || c.Arrived.Before(c.Predecessor.FirstOpened) {
 		return c.Arrived
 	}
 	return c.Predecessor.FirstOpened

@@ -86,7 +86,7 @@ func (d passedOn) refusals(s *search) []evidence {
 	if d.refused.N == 0 || e == nil || !turnsAway(e.Outcome) || !turnsAway(before.Outcome) {
 		return nil
 	}
-	if before.Unit == "" || before.Unit == e.Before.Holder.Unit {
+	if before.Namesake != "" || before.Unit == "" || before.Unit == e.Before.Holder.Unit {
 		return nil
 	}
 	if !isWithin(e.DayCalendar, d.refused, before.FirstOpened, before.Ended) || !isWithin(e.DayCalendar, d.refused, s.Case.Opened, e.EffectiveAt()) {

@@ -92,3 +92,15 @@ func Successor(name string) (successor string, isRetired bool) {
 	}
 	return name, false
 }
+
+// Retirement tells somebody who uses a retired name what has become of it. It is zero for any other name.
+func Retirement(name string) i18n.Text {
+	successor, isRetired := Successor(name)
+	switch {
+	case !isRetired:
+		return i18n.Text{}
+	case successor == "":
+		return i18n.T("«%s» was removed, and nothing replaces it", name)
+	}
+	return i18n.T("«%s» is now part of «%s»; use that name", name, successor)
+}

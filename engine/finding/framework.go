@@ -188,6 +188,10 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 		c.fault(path+".severity", "severity must be serious, warning or note")
 	}
 	c.checkMessage(path+".says", x.Message)
+	if why := Retirement(x.Detector); !why.IsZero() {
+		c.faults = append(c.faults, indicator.Fault{Path: path + ".detector", Text: why})
+		return nil
+	}
 	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
 		i18n.T("detector"))
 }

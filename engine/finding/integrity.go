@@ -196,6 +196,9 @@ func (d refiled) findRestart(s *search, b *casefile.Predecessor) {
 		f.Condition = filedAgain
 		f.Parties = []Party{{Part: Held, Unit: unit, Officer: b.EndedBy}}
 	}
+	if b.Namesake != "" {
+		f.Condition = i18n.T("%v. The two cases were matched by the applicant's name alone, so they may belong to different people", f.Condition)
+	}
 	cal := opening.DayCalendar
 	if isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
 		s.report(opening, f)

@@ -156,7 +156,7 @@ func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
 	c.expect(time.Second, "binh:account")
 	c.Act(c.OpenWithContact(""), engine.Claim, "binh")
 	c.expect(23*time.Hour, "")
-	c.expect(25*time.Hour, "an:late")
+	c.expect(25*time.Hour, "")
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !strings.Contains(a.Cause.EN, "binh") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}

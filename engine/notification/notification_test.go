@@ -147,11 +147,38 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c.expect(90*time.Minute, "binh:due")
 	c.expect(time.Hour, "")
 
-	// The unit's head hears on the next morning, and the head above on the third.
-	wantWords(t, c.expect(15*time.Hour+30*time.Minute, "an:late binh:digest")[0], "Đang ở Lê Bình", "Đã quá hạn")
-	c.expect(24*time.Hour, "an:late binh:digest")
-	c.expect(24*time.Hour, "an:late binh:digest chi:late")
+	// The unit's head hears once that the case is idle two days after the reminder, and again when it is overdue.
+	c.expect(15*time.Hour+30*time.Minute, "binh:digest")
+	wantWords(t, c.expect(24*time.Hour, "an:late binh:digest")[0], "Đang ở Lê Bình", "Đã quá hạn")
+	c.expect(24*time.Hour, "binh:digest")
 	c.expect(24*time.Hour, "") // Saturday
+	c.expect(48*time.Hour, "binh:digest")
+	c.expect(24*time.Hour, "an:late binh:digest")
+	c.expect(24*time.Hour, "binh:digest")
+}
+
+func TestTheHeadAboveALoopIsToldOfItOnce(t *testing.T) {
+	c := newNotifyingCity(t, Replaced(ProcedureTexts["permit"], "at_most: 2, ", ""), nil)
+	for _, officer := range []string{"an", "binh", "chi"} {
+		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
+		Must(t, err)
+	}
+	const loops = 12 // more than a notification lists under other headings
+	for range loops {
+		id := c.OpenWithContact("")
+		for range 3 {
+			c.Act(id, "pass", "binh")
+			c.Act(id, "back", "chi")
+		}
+	}
+	told := c.expect(23*time.Hour, "chi:late")[0]
+	for n := 1; n <= loops; n++ {
+		number := fmt.Sprintf("ward-260302-%04d", n)
+		wantWords(t, told, number+"\n  Văn phòng và Một cửa chuyển qua chuyển lại")
+		c.Act(number, "pass", "binh")
+		c.Act(number, "back", "chi")
+	}
+	c.expect(24*time.Hour, "")
 }
 
 func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
@@ -298,6 +325,9 @@ func TestAWeekGivesAnOfficerAtMostFiveNotificationsADay(t *testing.T) {
 	ctx, c, random := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil), rand.New(rand.NewPCG(1, 2))
 	cal, err := c.Calendar(ctx, "")
 	Must(t, err)
+	neglected := c.OpenWithContact("") // it becomes idle, and a head is told
+	c.Act(neglected, engine.Claim, "an")
+	c.Act(neglected, engine.Remind, "chi")
 	var ids []string
 	perDay, perTopic := map[string]int{}, map[view.Topic]int{}
 	for now := Monday; now.Before(Monday.AddDate(0, 0, 7)); now = now.Add(30 * time.Minute) {

@@ -34,8 +34,8 @@ const (
 	// dueSpacing is the working time between two notifications that are only about time limits. It saves one of the
 	// day's notifications for the afternoon.
 	dueSpacing = 3 * time.Hour
-	// The head of a unit is told of a case on the morning after it became overdue. The heads above are told after
-	// escalationDays working days.
+	// The head of a unit is told of an external case on the morning after it became overdue. The heads above are told
+	// after escalationDays working days.
 	escalationDays = 3
 	// toldDays is for how many days an item that was told is remembered after it was last true.
 	toldDays = 7
@@ -52,8 +52,8 @@ type told struct {
 	Items map[string]calendar.Date `json:",omitempty"`
 }
 
-// keyedItem is an item of a notification, with a key that keeps it from being told twice. The items of the morning have
-// no key, because they are repeated every day.
+// keyedItem is an item of a notification, with a key that keeps it from being told twice. An item without a key is
+// repeated every morning.
 type keyedItem struct {
 	view.NotificationItem
 	key string
@@ -242,7 +242,25 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.id) && len(r.district.Organisation().StandsInFor(officer.id, now)) == 0 {
 		return items, nil
 	}
-	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByDue})
+	forHead, err := r.itemsOfHead(ctx, officer, now)
+	return append(items, forHead...), err
+}
+
+// itemsOfHead returns the findings that go to a head, and then the external cases that stay late. Those have no
+// journal in which a finding could be answered.
+func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
+	cases, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: engine.ByDue})
+	if err != nil {
+		return nil, err
+	}
+	for i := range cases {
+		c := &cases[i]
+		for _, f := range c.FollowUp {
+			item := view.NotificationItem{Topic: view.TopicLate, Case: &c.Case, Finding: &f}
+			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
+		}
+	}
+	late, err := r.casesToTell(ctx, officer, engine.Query{External: true, Open: true, Overdue: true, Order: engine.ByDue})
 	for i := range late {
 		if c := &late[i].Case; r.staysLateUnder(officer.id, c, now) {
 			items = append(items, keyedItem{NotificationItem: view.NotificationItem{Topic: view.TopicLate, Case: c}})

@@ -42,6 +42,8 @@ type ListedCase struct {
 	// applicant must bring.
 	Latest Entry    `json:"-"`
 	Lacks  []string `json:"-"`
+	// FollowUp are the unanswered findings that go to the caller, loops first, if the query selects cases by them.
+	FollowUp []Finding `json:"-"`
 	// Phone is how to reach the applicant. It is set like Applicant.
 	Phone string `json:"-"`
 	// Calendar is the district's.

@@ -36,7 +36,7 @@ const (
 	TopicReturned Topic = "returned" // work that came back
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
-	TopicLate     Topic = "late"     // what stays late under a head, each morning
+	TopicLate     Topic = "late"     // new findings and late external cases under a head, each morning
 	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
 
 	TopicSupplement Topic = "supplement" // a request for documents
@@ -55,7 +55,7 @@ func (t Topic) Title() i18n.Text {
 		TopicReturned: i18n.T("At once, when a case is sent back to me"),
 		TopicDue:      i18n.T("At once, when a time limit is about to pass"),
 		TopicDigest:   i18n.T("Each morning, the cases that I have to work on"),
-		TopicLate:     i18n.T("Each morning, the cases that stay late in the units that I lead"),
+		TopicLate:     i18n.T("Each morning, the cases to follow up in the units that I lead"),
 	}[t]
 }
 

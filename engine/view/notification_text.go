@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// noticeRows is how many cases a notification lists under one heading.
+// noticeRows is how many cases a notification lists under one heading. Findings do not count, because each is
+// told only once.
 const noticeRows = 10
 
 // WorkNotification is what an officer is told at one time.
@@ -27,12 +28,14 @@ type WorkNotification struct {
 
 // NotificationItem is a reason to tell an officer of a case.
 type NotificationItem struct {
-	Topic  Topic
-	Case   *Case
-	Remark string // who has reminded them or sent it back, or ""
+	Topic   Topic
+	Case    *Case
+	Remark  string   // who has reminded them or sent it back, or ""
+	Finding *Finding // what a head is told of the case, or nil
 }
 
-// Notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic.
+// Notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic, and
+// once for each finding.
 func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 	p, doc := &Printer{Lang: lang}, Notification{Language: lang}
 	p.Line("%s", p.Say("Hello %s,", n.Name))
@@ -49,15 +52,21 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 		items = slices.DeleteFunc(items, func(item NotificationItem) bool {
 			isListed := listed[item.Case.ID]
 			listed[item.Case.ID] = true
-			return isListed
+			return isListed && item.Finding == nil
 		})
 		if len(items) > 0 {
 			p.Line("\n%s", workHeading(p, topic, before > 0))
 		}
-		for _, item := range firstN(items, noticeRows) {
-			n.writeItem(p, item)
+		rows := 0
+		for _, item := range items {
+			if item.Finding == nil {
+				rows++
+			}
+			if item.Finding != nil || rows <= noticeRows {
+				n.writeItem(p, item)
+			}
 		}
-		if more := len(items) - noticeRows; more > 0 {
+		if more := rows - noticeRows; more > 0 {
 			p.Line("%s", p.Say("- and %s more", p.Cases(more)))
 		}
 	}
@@ -84,7 +93,7 @@ func workHeading(p *Printer, topic Topic, isRest bool) string {
 	case topic == TopicDue:
 		return p.Say("Due soon:")
 	case topic == TopicLate:
-		return p.Say("Still late in the units that you lead:")
+		return p.Say("To follow up in the units that you lead:")
 	case isRest:
 		return p.Say("Your other cases:")
 	}
@@ -113,7 +122,7 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 	case TopicDue:
 		format = p.Say("%s due soon")
 	case TopicLate:
-		format = p.Say("%s still late in your units")
+		format = p.Say("%s to follow up in your units")
 	default:
 		format = p.Say("%s to work on") + textIf(late > 0, p.Say(", %d late", late)) +
 			textIf(today > 0, p.Say(", %d due today", today))
@@ -124,7 +133,7 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	c, lang := item.Case, p.Lang
 	p.Line("- %s, %s", oneLine(c.Heading()), c.Number)
-	sentences := []string{item.Remark}
+	sentences := []string{item.Remark, deref(item.Finding).Message}
 	switch {
 	case c.Outcome != nil:
 	case item.Topic == TopicLate && c.Holder != nil:
@@ -142,7 +151,10 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	if c.External != nil {
 		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+ShortDate(c.External.Listed).In(lang))
 	}
-	for _, s := range append(sentences, deref(c.Inherited).Message) {
+	if item.Finding == nil { // a finding says itself who is responsible
+		sentences = append(sentences, deref(c.Inherited).Message)
+	}
+	for _, s := range sentences {
 		if s != "" {
 			p.Line("  %s.", Capitalise(oneLine(s)))
 		}

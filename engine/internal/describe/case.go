@@ -277,7 +277,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc = emptyDetail(c.Summary())
 	doc.Identity = c.File.Identity
-	doc.Recognised = c.File.Predecessor.Inferred
+	doc.Recognised = c.File.Follows != "" && c.File.Predecessor.Inferred
 	doc.IsReadable = c.IsReadable
 	doc.Values, doc.Applicant = c.Values(), c.Applicant()
 	doc.Fields = c.fields(doc.Values)

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -37,6 +38,32 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
 	}
 	return docs
+}
+
+// FindingsFor describes the unanswered findings that go to an officer, as the head who can act on them.
+func (c *Case) FindingsFor(head string) (docs []view.Finding) {
+	found := c.Found()
+	for _, i := range finding.Unanswered(found, finding.AnswerEntries(c.History)) {
+		if slices.Contains(c.recipientsOf(&found[i]), head) {
+			docs = append(docs, c.foundAt(found, i))
+		}
+	}
+	return docs
+}
+
+// recipientsOf returns the officers to whom a finding goes now.
+func (c *Case) recipientsOf(f *finding.Finding) []string {
+	org := c.Organisation()
+	var units, named []string
+	for _, p := range f.Answerable() {
+		post := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(p.Officer) })
+		if p.Unit == "" && post >= 0 {
+			p.Unit = org.Units()[post].ID
+		}
+		units = append(units, p.Unit)
+		named = append(named, p.Officer)
+	}
+	return org.HeadsOver(units, named, c.Now)
 }
 
 // Proved describes the findings whose evidence ends with the last entry. They have no answers yet.

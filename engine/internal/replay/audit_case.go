@@ -350,33 +350,36 @@ func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
 			return err
 		}
 	}
-	ca.predecessor = past.Predecessor(o.Procedure)
+	if o.Follows != "" { // a case is never recounted by the due date of a namesake
+		ca.predecessor = past.Predecessor(o.Procedure)
+	}
 	if cal := ca.state.CalendarAt(e.At); cal == nil || !past.Matches(e, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 	return nil
 }
 
-// readPredecessor feeds past with the journal of the case that o follows, if that case is in
+// readPredecessor feeds past with the journal of the case that o describes, if that case is in
 // district.
 func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
-	row, err := record.EncodeCase(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
+	id := cmp.Or(o.Follows, o.Predecessor.Namesake)
+	row, err := record.EncodeCase(&casefile.Case{ID: id, District: district}, [32]byte{})
 	if err != nil {
 		return ca.discrepancy(1, journal.Unreadable(err))
 	}
 	for rec, err := range ca.Journal(&row) {
 		if err != nil {
-			return ca.attribute(err, o.Follows, rec.Seq)
+			return ca.attribute(err, id, rec.Seq)
 		}
 		if rec.Seq > o.Predecessor.Seq {
 			break
 		}
 		e, err := record.DecodeEntry(rec)
 		if err != nil {
-			return ca.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
+			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
 		}
 		if err := past.Step(&e); err != nil {
-			return ca.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
+			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
 		}
 	}
 	return nil

@@ -1,0 +1,115 @@
+package engine_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const permitWithNumber = `language: 1
+procedure: permit
+version: 1
+title: Giấy phép | Permit
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
+data:
+  name: {type: string, personal: true, title: Tên | Name}
+  number: {type: personal_number, personal: true, title: Số | Number}
+clocks: {legal: {title: Thời hạn | Limit, basis: [Luật], within: 4 working days}}
+open: {title: Nộp | Submit, by: [desk], needs: [name, "number?"], issues: receipt, to: check}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 4 working days
+    moves:
+      sign: {title: Ký | Sign, by: [desk, boss], issues: result, to: done}
+      withdraw: {title: Rút | Withdraw, to: withdrawn}
+  done: {title: Đã cấp | Issued, outcome: done}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+// filer is what an opening of permitWithNumber says about its applicant.
+type filer struct{ id, number, name string }
+
+func (f filer) opening() engine.Opening {
+	o := engine.Opening{Procedure: "permit", Applicant: f.id, Command: engine.Command{Actor: "an", Values: map[string]string{"name": f.name}}}
+	if f.number != "" {
+		o.Values["number"] = f.number
+	}
+	return o
+}
+
+func (f filer) file(c *City, at time.Time) view.CaseDetail {
+	c.T.Helper()
+	o := f.opening()
+	o.At = at
+	opened, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
+	return c.CaseOf("ward", opened.Case)
+}
+
+// refilingMessage returns the message of a case's finding refiled, or "".
+func refilingMessage(c view.CaseDetail) string {
+	i := slices.IndexFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == "refiled" })
+	if i < 0 {
+		return ""
+	}
+	return c.Findings[i].Message
+}
+
+func TestDuplicatesAndRefilingRecogniseTheSameApplicant(t *testing.T) {
+	const tu, mo, one, other = "Hà Văn Tư", "Lý Thị Mơ", "001090012345", "001090054321"
+	for _, x := range []struct {
+		what            string
+		first, second   filer
+		isSame, follows bool
+	}{
+		{"the id", filer{"a", one, tu}, filer{"a", other, mo}, true, true},
+		{"another id", filer{"a", one, tu}, filer{"b", one, tu}, false, false},
+		{"the number", filer{"a", one, tu}, filer{"", one, mo}, true, true},
+		{"another number", filer{"", one, tu}, filer{"", other, tu}, false, false},
+		{"the name", filer{name: tu}, filer{name: "ha van  tu"}, true, false},
+		{"the name, with the rest left out", filer{"a", one, tu}, filer{name: tu}, true, false},
+		{"the beginning of the name", filer{name: tu}, filer{name: "Hà Văn"}, false, false},
+		{"another name", filer{name: tu}, filer{name: mo}, false, false},
+	} {
+		t.Run(x.what, func(t *testing.T) {
+			c := CityRunning(t, permitWithNumber)
+			first := x.first.file(c, Monday) // due on Friday the 6th
+			duplicates, err := c.Duplicates(t.Context(), x.second.opening())
+			Must(t, err)
+			c.MustDo(first.ID, "withdraw", "an", march(6, 16))
+			second := x.second.file(c, march(9, 9))
+			message := refilingMessage(second)
+			if (len(duplicates) > 0) != x.isSame || (message != "") != x.isSame {
+				t.Errorf("duplicates %q, finding %q", duplicates, message)
+			}
+			if isByName := x.isSame && !x.follows; strings.Contains(message, "name alone") != isByName {
+				t.Errorf("matched by name: %v, but the finding says %q", isByName, message)
+			}
+			isFollowed := len(c.CaseOf("ward", first.ID).Followers) > 0
+			if isFollowed != x.follows || second.Recognised != x.follows || second.Received.Equal(Monday) != x.follows {
+				t.Errorf("followed %v, recognised %v, received %v", isFollowed, second.Recognised, second.Received)
+			}
+			if again := refilingMessage(x.second.file(c, march(9, 10))); again != "" {
+				t.Errorf("one withdrawal gave a second finding: %s", again)
+			}
+			c.CheckAudit()
+		})
+	}
+}
+
+func TestAConfidentialCaseIsNotLinkedByName(t *testing.T) {
+	c := CityRunning(t, permitWithNumber+"confidential: true")
+	tu := filer{name: "Hà Văn Tư"}
+	c.MustDo(tu.file(c, Monday).ID, "withdraw", "an", march(6, 16))
+	if p := c.Row("ward", tu.file(c, march(9, 9)).ID).Predecessor; p.Seq != 0 {
+		t.Errorf("the predecessor is %+v", p)
+	}
+}
