@@ -131,8 +131,8 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 }
 
 func TestTheReferenceListsEveryIndicator(t *testing.T) {
-	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}", "{receiver}", "{received}",
-		"{hub}", "{routed}", "{breaker}", "{broke}", "{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
+	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}", "{receiver}", "",
+		"{hub}", "{routed}", "{condition}", "{from} {to} {held} {parties}", "{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
 	standard, err := indicators.Framework("standard")
 	testcity.Must(t, err)
 	want := map[string][]string{}

@@ -89,6 +89,9 @@ func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 				return nil
 			}
 			return walkTexts(name, func(line int, text string) {
+				if text == "buck-passing" {
+					return // the id of a family in JSON; readers see its title
+				}
 				texts++
 				for _, wrong := range wordingMistakes(text) {
 					t.Errorf("%s:%d %s: %.200s", name, line, wrong, text)
