@@ -18,7 +18,7 @@ func (w *world) wantLateResult(unit string) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	if x := finding.SettlementOf(h); !x.IsLate || x.Unit != unit {
+	if x := finding.RowOf(h, finding.NotReplaced, h.Case.Opened, h.Until).Result; !x.IsLate || x.Unit != unit {
 		w.t.Errorf("settled as %+v, want late for %s", x, unit)
 	}
 }
