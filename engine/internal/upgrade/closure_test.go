@@ -23,14 +23,14 @@ func TestOnlyAClosureAfterTheUpgradeReachesAnEndedCase(t *testing.T) {
 
 	must(t, in.eng.Advance(t.Context(), november(20, 9)))
 	must(t, in.eng.RunOnce(t.Context()))
-	in.close(t, "2026-11-19")
+	in.close(t, "2026-11-19", 2) // the first load also records the present indicators
 	c := in.read(t, "ended-late")
 	equal(t, "the last entry after closures that do not reach the case", c.Seq, old.Seq)
 	equal(t, "its clock", timeLimitOf(c.Clocks[0]), timeLimit{Due: new(november(9, 17)), First: new(november(9, 17)), Overdue: true})
 
 	// The case is now counted under the whole calendar, in which four of its days are closed.
 	must(t, in.eng.Advance(t.Context(), november(23, 9)))
-	in.close(t, "2026-11-06")
+	in.close(t, "2026-11-06", 1)
 	c = in.read(t, "ended-late")
 	equal(t, "its recounted clock", timeLimitOf(c.Clocks[0]), timeLimit{Due: new(november(13, 17)), First: new(november(9, 17))})
 
@@ -43,7 +43,7 @@ func TestOnlyAClosureAfterTheUpgradeReachesAnEndedCase(t *testing.T) {
 func november(day, hour int) time.Time { return time.Date(2026, 11, day, hour-7, 0, 0, 0, time.UTC) }
 
 // close adds a closed date to the ward's file, whose list of closures must not be empty.
-func (in *installation) close(t *testing.T, date string) {
+func (in *installation) close(t *testing.T, date string, wantRecords int) {
 	t.Helper()
 	operator := admin.For(in.operator())
 	exported, err := operator.DistrictFile(t.Context())
@@ -51,7 +51,7 @@ func (in *installation) close(t *testing.T, date string) {
 	text := bytes.Replace([]byte(exported.File), []byte("closures:\n"), []byte("closures:\n  - {date: \""+date+"\", title: Bão | Storm}\n"), 1)
 	loaded, err := operator.LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: text}, admin.LoadOptions{})
 	must(t, err)
-	equal(t, "the records of the closure", loaded.Districts[0].Records, 1)
+	equal(t, "the records of the closure", loaded.Districts[0].Records, wantRecords)
 }
 
 // recordOldClosure closes the ward on some days of November, with the record that release 0.2.0 would have written.
