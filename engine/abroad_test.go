@@ -181,7 +181,9 @@ func (b *borough) work() {
 	}
 	_, err := report.For(b.op).Report(ctx, view.ReportQuery{From: "soon"})
 	b.seeError(err)
+	b.open("P2", "2026-09-01T10:00") // it becomes late outside any loop
 	b.see(nil, b.eng.Advance(ctx, b.at("2026-11-02T10:00")))
+	b.see(b.op.Case(ctx, "P2"))
 	b.see(b.op.Case(ctx, "P1"))
 	b.see(b.op.Deadlines(ctx, "P1", ""))
 	b.see(b.op.Cases(ctx, engine.Query{}))

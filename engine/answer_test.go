@@ -75,7 +75,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		answered++
 	}
 	found := c.CaseOf("ward", id).Findings
-	if answered != 1 || len(found) < 2 || slices.ContainsFunc(found, func(f view.Finding) bool { return len(f.Answers) != 1 }) {
+	if answered != 1 || len(found) != 1 || slices.ContainsFunc(found, func(f view.Finding) bool { return len(f.Answers) != 1 }) {
 		t.Fatalf("%d answers to %+v", answered, found)
 	}
 	if why, asked := mine("an"); why != "" || asked {
@@ -112,7 +112,7 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
 	first := c.WardReport(view.ReportQuery{}).Findings[0]
 	for days, want := range map[int]bool{2: false, 7: true} {
-		if f := c.AsOf(first.Since.AddDate(0, 0, days)).WardReport(view.ReportQuery{}).Findings[0]; f.ID != first.ID || f.Ready != want {
+		if f := c.AsOf(first.Since.AddDate(0, 0, days)).WardReport(view.ReportQuery{}).Findings[0]; !f.Since.Equal(first.Since) || f.Ready != want {
 			t.Errorf("after %d days: %+v", days, f)
 		}
 	}
@@ -129,7 +129,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 		return err
 	}
 	doc := c.CaseOf("ward", id)
-	if item := doc.Item; len(doc.Findings) < 2 || len(item.Findings) != len(doc.Findings) || len(item.Also) == 0 || len(item.Further) > 0 {
+	if item := doc.Item; len(doc.Findings) != 1 || len(item.Findings) != 1 || len(item.Further) > 0 {
 		t.Fatalf("%+v of %+v", item, doc.Findings)
 	}
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{All: true, Top: 9})
