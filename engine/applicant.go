@@ -168,8 +168,12 @@ func (c *call) similarCases(ctx context.Context, district string, who applicant,
 	for _, k := range slices.Concat(byHandle, voided) {
 		found[k] = true
 	}
+	limit := maxNamesakes
+	if len(who.ids) > 0 { // the handle finds their own cases, however common the name
+		limit = maxApplicantCases
+	}
 	for _, log := range logs {
-		ids, err := c.searchEach(ctx, log, who.searchTexts())
+		ids, err := c.searchEach(ctx, log, who.searchTexts(), limit)
 		if err != nil {
 			return nil, err
 		}
@@ -188,11 +192,12 @@ func (c *call) similarCases(ctx context.Context, district string, who applicant,
 	return rows, err
 }
 
-// searchEach returns the distinct cases of a log that have a search value which begins with one of the texts.
-func (c *call) searchEach(ctx context.Context, log string, texts []string) ([]uuid.UUID, error) {
+// searchEach returns the distinct cases of a log that have a search value which begins with one of the texts, at most
+// perText for each.
+func (c *call) searchEach(ctx context.Context, log string, texts []string, perText int) ([]uuid.UUID, error) {
 	var ids []uuid.UUID
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
-		found, err := c.searchPastHidden(ctx, log, maxNamesakes, func(limit int) ([]uuid.UUID, error) {
+		found, err := c.searchPastHidden(ctx, log, perText, func(limit int) ([]uuid.UUID, error) {
 			return c.store.Search(ctx, log, text, limit)
 		})
 		if err != nil {

@@ -50,7 +50,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 	for _, scan := range scans {
 		texts = append(texts, string(scan.Value))
 	}
-	ids, err := c.searchEach(ctx, d.File.District, texts)
+	ids, err := c.searchEach(ctx, d.File.District, texts, maxNamesakes)
 	if err != nil {
 		return nil, err
 	}
