@@ -164,12 +164,10 @@ func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 			underWay = x
 		}
 	}
-	isHeldUp := underWay.debt == owedByOutsideBody || len(s.vacancies(&underWay, due.Add(-calendar.Tick), due)) > 0
+	isHeldUp := underWay.debt == owedByOutsideBody || s.isVacantAt(&underWay, due)
 	for _, step := range steps {
 		isUnderWay := step.unit == underWay.unit && step.state == underWay.state
-		// No unit went over its limit, so only an outside body or a vacancy can have made a step too long.
-		tookTooLong := step.hasLimit && step.used+step.vacant > step.allowed
-		if isUnderWay && isHeldUp || tookTooLong {
+		if isUnderWay && isHeldUp || s.wasHeldUp(step) {
 			return delay{stepTime: step, isExcused: true, until: due}
 		}
 	}
@@ -178,8 +176,24 @@ func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 			return delay{stepTime: worst, until: own}
 		}
 	}
-	longest := longestUnit(steps)
-	return delay{stepTime: longest, isExcused: longest.vacant > longest.used, until: due}
+	return delay{stepTime: longestUnit(steps), until: due}
+}
+
+// wasHeldUp reports whether an outside body or a vacancy made a step too long, although no office went over its limit.
+// A vacancy excuses the holder of an application only if the limit ran out during it.
+func (s *search) wasHeldUp(t *stepTime) bool {
+	if s.isRequest() || t.debt == owedByAskedOffice {
+		return t.vacant > 0
+	}
+	if !t.hasLimit || t.used+t.vacant <= t.allowed {
+		return false
+	}
+	return t.debt == owedByOutsideBody || slices.ContainsFunc(t.stints, func(x stint) bool { return s.isVacantAt(&x, x.limit.due) })
+}
+
+// isVacantAt reports whether nobody could do the work of a stint just before a due date.
+func (s *search) isVacantAt(x *stint, due time.Time) bool {
+	return len(s.vacancies(x, due.Add(-calendar.Tick), due)) > 0
 }
 
 // outlastsLimit reports whether the unit of a stint still owed the work of that visit after its limit.

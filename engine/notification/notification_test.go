@@ -106,7 +106,7 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
 	news := c.Take()
 	if !slices.ContainsFunc(news, func(n view.Notification) bool {
-		return n.To.Officer == "binh" && strings.Contains(n.Subject, "quá hạn")
+		return n.To.Officer == "binh" && strings.Contains(n.Text, "Đã quá hạn")
 	}) {
 		t.Errorf("the holder is not told: %+v", news)
 	}
