@@ -130,8 +130,9 @@ func (p *probed) plant() {
 	do(engine.Command{Event: engine.Note, Actor: "an"}, markedNote, 0)
 	do(engine.Command{Event: "consult", Actor: "an"}, "", 0)
 	do(engine.Command{Event: "back", Actor: "chi"}, markedReason, 7)
+	do(engine.Command{Event: engine.Release, Actor: "an"}, "", 7) // left unassigned, the case gets a finding
 	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 10)))
-	do(engine.Command{Event: engine.AnswerFinding, Actor: "chi"}, markedAnswer, 10)
+	do(engine.Command{Event: engine.AnswerFinding, Actor: "an"}, markedAnswer, 10)
 
 	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, receive(p.City, markedAttachment).ID
 	_, err = p.OpenCase(t.Context(), o)
