@@ -37,6 +37,10 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Event = EventChildReopened
 	e.Child = FamilyEvent{ID: ch.ID, Seq: from.Seq}
 	e.Child.WasActedOn = ch.EndedSeq < d.c.fold.visitSeq && d.isCurrent(ch) && !ch.isReturnDeclined && !isTooLate
+	if d.edition() >= 3 && ch.Replied && !d.c.Ended() && d.isCurrent(ch) {
+		// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
+		e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
+	}
 	return d.emit(e)
 }
 
