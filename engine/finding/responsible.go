@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -113,16 +114,16 @@ func (t *stepTime) add(other *stepTime) {
 	t.used += other.used
 	t.vacant += other.vacant
 	t.stints = append(t.stints, other.stints...)
-	for officer, held := range other.byOfficer {
-		t.byOfficer[officer] += held
+	for _, officer := range slices.Sorted(maps.Keys(other.byOfficer)) {
+		t.byOfficer[officer] += other.byOfficer[officer]
 	}
 }
 
 // party returns the unit, with the officer who had more than half of its time.
 func (t *stepTime) party() Party {
 	p := Party{Part: Held, Unit: t.unit}
-	for officer, held := range t.byOfficer {
-		if 2*held > t.used {
+	for _, officer := range slices.Sorted(maps.Keys(t.byOfficer)) {
+		if 2*t.byOfficer[officer] > t.used {
 			p.Officer = officer
 		}
 	}

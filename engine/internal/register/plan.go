@@ -49,13 +49,14 @@ func (s *State) MayLackPlans() bool { return len(s.calendars) == 0 || !s.calenda
 // stored has the values of the items, by id. An item whose plan is no longer scheduled does not count, because it is
 // never used, and an interruption can leave it behind.
 func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
-	for key, p := range s.schedule {
+	for _, key := range slices.Sorted(maps.Keys(s.schedule)) {
+		p := s.schedule[key]
 		id, isOwn := strings.CutPrefix(key, PlanKey(s.District, ""))
 		if isOwn && p.Digest != "" && p.Digest != PlanDigest(stored[id]) {
 			ids = append(ids, id)
 		}
 	}
-	for id := range stored {
+	for _, id := range slices.Sorted(maps.Keys(stored)) {
 		if _, ok := s.schedule[PlanKey(s.District, id)]; !ok && !s.MayLackPlans() {
 			ids = append(ids, id)
 		}
