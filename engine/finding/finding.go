@@ -160,7 +160,7 @@ func (s *search) run(r Register, onlyLatest bool) []Finding {
 	for i := range f.cases {
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
 		d := f.cases[i].detector
-		if onlyLatest && FamilyOf(s.indicator.Detector) != BuckPassing { // a run of handovers is always needed whole
+		if onlyLatest {
 			s.findLatest(d)
 		} else {
 			d.find(s)

@@ -94,3 +94,18 @@ func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w.do("27/05/2026 08:00")
 	w.wantParties("overdue", "held expert/expert")
 }
+
+func TestTheLatestLoopSurvivesAnEarlierRunOfHandovers(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		03/03/2026 09:00 a forward unit=e reason
+		03/03/2026 10:00 e forward unit=c reason
+		03/03/2026 11:00 c record position
+		04/03/2026 09:00 c forward unit=b reason
+		04/03/2026 10:00 b forward unit=d reason
+		04/03/2026 11:00 d forward unit=c reason`)
+	w.wantParties("ping-pong", "sent b, sent d, sent c")
+	if err := checkLatest(w, w.machine, w.entries, finding.FindLatest); err != nil {
+		t.Error(err)
+	}
+}

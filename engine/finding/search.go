@@ -47,7 +47,8 @@ func (s *search) hasCome(at time.Time, x *span) bool {
 // findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
 // depend. An id depends only on the findings that cite one of its entries.
 func (s *search) findLatest(d caseDetector) {
-	if FamilyOf(s.indicator.Detector) == Delay { // any earlier delay may belong to the same episode
+	family := FamilyOf(s.indicator.Detector)
+	if family == BuckPassing || family == Delay { // any earlier finding may belong to the same episode
 		s.skip = 0
 		d.find(s)
 		return
@@ -144,16 +145,6 @@ func actingHolder(p Part, e *history.Entry) Party {
 		party.Officer = e.HeldBy
 	}
 	return party
-}
-
-// arrivalBefore returns the last arrival before an entry.
-func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
-	for i := e.Seq - 2; i > 0; i-- {
-		if s.Entries[i].IsArrival() {
-			return &s.Entries[i]
-		}
-	}
-	return &s.Entries[0]
 }
 
 // isWorkOwed reports whether an office owes work on a case: it is open, not suspended
