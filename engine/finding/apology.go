@@ -41,7 +41,7 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 		return
 	}
 	t := e.Before.Clock(e.Deadline.Timer)
-	if hasApologised(s.lastApology(e), t) || !offers(e.Machine.State(e.Before.State), procedure.Apology) {
+	if hasApologised(s.lastApology(e), t) || !couldApologise(e) {
 		return
 	}
 	by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
@@ -82,9 +82,9 @@ func (s *search) eachPromise(look func(*search, *history.Entry, *casefile.TimerC
 	}
 }
 
-// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. That is the
-// holder at the deadline or, while the case had ended by mistake, whoever is charged with that time. An officer who was
-// absent then is not named.
+// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. That is
+// whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the deadline.
+// While the case had ended by mistake, it is whoever is charged with that time. An absent officer is not named.
 func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Party, bool) {
 	if !by.After(s.Case.Opened) || s.wasShortened(clock, by, e) {
 		return Party{}, false
@@ -99,11 +99,32 @@ func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Part
 			next = x
 		}
 	}
+	if steps := s.timeToApologise(by); len(steps) > 0 {
+		return longestUnit(steps).party(), true
+	}
+	if !couldApologise(next) {
+		return Party{}, false
+	}
 	p := holder(Held, next)
 	if len(s.Register.Organisation().Absences(p.Officer, by.Add(-time.Minute), by)) > 0 {
 		p.Officer = ""
 	}
 	return p, p.Unit != ""
+}
+
+// timeToApologise returns the time that holders spent, on the day of a deadline, in steps that let them apologise.
+func (s *search) timeToApologise(by time.Time) []*stepTime {
+	able := slices.DeleteFunc(s.stints(), func(x stint) bool {
+		return x.debt != owedByHolder || int(x.seq) == len(s.Entries) || !couldApologise(&s.Entries[x.seq])
+	})
+	day := s.Calendar.DateOf(by.Add(-calendar.Tick))
+	return s.timeUsed(able, s.Calendar.Midnight(day), by, nil)
+}
+
+// couldApologise reports whether the procedure offered an apology just before an entry.
+func couldApologise(e *history.Entry) bool {
+	state := e.Machine.State(e.Before.State)
+	return state != nil && offers(state, procedure.Apology)
 }
 
 // apologyDeadline returns the close of the last day on which an apology for a clock with

@@ -148,6 +148,29 @@ func TestOnePauseGivesOneFindingOfItsActor(t *testing.T) {
 	w.wantParties("clock-stopped", "held leader/leader")
 }
 
+// The case is due on 5 February, so the apology is owed by 17:00 on 4 February.
+func TestWhoOwedAnApology(t *testing.T) {
+	for name, c := range map[string]struct {
+		story string
+		want  []string
+	}{
+		"not who got the case at the last minute": {`
+			04/02/2026 16:50 appraiser assign officer=appraiser2`, []string{"held appraiser/appraiser"}},
+		"who had it for most of the day": {`
+			04/02/2026 09:00 appraiser assign officer=appraiser2`, []string{"held appraiser/appraiser2"}},
+		"not a signer who has none to give": {`
+			03/02/2026 09:00 appraiser submit report
+			05/02/2026 16:00 signer return reason`, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play("15/01/2026 09:00 desk open title\n15/01/2026 10:00 appraiser claim" + c.story)
+			w.do("06/02/2026 08:00")
+			w.wantParties("missing-apology", c.want...)
+		})
+	}
+}
+
 func TestApologies(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
 		name: "late and silent", indicator: "missing-apology",
