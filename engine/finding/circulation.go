@@ -20,6 +20,7 @@ import (
 //
 // A single transfer to the right place is not reported, nor is a move that the procedure prescribes, or a return that
 // is relayed to where the case came from. Adding a written position is work, so a declared disagreement does not count.
+// Nor does a higher unit pass a case on by sending it back to the unit that pushed it up.
 //
 // It cannot know whose matter it was, nor what was said on the telephone.
 type passedOn struct {
@@ -39,7 +40,7 @@ func (d passedOn) find(s *search) {
 		case n >= d.units:
 			f = h.passedOn(end - n)
 			f.Condition = i18n.T("{sender} passed the case on in turn with no work recorded since {from}, most recently to {receiver}")
-		case h[end].Route == history.Forwarded && h.isIdle(end-1) && s.rise(h, end) > 0:
+		case s.isPushedUpTo(h, end):
 			f = h.passedOn(end - 1)
 			f.Condition = i18n.T("{sender} passed the case up to {receiver} on {to} with no work recorded")
 		default:
@@ -60,7 +61,7 @@ func (d passedOn) runLength(s *search, h chain) (n int) {
 		}
 		return n
 	}
-	for i := end; i > 0 && h.isDeflectedTo(i); i-- {
+	for i := end; i > 0 && h.isDeflectedTo(i) && !s.undoesPushUp(h, i); i-- {
 		if h[i].Route == history.Forwarded {
 			n = end - i + 1
 		}
@@ -103,6 +104,21 @@ func (d passedOn) refusals(s *search) []evidence {
 
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
+
+// isPushedUpTo reports whether hold i began with a forward from a lower level, where no work was done.
+func (s *search) isPushedUpTo(h chain, i int) bool {
+	return i > 0 && h[i].Route == history.Forwarded && h.isIdle(i-1) && s.rise(h, i) > 0
+}
+
+// undoesPushUp reports whether hold i began when a higher unit sent the case back to the unit that had pushed it up.
+// That does not apply to a higher unit that first got the case in another way, because the matter may be its own.
+func (s *search) undoesPushUp(h chain, i int) bool {
+	if !s.isPushedUpTo(h, i-1) || h[i].Holder != h[i-2].Holder {
+		return false
+	}
+	first := slices.IndexFunc(h, func(x history.Hold) bool { return x.Holder == h[i-1].Holder })
+	return s.isPushedUpTo(h, first)
+}
 
 // rise returns how many levels holder i is above the previous holder. It is 0 if the
 // framework does not list both levels.

@@ -200,7 +200,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 09:00 a forward unit=dept reason
 			17/03/2026 09:00 dept forward unit=a reason
 			18/03/2026 09:00 a forward unit=dept reason`,
-			"passed-on 3,5,6 3 96h55m0s: sent=a sent=dept"},
+			"passed-on 3,6 1 96h55m0s: sent=a"},
 		"a declared disagreement": {begun + `
 			03/03/2026 09:00 a record position
 			03/03/2026 09:10 a forward unit=dept reason
@@ -532,4 +532,21 @@ func TestRefusedByPolicy(t *testing.T) {
 		t.Fatal("a second return was accepted")
 	}
 	w.wantAll("ping-pong 3,5 1 37h0m0s: returned=branch sent=ward")
+}
+
+func TestSendingBackWhatWasPushedUpIsNoFault(t *testing.T) {
+	w := newTask(t)
+	w.reorganise("01/03/2026 08:00", func(f *organisation.File) {
+		b := slices.IndexFunc(f.Units, func(u organisation.Unit) bool { return u.ID == "b" })
+		f.Units[b].Level = "province"
+	})
+	w.play(begun)
+	for _, day := range []string{"03", "04"} {
+		w.do(day + "/03/2026 09:00 a forward unit=b reason")
+		w.do(day + "/03/2026 10:00 b forward unit=a reason")
+		w.wantParties("passed-on", "sent a")
+		w.wantParties("ping-pong")
+	}
+	w.do("05/03/2026 09:00 a forward unit=b reason")
+	w.wantParties("ping-pong", "returned b, sent a")
 }

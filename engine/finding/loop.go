@@ -60,14 +60,16 @@ func (d pingPong) find(s *search) {
 
 var backAndForth = i18n.T("{returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time")
 
-// comebacks finds a party to which the case is deflected repeatedly, by anybody.
+// comebacks finds a party to which the case is deflected repeatedly, by anybody. A unit that only gets back what it
+// pushed up is left to passedOn, which does not name the higher unit.
 func (d pingPong) comebacks(s *search, l history.Level) []evidence {
 	if d.returns == 0 || !s.showsProgress() {
 		return nil
 	}
 	return s.eachHandover(l, func(h chain, _ bool) (f Finding, found bool) {
 		returns := h.idleReturns(l)
-		if len(returns) < d.returns {
+		isDeflected := slices.ContainsFunc(returns, func(i int) bool { return !s.undoesPushUp(h, i) })
+		if len(returns) < d.returns || !isDeflected {
 			return f, false
 		}
 		if l == history.Divisions && !h.changesUnits(returns) {

@@ -108,6 +108,10 @@ func (h naive) cameBack(last int) []int {
 			continue
 		}
 		if hasHeld && h.dodged(v) && !h.fresh(v-1, last) {
+			counts := func(w int) bool { return h.unit(w) == h.unit(last) && h.dodged(w) && !h.sentDown(w) }
+			if !slices.ContainsFunc(between(v, last), counts) {
+				return nil
+			}
 			return between(v-1, last)
 		}
 		hasHeld = true
@@ -115,14 +119,28 @@ func (h naive) cameBack(last int) []int {
 	return nil
 }
 
+// pushedUp reports whether visit v began with a forward without work from a commune to the province.
+func (h naive) pushedUp(v int) bool {
+	return v > 0 && h.event(v) == "forward" && !h.fresh(v-1, v) && h.level(v) == "province" && h.level(v-1) == "commune"
+}
+
+// sentDown reports whether visit v undid a push to a unit that had first got the case by one.
+func (h naive) sentDown(v int) bool {
+	first := 0
+	for h.unit(first) != h.unit(v-1) {
+		first++
+	}
+	return h.pushedUp(first) && h.pushedUp(v-1) && h.unit(v) == h.unit(v-2)
+}
+
 // passedOn looks for a forward without work that went upwards, or was followed by deflections only.
 func (h naive) passedOn(last int) []int {
 	for v := 1; v <= last; v++ {
 		visits := between(v, last)
-		if h.event(v) != "forward" || h.fresh(v-1, last) || slices.ContainsFunc(visits, func(w int) bool { return !h.dodged(w) }) {
+		if h.event(v) != "forward" || h.fresh(v-1, last) || slices.ContainsFunc(visits, func(w int) bool { return !h.dodged(w) || h.sentDown(w) }) {
 			continue
 		}
-		if v < last || h.level(v) == "province" && h.level(v-1) == "commune" {
+		if v < last || h.pushedUp(v) {
 			return visits
 		}
 	}
