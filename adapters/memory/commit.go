@@ -124,6 +124,7 @@ func (d *district) write(c *store.Change, n store.Number) int64 {
 	}
 	for _, p := range c.Private {
 		f.private = append(f.private, copyPrivate(p))
+		d.addToIndex(c.Row.Case, p)
 		if p.Name == store.HandleName {
 			d.handles[string(p.Value)] = append(d.handles[string(p.Value)], c.Row.Case)
 		}

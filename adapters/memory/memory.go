@@ -56,6 +56,7 @@ type district struct {
 	summaries map[uuid.UUID]store.Summary
 	numbers   map[string][]uuid.UUID // cases by series
 	handles   map[string][]uuid.UUID // cases by handle, including handles erased since
+	index     []*searchValue         // sorted by compareSearchValues
 	lease     lease
 	secret    []byte
 }

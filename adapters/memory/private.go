@@ -40,7 +40,8 @@ func copyPrivate(p store.PrivateValue) store.PrivateValue {
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (erased int, err error) {
 	isNamed := func(name string) bool { return len(names) == 0 || slices.Contains(names, name) }
 	err = s.write(ctx, func() error {
-		c := s.districtOrEmpty(name).cases[id]
+		d := s.districtOrEmpty(name)
+		c := d.cases[id]
 		if c == nil {
 			return nil
 		}
@@ -56,30 +57,44 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 			erased++
 			return true
 		})
+		d.index = slices.DeleteFunc(d.index, func(v *searchValue) bool { return v.id == id })
+		for _, p := range c.private {
+			d.addToIndex(id, p)
+		}
 		return nil
 	})
 	return erased, err
 }
 
+// searchValue is an entry of the index that Search reads.
+type searchValue struct {
+	text string
+	id   uuid.UUID
+}
+
+func compareSearchValues(a, b *searchValue) int {
+	return cmp.Or(strings.Compare(a.text, b.text), compareIDs(a.id, b.id))
+}
+
+// addToIndex adds a private value of a case to the index, if it is a search value.
+func (d *district) addToIndex(id uuid.UUID, p store.PrivateValue) {
+	if !strings.HasPrefix(p.Name, store.SearchPrefix) {
+		return
+	}
+	v := &searchValue{string(p.Value), id}
+	at, _ := slices.BinarySearchFunc(d.index, v, compareSearchValues)
+	d.index = slices.Insert(d.index, at, v)
+}
+
 // Search implements [store.PrivateValues].
 func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uuid.UUID, error) {
-	type hit struct {
-		value []byte
-		id    uuid.UUID
-	}
-	terms := store.SearchTerms{Prefixes: [2]string{text}}
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
-		var hits []hit
-		for id, c := range d.cases {
-			for _, p := range c.private {
-				if terms.Matches(p) {
-					hits = append(hits, hit{p.Value, id})
-				}
+		first, _ := slices.BinarySearchFunc(d.index, &searchValue{text: text}, compareSearchValues)
+		for _, v := range d.index[first:] {
+			if text == "" || !strings.HasPrefix(v.text, text) {
+				break
 			}
-		}
-		slices.SortFunc(hits, func(a, b hit) int { return cmp.Or(bytes.Compare(a.value, b.value), compareIDs(a.id, b.id)) })
-		for _, h := range hits {
-			ids = append(ids, h.id)
+			ids = append(ids, v.id)
 		}
 		return store.Distinct(ids, limit), nil
 	})
