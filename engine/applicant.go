@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -55,7 +56,7 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 		return err
 	}
 	who := c.applicantOfOpening(ctx, r)
-	similar, err := c.similarCases(ctx, r.key.District, who, byHandle)
+	similar, err := c.similarCases(ctx, r, who, byHandle)
 	if err != nil {
 		return err
 	}
@@ -78,8 +79,8 @@ type earlierCase struct {
 	isNamesake bool // see casefile.Predecessor.Namesake
 }
 
-// earlierCases selects from rows the cases of an opening's applicant that may have ended recently. Those of namesakes
-// come last.
+// earlierCases selects from rows the cases of an opening's applicant that may have ended recently, and that the caller
+// may know of. Those of namesakes come last.
 func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows []store.Row, byHandle []store.Key) ([]earlierCase, error) {
 	var own, namesakes []earlierCase
 	for i := range rows {
@@ -99,10 +100,18 @@ func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows
 			return nil, err
 		}
 		how := who.compare(theirs)
-		if slices.Contains(byHandle, store.Key{District: row.District, Case: row.Case}) {
+		k := store.Key{District: row.District, Case: row.Case}
+		if slices.Contains(byHandle, k) {
 			how = samePerson
 		}
 		if how == different || how == sameName && earlier.Machine.Confidential {
+			continue
+		}
+		isHidden, err := c.Hides(ctx, k)
+		if err != nil {
+			return nil, err
+		}
+		if isHidden {
 			continue
 		}
 		candidate := earlierCase{StoredCase: earlier, isNamesake: how == sameName && !earlier.Voided}
@@ -150,17 +159,17 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 	return keys, nil
 }
 
-// similarCases returns the cases of a lineage that may be an applicant's, and that the caller may know of: those that
-// their handle has found, those that a search finds, and those that were recently voided. The last changed comes first.
-func (c *call) similarCases(ctx context.Context, district string, who applicant, byHandle []store.Key) ([]store.Row, error) {
+// similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their handle
+// has found, those that a search finds, and those that were recently voided. The last changed comes first.
+func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHandle []store.Key) ([]store.Row, error) {
 	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
-	logs, err := c.registry.Logs(ctx, district)
+	logs, err := c.registry.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
-	voided, err := c.recentlyVoided(ctx, district)
+	voided, err := c.recentlyVoided(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
@@ -168,12 +177,8 @@ func (c *call) similarCases(ctx context.Context, district string, who applicant,
 	for _, k := range slices.Concat(byHandle, voided) {
 		found[k] = true
 	}
-	limit := maxNamesakes
-	if len(who.ids) > 0 { // the handle finds their own cases, however common the name
-		limit = maxApplicantCases
-	}
 	for _, log := range logs {
-		ids, err := c.searchEach(ctx, log, who.searchTexts(), limit)
+		ids, err := c.searchApplicant(ctx, r, log, who)
 		if err != nil {
 			return nil, err
 		}
@@ -181,15 +186,70 @@ func (c *call) similarCases(ctx context.Context, district string, who applicant,
 			found[store.Key{District: log, Case: id}] = true
 		}
 	}
-	keys, err := withoutHidden(ctx, c, slices.Collect(maps.Keys(found)), func(k *store.Key) store.Key { return *k })
-	if err != nil || len(keys) == 0 {
-		return nil, err
+	if len(found) == 0 {
+		return nil, nil
 	}
-	rows, err := c.node.Rows(ctx, keys)
+	rows, err := c.node.Rows(ctx, slices.Collect(maps.Keys(found)))
 	slices.SortFunc(rows, func(a, b store.Row) int {
 		return cmp.Or(b.At.Compare(a.At), cmp.Compare(b.Number.Count, a.Number.Count), bytes.Compare(b.Case[:], a.Case[:]))
 	})
 	return rows, err
+}
+
+// searchApplicant returns the cases of a log that a search finds for the applicant of an opening.
+func (c *call) searchApplicant(ctx context.Context, r *request, log string, who applicant) ([]uuid.UUID, error) {
+	ids, err := c.searchEach(ctx, log, who.ids, maxApplicantCases) // the handle finds the latest
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range slices.Concat(who.numbers, who.names) {
+		if slices.Contains(who.ids, text) {
+			continue
+		}
+		found, err := c.store.Search(ctx, log, text, maxApplicantCases)
+		if err == nil && len(found) == maxApplicantCases { // there may be more, and the latest are not first
+			found, err = c.searchRecent(ctx, r, log, text)
+		}
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, found...)
+	}
+	return ids, nil
+}
+
+// searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an opening
+// cannot resubmit them, so a common name does not cost more rows with every year.
+func (c *call) searchRecent(ctx context.Context, r *request, log, text string) ([]uuid.UUID, error) {
+	unsummarised, err := c.node.Unsummarised(ctx, log) // first, or a case that is summarised meanwhile would be missed
+	if err != nil {
+		return nil, err
+	}
+	recent, err := c.store.Summaries(ctx, store.SummaryQuery{
+		District: log, Procedure: r.opening.Procedure, Search: store.SearchTerms{Prefixes: [2]string{text}},
+		Changed: store.Span{From: r.now.Add(-resubmissionWindow)}, Order: store.ByChange, Descending: true, Limit: maxNamesakes,
+	})
+	if err != nil {
+		return nil, err
+	}
+	var ids []uuid.UUID
+	for i := range recent {
+		ids = append(ids, recent[i].Case)
+	}
+	if len(unsummarised) == 0 {
+		return ids, nil
+	}
+	all, err := c.store.Search(ctx, log, text, math.MaxInt32)
+	if err != nil {
+		return nil, err
+	}
+	isUnsummarised := setOf(unsummarised)
+	for _, id := range all {
+		if isUnsummarised[id] {
+			ids = append(ids, id)
+		}
+	}
+	return ids, nil
 }
 
 // searchEach returns the distinct cases of a log that have a search value which begins with one of the texts, at most

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -102,6 +103,28 @@ func TestDuplicatesAndRefilingRecogniseTheSameApplicant(t *testing.T) {
 			}
 			c.CheckAudit()
 		})
+	}
+}
+
+func TestTheRecentCaseOfACommonNameIsFound(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	for range 200 { // a search for «Hà Văn Tư» finds these first
+		_, err := c.OpenCase(t.Context(), filer{name: "Hà Văn Tư"}.opening())
+		Must(t, err)
+	}
+	for i, isSummarised := range []bool{false, true} {
+		o := filer{name: "Hà Văn Tư"}.opening()
+		o.ID = fmt.Sprintf("ffffffff-ffff-4fff-bfff-fffffffffff%d", i)
+		earlier, err := c.OpenCase(t.Context(), o)
+		Must(t, err)
+		c.MustDo(earlier.Case, "withdraw", "an", march(2, 14+i))
+		if isSummarised {
+			Must(t, c.RunOnce(t.Context()))
+		}
+		again := filer{name: "Hà Văn Tư"}.file(c, march(2, 14+i))
+		if got := c.Row("ward", again.ID).Predecessor.Namesake; got != earlier.Case {
+			t.Errorf("summarised %v: matched %q, want %s", isSummarised, got, earlier.Case)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -226,8 +227,9 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	t.Parallel()
 	c := VirtualCity(t)
 	o := PermitOpening("")
-	o.Applicant = "" // or each opening would look for their earlier cases
-	for range store.MaxPerSeries {
+	o.Applicant = ""
+	for i := range store.MaxPerSeries {
+		o.Values["name"] = fmt.Sprintf("Applicant %04d", i) // or each opening would examine all the earlier ones
 		if _, err := c.OpenCase(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
