@@ -181,6 +181,24 @@ func TestTheHeadAboveALoopIsToldOfItOnce(t *testing.T) {
 	c.expect(24*time.Hour, "")
 }
 
+func TestHeadsAreToldOnceOfALateCaseWithoutAFinding(t *testing.T) {
+	withAgency := Replaced(ProcedureTexts["permit"], "Check\n    within: 1 working day", "Check\n    waits_for: agency\n    within: 5 working days")
+	c := newNotifyingCity(t, withAgency, nil)
+	for _, officer := range []string{"an", "binh", "chi"} {
+		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
+		Must(t, err)
+	}
+	id := c.OpenWithContact("") // due next Monday
+	c.expect(7*24*time.Hour-time.Hour, "")
+	c.expect(24*time.Hour, "an:late")
+	c.expect(24*time.Hour, "")
+	c.expect(24*time.Hour, "chi:late")
+	c.expect(24*time.Hour, "")
+	if found := c.CaseOf("ward", id).Findings; len(found) > 0 {
+		t.Errorf("the agency's delay gave findings: %+v", found)
+	}
+}
+
 func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: "binh"})

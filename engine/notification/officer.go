@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
@@ -34,8 +35,8 @@ const (
 	// dueSpacing is the working time between two notifications that are only about time limits. It saves one of the
 	// day's notifications for the afternoon.
 	dueSpacing = 3 * time.Hour
-	// The head of a unit is told of an external case on the morning after it became overdue. The heads above are told
-	// after escalationDays working days.
+	// The head of a unit is told of a case without a finding on the morning after it became overdue. The heads above are
+	// told after escalationDays working days.
 	escalationDays = 3
 	// toldDays is for how many days an item that was told is remembered after it was last true.
 	toldDays = 7
@@ -246,8 +247,8 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 	return append(items, forHead...), err
 }
 
-// itemsOfHead returns the findings that go to a head, and then the external cases that stay late. Those have no
-// journal in which a finding could be answered.
+// itemsOfHead returns the findings that go to a head, and then the late cases that no finding reports. Of those, only an
+// external case is repeated every morning.
 func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
 	cases, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: engine.ByDue})
 	if err != nil {
@@ -260,13 +261,37 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
 		}
 	}
-	late, err := r.casesToTell(ctx, officer, engine.Query{External: true, Open: true, Overdue: true, Order: engine.ByDue})
+	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByDue})
+	if err != nil {
+		return nil, err
+	}
 	for i := range late {
-		if c := &late[i].Case; r.staysLateUnder(officer.id, c, now) {
-			items = append(items, keyedItem{NotificationItem: view.NotificationItem{Topic: view.TopicLate, Case: c}})
+		c := &late[i].Case
+		if !r.staysLateUnder(officer.id, c, now) {
+			continue
+		}
+		item := view.NotificationItem{Topic: view.TopicLate, Case: c}
+		if c.External != nil {
+			items = append(items, keyedItem{NotificationItem: item})
+			continue
+		}
+		d, err := r.readNow(ctx, node.CaseKey(c.District, c.ID), officer.lang)
+		if err != nil {
+			return nil, err
+		}
+		if isLateWithoutFinding(d) {
+			items = append(items, keyedItem{item, c.ID + "_late"})
 		}
 	}
-	return items, err
+	return items, nil
+}
+
+// isLateWithoutFinding reports whether a running clock of a case has expired and no finding reports the delay, as when
+// an outside body or a vacancy has caused it. Nobody is blamed then, but the applicant is still waiting.
+func isLateWithoutFinding(d *describe.Case) bool {
+	hasExpired := func(k casefile.Timer) bool { return k.Active && k.Expired }
+	reportsDelay := func(f finding.Finding) bool { return f.Indicator == "overdue" || f.Indicator == "ping-pong" }
+	return slices.ContainsFunc(d.File.Clocks, hasExpired) && !slices.ContainsFunc(d.Found(), reportsDelay)
 }
 
 // isOthers reports whether a case on an officer's work list is somebody else's to work on.
