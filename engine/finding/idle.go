@@ -43,7 +43,7 @@ func (d idle) find(s *search) {
 	}
 	slices.SortStableFunc(stalls, func(a, b stall) int { return cmp.Compare(b.Lost, a.Lost) })
 	for _, x := range stalls {
-		if !s.isInLoop(x.Parties[0].Unit, x.Since) {
+		if !s.isInLoop(x.Parties[0].Unit, x.Since, x.To) {
 			s.addDelay(x.Finding, x.state)
 		}
 	}

@@ -75,7 +75,7 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 		f.Lost = max(f.Lost, s.Calendar.Between(due, answer.EffectiveAt()))
 	}
 	f.At = calendar.Later(f.Since, s.Entries[slices.Max(f.Cites)-1].At)
-	if !s.isInLoop(d.unit, f.From) {
+	if !s.isInLoop(d.unit, f.From, f.From) {
 		s.addDelay(f, e.Before)
 	}
 }
@@ -135,9 +135,13 @@ func isSameRun(a, b *casefile.Case) bool {
 	})
 }
 
-// isInLoop reports whether a unit answers for a loop that had begun by an instant, and that no progress had ended.
-// A delay at that instant belongs to the loop's finding.
-func (s *search) isInLoop(unit string, at time.Time) bool {
+// loopLife is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
+// for the loop and then shelve the case for good.
+var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+
+// isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
+// then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
+func (s *search) isInLoop(unit string, at, until time.Time) bool {
 	// The loops in s.found will not do: FindLatest leaves out earlier ones, and Find may add designed ones.
 	loops := search{History: s.History, framework: s.framework}
 	for _, c := range s.framework.cases {
@@ -149,6 +153,6 @@ func (s *search) isInLoop(unit string, at time.Time) bool {
 	return slices.ContainsFunc(loops.found, func(loop Finding) bool {
 		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
 		hasEnded := slices.ContainsFunc(s.Entries[loop.Seq:], func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(at) })
-		return isParty && !at.Before(loop.From) && !hasEnded
+		return isParty && !at.Before(loop.From) && !hasEnded && isWithin(s.Calendar, loopLife, loop.To, until)
 	})
 }

@@ -20,6 +20,17 @@ type Settlement struct {
 	Unit string
 }
 
+// compareSettlements orders by time and unit, and puts a late result after a timely one.
+func compareSettlements(a, b Settlement) int {
+	if order := cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Unit, b.Unit)); order != 0 || a.IsLate == b.IsLate {
+		return order
+	}
+	if a.IsLate {
+		return 1
+	}
+	return -1
+}
+
 // settlementOf describes the result of a case that was settled under a time limit.
 func settlementOf(h *history.History, isLate bool) Settlement {
 	x := Settlement{At: h.Settled, IsLate: isLate}

@@ -74,6 +74,9 @@ func (s *search) longSpan(x span, l calendar.Limit, allowedUntil time.Time, paus
 		f.At = x.to.At
 		f.To = x.to.EffectiveAt()
 	}
+	if officer := f.Parties[0].Officer; officer != "" { // who does not answer for days of leave
+		pauses = joinPauses(pauses, s.Register.Organisation().Absences(officer, f.From, f.To))
+	}
 	f.Lost = runningTime(s.Calendar, f.From, f.To, pauses)
 	return f, true
 }

@@ -19,7 +19,7 @@ type Sum struct {
 	// Filed counts the cases that applicants filed, Children those that other cases opened:
 	// opinions, verifications, parts of a group.
 	Filed, Children Tally
-	// Results are those of the applications that were settled under a time limit.
+	// Results are those of the applications that were settled under a time limit, by time and unit.
 	Results []Settlement
 	// Overdue counts the cases in which an office is late now, whatever the period, by the unit that holds them.
 	Overdue map[string]int
@@ -111,7 +111,8 @@ func (s *Sum) addRow(h *History, row Row) {
 		return
 	}
 	if !row.Result.At.IsZero() {
-		s.Results = append(s.Results, row.Result)
+		at, _ := slices.BinarySearchFunc(s.Results, row.Result, compareSettlements)
+		s.Results = slices.Insert(s.Results, at, row.Result)
 	}
 	name := h.Case.Procedure
 	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p ProcedureTally, name string) int { return strings.Compare(p.Name, name) })
