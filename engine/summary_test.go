@@ -388,7 +388,9 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 	broken, late := c.Open("").Case, Monday.AddDate(0, 0, 40)
 	c.MustDo(broken, "withdraw", "applicant", late)
 	o := PermitOpening("")
-	o.At, o.Applicant = late, "" // so that it follows no case
+	o.At = late
+	o.Applicant = "" // somebody else, so that the case is not filed again
+	o.Values["name"] = "Lê Văn C"
 	if _, err := c.OpenCase(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}

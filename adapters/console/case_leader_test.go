@@ -45,7 +45,7 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "binh", "claim")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
 	const explain, link = `#signs">Giải trình</a>`, `href="/reassign?from=binh"`
 	desk := p.get("binh", "/")
 	if p.expect(desk, http.StatusOK, "Có dấu hiệu cần giải trình"); strings.Contains(desk.text, explain) {
@@ -71,7 +71,7 @@ func TestAnExplanationIsTypedOnce(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "binh", "claim")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
 	address := "/cases/" + number
 	p.press("an", p.get("an", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao trễ?"}})
 	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#signs">Giải trình</a>`)

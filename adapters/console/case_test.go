@@ -132,14 +132,15 @@ func TestCasePageRanksItsMoves(t *testing.T) {
 	}
 }
 
-// A late case has several findings, but its page has one item with one form.
+// A case that is idle and late has one finding with one form.
 func TestOneDelayIsOneItem(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 16)))
 	page := p.get("an", "/cases/"+number)
-	if p.expect(page, http.StatusOK, "Cùng việc này:"); strings.Count(page.text, `class="note sign"`) != 1 || strings.Count(page.text, "<textarea") != 1 {
+	p.expect(page, http.StatusOK)
+	if strings.Contains(page.text, "Cùng việc này:") || strings.Count(page.text, `class="note sign"`) != 1 || strings.Count(page.text, "<textarea") != 1 {
 		t.Errorf("the findings are not one item:\n%s", page.text)
 	}
 }

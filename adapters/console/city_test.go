@@ -114,15 +114,22 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1"}, "Theo đơn vị": {"=Lãnh <đạo> &", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
 			t.Errorf("%s lacks %q: %q, %v", name, want, rows, err)
 		}
 	}
-	if formula, err := book.GetCellFormula("Theo đơn vị", "A2"); formula != "" || err != nil {
-		t.Errorf("a name became the formula %q: %v", formula, err)
+
+	// The quarter has not ended, so its workbook has the new title alone.
+	quarter, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-Q4").Body)
+	p.check(err)
+	defer quarter.Close()
+	title, err := quarter.GetCellValue("Theo đơn vị", "A2")
+	p.check(err)
+	if formula, err := quarter.GetCellFormula("Theo đơn vị", "A2"); title != "=Lãnh <đạo> &" || formula != "" || err != nil {
+		t.Errorf("the name %q became the formula %q: %v", title, formula, err)
 	}
 }
 

@@ -50,7 +50,7 @@ func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
 			t.Errorf("%s official: %v", m.ID, m.Official)
 		}
 	}
-	if measured[finding.Fully] != 12 || measured[finding.Partly] != 9 || measured[finding.Never] != 4 || official != 5 {
+	if measured[finding.Fully] != 11 || measured[finding.Partly] != 10 || measured[finding.Never] != 4 || official != 5 {
 		t.Errorf("%v, %d official", measured, official)
 	}
 }
