@@ -107,6 +107,9 @@ func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows
 		if how == different || how == sameName && earlier.Machine.Confidential {
 			continue
 		}
+		if how == sameName && earlier.Voided && r.cmd.Actor == Applicant {
+			continue // it may be a stranger's, and no officer is there to notice
+		}
 		isHidden, err := c.Hides(ctx, k)
 		if err != nil {
 			return nil, err

@@ -136,3 +136,20 @@ func TestAConfidentialCaseIsNotLinkedByName(t *testing.T) {
 		t.Errorf("the predecessor is %+v", p)
 	}
 }
+
+func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
+	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
+	tu := filer{name: "Hà Văn Tư"}
+	voided := tu.file(c, Monday).ID
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	online := filer{id: "b", name: tu.name}.opening()
+	online.Actor = engine.Applicant
+	opened, err := c.OpenCase(t.Context(), online)
+	Must(t, err)
+	if follows := c.Row("ward", opened.Case).Follows; follows != "" {
+		t.Errorf("the namesake's case follows %s", follows)
+	}
+	if follows := c.Row("ward", tu.file(c, march(3, 9)).ID).Follows; follows != voided {
+		t.Errorf("the case that the desk entered again follows %q, want %s", follows, voided)
+	}
+}

@@ -25,7 +25,8 @@ import (
 // their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 //
 // The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
-// followed; it can only give the new case the finding refiled. A confidential case is never linked by name.
+// followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
+// voided one when applicants file by themselves.
 //
 // # Receiving for another district
 //
