@@ -85,3 +85,18 @@ func TestCommitmentCoversEarlierNames(t *testing.T) {
 		seen[commitment] = true
 	}
 }
+
+func TestAFieldCannotStandInForTheEarlierNames(t *testing.T) {
+	first := Name{Person: organisation.Person{Name: "An"}}
+	second := Name{Person: organisation.Person{Name: "Bình"}, Earlier: []Name{first}}
+	for _, person := range []organisation.Person{
+		{Name: "Bình\x00\x00\x00" + first.Commitment()},
+		{Name: "Bình", Email: "\x00\x00" + first.Commitment()},
+		{Name: "Bình", ListedAs: "\x00" + first.Commitment()},
+	} {
+		forged := Name{Person: person}
+		if forged.Commitment() == second.Commitment() {
+			t.Errorf("%#v passes for a name that has replaced another", person)
+		}
+	}
+}

@@ -44,19 +44,23 @@ func (n Name) Commitment() string {
 func (n Name) commitmentAfter(previous string) string {
 	var salt [32]byte
 	copy(salt[:], n.Salt)
-	value := n.Name
+	value := withoutSeparator(n.Name)
 	if n.Email != "" {
-		value += "\x00" + n.Email // no name has that character
+		value += "\x00" + withoutSeparator(n.Email)
 	}
 	if n.ListedAs != "" {
-		value += "\x00\x00" + n.ListedAs
+		value += "\x00\x00" + withoutSeparator(n.ListedAs)
 	}
 	if previous != "" {
 		value += "\x00\x00\x00" + previous
 	}
-	sum := journal.Commit(salt, n.Login, []byte(value))
+	sum := journal.Commit(salt, withoutSeparator(n.Login), []byte(value))
 	return hex.EncodeToString(sum[:])
 }
+
+// withoutSeparator replaces the character that separates the parts of a commitment. No genuine field has it. A forged
+// field could otherwise stand in for the parts after it, and so hide that the earlier names were removed.
+func withoutSeparator(field string) string { return strings.ReplaceAll(field, "\x00", "\uFFFD") }
 
 // Names returns the commitments in force. The caller must not modify them.
 func (s *State) Names() Names { return s.names }
