@@ -238,7 +238,7 @@ var acts = []attack{
 		o.open(march(9, 11), "shelved")
 		o.do(march(10, 9), "prompt", "an", "grant")
 		o.do(march(20, 9), "shelved", "an", "grant")
-		o.finds("idle", "shelved")
+		o.finds("overdue", "shelved")
 		o.lists("indicators by an: ")
 	}},
 	{"lax indicators are recorded under the standard name", func(s *scene) {
@@ -256,7 +256,7 @@ var acts = []attack{
 		o.play(load(march(9, 10), "an", wardFile))
 		o.open(march(9, 11), "shelved")
 		o.do(march(20, 9), "shelved", "an", "grant")
-		o.finds("idle", "shelved")
+		o.finds("overdue", "shelved")
 		o.lists("indicators by an: ")
 	}},
 	{"a lax version is in force for one case", func(s *scene) {

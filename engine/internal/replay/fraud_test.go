@@ -151,12 +151,16 @@ var frauds = []attack{
 		s.onBoth(view.CheckSummary, "another date of receipt")
 	}},
 	{"a summary is kept from being renewed", func(s *scene) {
-		s.configure = func(c *engine.Config) { c.Indicators = nil } // the standard ones
-		s.start(s.store)
-		s.play(load(thursday, "an", wardFile), open(thursday.Add(time.Minute), "new"), settle(thursday.Add(7*day)))
+		o := newOffice(s)
+		o.play(load(march(9, 8), "an", wardFile)) // records the standard indicators
+		o.open(march(9, 9), "new")
+		o.do(march(9, 10), "new", "an", engine.Remind)
+		o.play(settle(march(9, 11)))
+		o.finds("idle")
 		const ofNew = " where opened_at = (select max(opened_at) from @summary)"
 		s.db.exec(s, "create table @early as select found, asked, again_at from @summary"+ofNew)
-		s.play(settle(thursday.Add(60 * day)))
+		o.play(settle(march(12, 9)))
+		o.finds("idle", "new") // two working days after the reminder, and without a new entry
 		s.db.exec(s, "update @summary set (found, asked, again_at) = (select * from @early)"+ofNew)
 		s.db.exec(s, "drop table @early")
 		s.recount()
