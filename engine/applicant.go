@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -29,6 +28,8 @@ const (
 	maxApplicantCases = 20
 	// maxNamesakes is how many cases with one name, number or scan are examined.
 	maxNamesakes = 200
+	// maxLatestEntries is how many entries an opening reads for the endings that no summary shows yet.
+	maxLatestEntries = 100
 )
 
 // recognise stores a handle of Opening.Applicant with the opening. Unless the caller named a case
@@ -224,7 +225,7 @@ func (c *call) searchApplicant(ctx context.Context, r *request, log string, who 
 // searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an opening
 // cannot resubmit them, so a common name does not cost more rows with every year.
 func (c *call) searchRecent(ctx context.Context, r *request, log, text string) ([]uuid.UUID, error) {
-	unsummarised, err := c.node.Unsummarised(ctx, log) // first, or a case that is summarised meanwhile would be missed
+	ids, err := c.latestResubmissions(ctx, log) // first, or a case that is summarised meanwhile would be missed
 	if err != nil {
 		return nil, err
 	}
@@ -235,21 +236,30 @@ func (c *call) searchRecent(ctx context.Context, r *request, log, text string) (
 	if err != nil {
 		return nil, err
 	}
-	var ids []uuid.UUID
 	for i := range recent {
 		ids = append(ids, recent[i].Case)
 	}
-	if len(unsummarised) == 0 {
-		return ids, nil
-	}
-	all, err := c.store.Search(ctx, log, text, math.MaxInt32)
-	if err != nil {
+	return ids, nil
+}
+
+// latestResubmissions returns the cases that the last entries of a log withdraw, refuse or resubmit, whoever their
+// applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
+func (c *call) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
+	progress, err := c.node.Progress(ctx, log)
+	if err != nil || len(progress) == 0 {
 		return nil, err
 	}
-	isUnsummarised := setOf(unsummarised)
-	for _, id := range all {
-		if isUnsummarised[id] {
-			ids = append(ids, id)
+	var ids []uuid.UUID
+	for rec, err := range c.store.Log(ctx, log, max(progress[0].Summarised, progress[0].End-maxLatestEntries)) {
+		if err != nil {
+			return nil, err
+		}
+		e, err := record.DecodeEntry(rec)
+		if err != nil {
+			continue // another case's damage must not keep an applicant from filing
+		}
+		if mayResubmit(e.Outcome) || e.Opening != nil && e.Opening.Predecessor.Namesake != "" {
+			ids = append(ids, rec.Case)
 		}
 	}
 	return ids, nil
