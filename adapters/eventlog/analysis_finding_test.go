@@ -60,7 +60,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, least := range map[string]int{"logs": 4, "standard": 6} {
+	for name, least := range map[string]int{"logs": 4, "standard": 3} { // a log can show ping-pong, passed-on and idle
 		framework, err := report.Framework(name)
 		if err != nil {
 			t.Fatal(err)
