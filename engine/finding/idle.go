@@ -20,8 +20,8 @@ var (
 )
 
 // idle finds an office that owes work and has not touched the case for the time after, although the step is overdue.
-// The shorter time urgent suffices, whatever the step's limit, after a supplement, after a leader's reminder, or while
-// nobody is assigned. A framework may leave urgent out.
+// The shorter time urgent suffices after a leader's reminder. It also suffices, whatever the step's limit, after a
+// supplement or while nobody is assigned. A framework may leave urgent out.
 //
 // Waiting, suspended and vacant time does not count, and each holder starts afresh. The finding states the longest such
 // period of its episode. It cannot know of work that leaves no entry, nor whether a remark was only a way to look busy.
@@ -72,7 +72,7 @@ func (d idle) stalls(s *search) []stall {
 		}
 		if reminder := s.firstReminder(&x); reminder != nil {
 			x.from = reminder
-			check(idleReminded, x, d.urgent, time.Time{})
+			check(idleReminded, x, d.urgent, s.allowedUntil(&x))
 		}
 	})
 	isArrival := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }

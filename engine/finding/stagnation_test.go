@@ -51,9 +51,15 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 		{"a reminder changes nothing", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
+			14/05/2026 09:00 expert note reason=x
+			14/05/2026 17:00 desk send_reminder
+			19/05/2026 09:00 expert submit draft`,
+			[]string{"5,7 19/05/2026 09:00 17h0m0s"}},
+		{"reminded, and done within the step's limit", "idle", `
+			04/05/2026 08:00 desk open
+			04/05/2026 09:00 expert claim
 			05/05/2026 17:00 desk send_reminder
-			08/05/2026 09:00 expert submit draft`,
-			[]string{"3,4 08/05/2026 09:00 17h0m0s"}},
+			08/05/2026 09:00 expert submit draft`, nil},
 		{"reminded, then at work", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim

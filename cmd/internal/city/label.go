@@ -107,7 +107,7 @@ func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 		p.labelInactivity("after", r.touchedAt, r.Due, until, unit)
 	}
 	if warned, ok := p.firstReminder(r, until); ok {
-		p.labelInactivity("urgent", warned, time.Time{}, until, unit)
+		p.labelInactivity("urgent", warned, r.Due, until, unit)
 	}
 	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
 		p.labelInactivity("urgent", r.activeSince, time.Time{}, until, unit)

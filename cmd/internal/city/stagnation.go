@@ -106,14 +106,11 @@ func (p *process) remindAfter(minutes int) {
 	p.require(isSent)
 }
 
-// heedWarning does the step after a reminder, perhaps days later, but within its limit. It is a control only
-// if that is also within the time that a reminder allows.
+// heedWarning does the step after a reminder, perhaps days later, but within its limit.
 func heedWarning(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.remindAfter(p.shareOfStep(10, 50))
-	limitEnd, _ := p.limitEnd("idle", "urgent", p.city.now)
 	p.require(p.wait(p.shareOfStep(10, 80)))
-	p.require(!p.city.now.After(limitEnd))
 }
 
 // shelve lets nearly all of a clock run out and then hands the case on without work.
