@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -80,6 +82,11 @@ func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if f.isMine && !s.app.JSON {
+		if err := f.adviseHead(ctx, s); err != nil {
+			return err
+		}
+	}
 	next := doc.Next
 	if next == nil || s.app.JSON {
 		return s.printAsOf(doc, doc.AsOf)
@@ -90,6 +97,26 @@ func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 	}
 	_, err = fmt.Fprintf(s.app.Out, "%s: --after %q\n", s.app.Say("More results"), *next)
 	return err
+}
+
+// adviseHead names, above a head's work list, the open cases whose findings go to that head.
+func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
+	if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
+		return err
+	}
+	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: engine.ByDue})
+	if errors.Is(err, engine.ErrDenied) {
+		return nil
+	}
+	if err != nil || len(found.Cases) == 0 {
+		return err
+	}
+	var numbers []string
+	for i := range found.Cases {
+		numbers = append(numbers, found.Cases[i].Number)
+	}
+	s.advise("Unanswered findings in the units that you lead: %s. Read them with motcua case show.", strings.Join(numbers, ", "))
+	return nil
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command) {

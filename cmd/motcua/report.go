@@ -126,7 +126,12 @@ func adviseOnReport(s *session, doc *view.Report) {
 	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return d.Indicators == nil }) {
 		s.advise("For a district without indicators, use --indicators standard.")
 	}
-	if render.IsAbridged(*doc) {
-		s.advise("--top N shows more lines, and --all shows every finding.")
+	if !render.IsAbridged(*doc) {
+		return
 	}
+	awaitsAnswer := func(f view.CaseFinding) bool { return !f.IsAnswered }
+	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return slices.ContainsFunc(d.Findings, awaitsAnswer) }) {
+		s.advise("Whoever is named explains a finding with motcua case answer. A head asks for that with motcua case do CASE ask_explanation --officer OFFICER.")
+	}
+	s.advise("--top N shows more lines, and --all shows every finding.")
 }

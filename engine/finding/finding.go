@@ -55,7 +55,7 @@ type Finding struct {
 	Parameters []indicator.Parameter `json:"parameters"`
 	// OtherActor takes the holder's place in the message if no officer did what is reported.
 	OtherActor i18n.Text `json:"other_actor,omitzero"`
-	// Steps are the titles of the steps concerned, if the indicator names any.
+	// Steps are the titles of the steps or fields concerned, if the indicator names any.
 	Steps i18n.Text `json:"steps,omitzero"`
 }
 

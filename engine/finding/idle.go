@@ -13,7 +13,7 @@ import (
 
 // The conditions of idle.
 var (
-	idleOverdueStep = i18n.T("No action by {holder} is recorded from {from} to {to} ({lost} of working time); the step is overdue")
+	idleOverdueStep = i18n.T("No action by {holder} is recorded from {from} to {to} ({lost} of working time), by when the step was late")
 	idleSupplied    = i18n.T("The applicant had supplied all requested documents by {from}; {lost} of working time later, no action by {holder} was recorded")
 	idleReminded    = i18n.T("A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded")
 	idleUnassigned  = i18n.T("From {from}, {holder} did not assign the case to anyone for {lost} of working time")

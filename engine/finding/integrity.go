@@ -20,7 +20,7 @@ type dueMoved struct {
 
 // The conditions of dueMoved.
 var (
-	postponedByCorrection  = i18n.T("{holder} made a correction that postponed «{timer}» from {from} to {to}")
+	postponedByCorrection  = i18n.T("{holder} made a correction[ to «{steps}»] that postponed «{timer}» from {from} to {to}")
 	postponedAfterExpiry   = i18n.T("{holder} postponed «{timer}» from {from} to {to} after it had run out")
 	postponedRepeatedly    = i18n.T("{holder} postponed «{timer}» again, from {from} to {to}; that makes {count} postponements")
 	postponedWithoutGround = i18n.T("{holder} postponed «{timer}» from {from} to {to} without giving a reason")
@@ -46,6 +46,17 @@ func (d dueMoved) find(s *search) {
 	}
 }
 
+// decidingFields returns the titles of the values of an entry that a condition or a time limit reads.
+func decidingFields(e *history.Entry) i18n.Text {
+	var titles []i18n.Text
+	for _, d := range e.Data {
+		if field := e.Machine.Field(d.Name); field != nil && e.Machine.Reads(d.Name) {
+			titles = append(titles, field.Title)
+		}
+	}
+	return i18n.Join(titles, ", ")
+}
+
 // findPostponement finds a postponement by a correction, after the due date, too often, or without a ground where the
 // procedure asks for one. earlier are the entries that postponed the same run. It cannot know whether a ground is good.
 func (d dueMoved) findPostponement(s *search, e *history.Entry, u *casefile.TimerChange, earlier []int64) {
@@ -56,6 +67,7 @@ func (d dueMoved) findPostponement(s *search, e *history.Entry, u *casefile.Time
 	switch {
 	case u.Later:
 		f.Condition = postponedByCorrection
+		f.Steps = decidingFields(e)
 	case e.Before.Clock(u.Timer).Expired:
 		f.Condition = postponedAfterExpiry
 	case f.Count > max(d.times, atMost(e)):
@@ -151,7 +163,7 @@ var (
 	filedAgain           = i18n.T("The case was first received on {from}, ended by {holder} as withdrawn or refused, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed")
 	filedAgainUnfinished = i18n.T("The case was first received on {from}, withdrawn or refused while {holder} had it, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed")
 	continuedAfterResult = i18n.T("A case that {holder} had settled ended on {from}, and the same matter was filed again on {to}")
-	endedByMistake       = i18n.T("The case was closed by {holder} on {from}, and had to be reopened on {to}")
+	endedByMistake       = i18n.T("{holder} ended the case by mistake on {from}, as «{steps}», and it had to be reopened on {to}")
 	reopenedOnRequest    = i18n.T("The case ended on {from} without any act of an officer, and {holder} had it reopened on {to}")
 )
 
@@ -175,6 +187,9 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 		return
 	}
 	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
+	if ending := e.Machine.State(e.Before.State); ending != nil {
+		f.Steps = ending.Title
+	}
 	if !s.Entries[e.TakesBack-1].ByOfficer() {
 		f.Condition = reopenedOnRequest
 		f.Parties = []Party{s.actor(e)}

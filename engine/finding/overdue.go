@@ -14,6 +14,7 @@ import (
 // The conditions of overdue.
 var (
 	overdueOverLimit     = i18n.T("«{timer}» ran out on {to}; the time allowed for the step at {holder} was used up on {from}")
+	overdueAtLimit       = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, who had used all the time allowed for the step")
 	overdueThenOverLimit = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, whose step then became overdue too")
 	overdueLongest       = i18n.T("«{timer}» ran out on {to}; no unit exceeded the time allowed for its step, and the case was longest with {holder} ({lost} of working time)")
 	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake or recorded a receipt late")
@@ -62,8 +63,10 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 	switch {
 	case d.debt == owedInGap:
 		f.Condition = overdueInGap
-	case s.isRequest() && timer == procedure.VisitClock:
+	case s.isRequest() && (timer == procedure.VisitClock || d.overAt.Equal(due)):
 		f.Condition = overdueRequest
+	case d.overAt.Equal(due):
+		f.Condition = overdueAtLimit
 	}
 	f.Cites = append(s.evidenceOf(d), e.Seq)
 	f.Since = e.At
