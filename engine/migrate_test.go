@@ -578,6 +578,27 @@ func TestTheAuditNamesAMigrationThatGivesARenamedStepMoreTime(t *testing.T) {
 	}
 }
 
+func TestAStepThatTheOperatorWaivedGoesToTheHighestHead(t *testing.T) {
+	c := CityRunning(t, ProcedureTexts["permit"])
+	c.Open("")
+	amend(c, 2, "no signing")
+	m := migration(1, 2, true)
+	m.States = map[string]string{"sign": ""}
+	Must(t, ErrOf(c.Migrate(t.Context(), m)))
+	for _, source := range []string{"journal", "summary"} {
+		for officer, want := range map[string]int{"an": 1, "dung": 0, "binh": 0} {
+			client := c.Engine.As(engine.Identity{District: "ward", Officer: officer})
+			found, err := client.Cases(t.Context(), engine.Query{FollowUp: true})
+			Must(t, err)
+			if len(found.Cases) != want {
+				t.Errorf("by the %s, %s has %d cases to follow up, want %d", source, officer, len(found.Cases), want)
+			}
+		}
+		Must(t, c.RunOnce(t.Context()))
+	}
+	checkEverythingReads(c)
+}
+
 func TestAWaivedStepIsAFinding(t *testing.T) {
 	for _, x := range []struct {
 		amendments, moves, want string

@@ -54,6 +54,9 @@ func (c *Case) FindingsFor(head string) (docs []view.Finding) {
 // recipientsOf returns the officers to whom a finding goes now.
 func (c *Case) recipientsOf(f *finding.Finding) []string {
 	org := c.Organisation()
+	if len(f.Parties) == 0 { // the act of an outsider is a matter for the highest heads
+		return org.HeadsOver([]string{""}, nil, c.Now)
+	}
 	var units, named []string
 	for _, p := range f.Answerable() {
 		post := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(p.Officer) })

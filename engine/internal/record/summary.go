@@ -69,6 +69,9 @@ func indicatorIDs(found []finding.Finding) string {
 func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
 	var parties []string
 	for _, i := range finding.Unanswered(found, finding.AnswerEntries(h)) {
+		if len(found[i].Parties) == 0 {
+			parties = append(parties, "/") // no unit answers for it, but a head must find it
+		}
 		for _, p := range found[i].Answerable() {
 			parties = append(parties, p.Unit+"/")
 			if p.Officer != "" {
