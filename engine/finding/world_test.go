@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -57,7 +58,40 @@ func (w *world) findings() []finding.Finding {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	return finding.Find(w, h, w.designed)
+	found := finding.Find(w, h, w.designed)
+	for i := range found {
+		checkArguments(w.t, &found[i])
+	}
+	return found
+}
+
+var codesReference = sync.OnceValues(func() (string, error) {
+	text, err := os.ReadFile("../../cmd/motcua/docs/reference/codes.md")
+	_, section, _ := strings.Cut(string(text), "\n## Findings\n")
+	return section, err
+})
+
+// checkArguments fails unless a finding that states a condition has every argument that the reference promises.
+func checkArguments(t testing.TB, f *finding.Finding) {
+	t.Helper()
+	section, err := codesReference()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, row, isListed := strings.Cut(section, "\n| `"+f.Indicator+"` | `")
+	if !isListed || f.Condition.IsZero() {
+		return
+	}
+	has := map[string]bool{"from": !f.From.IsZero(), "to": !f.To.IsZero(), "parties": len(f.Parties) > 0}
+	for _, p := range f.Parties {
+		has[string(p.Part)] = true
+	}
+	row, _, _ = strings.Cut(row, "` |")
+	for argument := range strings.SplitSeq(row, "`, `") {
+		if !has[argument] {
+			t.Errorf("reference/codes.md promises the argument %s, which this finding lacks: %+v", argument, *f)
+		}
+	}
 }
 
 // lookup returns the file of a procedure from testdata or from the catalogue.

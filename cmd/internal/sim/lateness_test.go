@@ -5,18 +5,22 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lateness: no correction or migration hides that a case was late, and no correction wins time unless a head has
+// lateness: no correction or migration hides that a case or a step was late, and no correction wins time unless a head has
 // confirmed it and a finding reports it. A migration moves no case. A closure never makes an ended case late, and leaves
 // its first due dates.
-type lateness struct{}
+type lateness struct {
+	lateSteps int // in the reports after the previous step
+}
 
 // isDelay reports whether a finding says that a case was late. Its period ends at the missed due date.
 func isDelay(f view.Finding) bool { return f.Indicator == "overdue" }
 
-func (*lateness) afterStep(w *world) {
+func (l *lateness) afterStep(w *world) {
+	var isCorrected, isAnyExcused bool
 	for _, label := range sortedKeys(w.cases) {
 		before, after, entries := w.before[label], w.cases[label], w.newEntries(label)
 		if before == nil || before.ID != after.ID || len(entries) == 0 {
@@ -27,6 +31,8 @@ func (*lateness) afterStep(w *world) {
 		}
 		// A voided duplicate counts nowhere, and a closure may refute a delay.
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
+		isAnyExcused = isAnyExcused || isExcused
+		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
 		for _, f := range filter(before.Findings, isDelay) {
 			// A parent that returns to its wait counts its clocks again, and records in new entries those that have run out.
 			isRecounted := has(casefile.Reopened)
@@ -42,6 +48,23 @@ func (*lateness) afterStep(w *world) {
 			w.fail("a migration moves case %s, or makes it punctual", label)
 		}
 	}
+	lateSteps := countLateSteps(w)
+	if isCorrected && !isAnyExcused && lateSteps < l.lateSteps {
+		w.fail("a correction or migration lowers the number of late steps from %d to %d", l.lateSteps, lateSteps)
+	}
+	l.lateSteps = lateSteps
+}
+
+// countLateSteps returns the number of late steps that the reports charge to units.
+func countLateSteps(w *world) (n int) {
+	doc, err := report.For(w.engine.Operator()).Report(w.ctx, view.ReportQuery{})
+	w.check(err)
+	for _, d := range doc.Districts {
+		for _, u := range d.Units {
+			n += u.Late
+		}
+	}
+	return n
 }
 
 func (*lateness) atEnd(w *world) {
