@@ -270,7 +270,7 @@ func mayAnswer(d *describe.Case, person, whom string, now time.Time) func(casefi
 	}
 }
 
-// questionOf addresses a finding to the parties that answer for it. Whoever only received the
+// questionOf addresses a finding to the parties that answer for it. Whoever only routed the
 // case cannot answer in their place.
 func questionOf(f *finding.Finding) casefile.Question {
 	q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}

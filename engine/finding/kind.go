@@ -26,7 +26,7 @@ var detectorKinds = []kind{
 
 	// Delay.
 	{"overdue", func(*params) any { return overdue{} }},
-	{"idle", func(p *params) any { return idle{p.limit("after"), p.optionalLimit("urgent")} }},
+	{"idle", func(p *params) any { return idle{p.limit("after"), optional(p, "urgent", p.limit)} }},
 
 	// Applicants.
 	{"improper-supplement", func(p *params) any {
@@ -164,15 +164,6 @@ func (p *params) limit(name string) calendar.Limit {
 		p.fault(p.path+"."+name, "%s", text)
 	}
 	return l
-}
-
-// optionalLimit is like limit, but returns the zero Limit if the parameter is not given.
-func (p *params) optionalLimit(name string) calendar.Limit {
-	if slices.ContainsFunc(p.given, func(g indicator.Parameter) bool { return g.Name == name }) {
-		return p.limit(name)
-	}
-	p.known = append(p.known, name)
-	return calendar.Limit{}
 }
 
 // choice reads one of several words and returns its index.

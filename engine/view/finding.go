@@ -58,7 +58,7 @@ func ItemOf(findings []Finding) *Item {
 	if len(findings) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(findings, CompareGravity)
+	slices.SortStableFunc(findings, compareGravity)
 	first := &findings[0]
 	item := &Item{
 		Title: first.Title, Severity: first.Severity, Message: first.Message, Entries: first.Entries,
@@ -82,10 +82,11 @@ func ItemOf(findings []Finding) *Item {
 	return item
 }
 
-// CompareGravity orders findings by severity and then by the working time lost. It returns a negative
+// compareGravity orders findings by severity and then by the working time lost. It returns a negative
 // number if a is graver than b.
-func CompareGravity(a, b Finding) int {
-	return cmp.Or(CompareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
+func compareGravity(a, b Finding) int {
+	bySeverity := cmp.Compare(slices.Index(Severities, a.Severity), slices.Index(Severities, b.Severity))
+	return cmp.Or(bySeverity, cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 }
 
 // asksMoreThan reports whether f asks a unit that g does not, or awaits an answer while g has one.
@@ -133,9 +134,4 @@ type DependencyCycle struct {
 	Path string `json:"path"`
 	// Message describes the cycle in a sentence.
 	Message string `json:"message"`
-}
-
-// CompareSeverity compares two of [Severities]. It returns a negative number if a is more serious than b.
-func CompareSeverity(a, b finding.Severity) int {
-	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }

@@ -90,9 +90,9 @@ func (e *Entry) ChangesTurn() bool {
 	return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack
 }
 
-// IsWork reports whether an officer advanced the case or added something to it. Claiming
+// isWork reports whether an officer advanced the case or added something to it. Claiming
 // it, passing it on and remarks are not work.
-func (e *Entry) IsWork() bool {
+func (e *Entry) isWork() bool {
 	switch {
 	case !e.ByOfficer():
 		return false
@@ -107,8 +107,8 @@ func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// IsReview reports whether the purpose of a state is to check the work of others.
-func IsReview(s *procedure.State) bool {
+// isReview reports whether the purpose of a state is to check the work of others.
+func isReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
 }
 
@@ -169,7 +169,7 @@ func routeOf(state *procedure.State, m *procedure.Move, branch int) (r Route, re
 	switch {
 	case !m.Branches[max(branch, 1)-1].SendsBack:
 		return Designed, returns
-	case IsReview(state):
+	case isReview(state):
 		return Corrected, true
 	}
 	return SentBack, true
@@ -225,7 +225,7 @@ func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
 	}
-	if n := len(h.Holds[Units]); n > 0 && e.IsWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
+	if n := len(h.Holds[Units]); n > 0 && e.isWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
 		h.Holds[Units][n-1].Worked = true
 	}
 	if e.TakenFrom != "" && e.HeldBy != "" {
