@@ -117,6 +117,42 @@ func TestTheContinuedDistrictCommitsToAScheduledMerger(t *testing.T) {
 	wantDiscrepancy(c, "the change scheduled for 04/03/2026")
 }
 
+func TestAPlanCannotEscapeTheRegisterThatCommitsToIt(t *testing.T) {
+	merger := Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]")
+	alone := Replaced(Ward, "district: ward", "district: town")
+	for _, how := range []string{"forged", "replaced", "cancelled and replaced"} {
+		t.Run(how, func(t *testing.T) {
+			c := VirtualCity(t)
+			c.Open("1")
+			item := scheduleItem(c, merger)
+			switch how {
+			case "forged":
+				alterPlan(c, item, func(p *tenant.Plan) { *p = tenant.Plan{At: p.At, Name: p.Name, File: []byte(alone)} })
+			case "replaced":
+				scheduleItem(c, alone)
+			default:
+				registry := feature.HostOf(c.Engine).Registry
+				plans, err := registry.Plans(t.Context(), "town")
+				Must(t, err)
+				Must(t, registry.DropPlan(t.Context(), &plans[0], register.CommandLine))
+				scheduleItem(c, alone)
+			}
+			Must(t, c.Engine.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
+			created, err := c.Store.Districts(t.Context(), "town")
+			Must(t, err)
+			isHonest := how != "forged"
+			if exists := len(created) > 0; exists != isHonest {
+				t.Errorf("the district exists: %t, want %t", exists, isHonest)
+			}
+			if isHonest {
+				c.CheckAudit()
+				return
+			}
+			wantDiscrepancy(c, "the change scheduled for 04/03/2026")
+		})
+	}
+}
+
 func TestAForgedNameDoesNotReachTheDistrictFile(t *testing.T) {
 	c := VirtualCity(t)
 	honest := Replaced(Ward, "binh: [desk]", "binh: {name: Bình, login: binh@ward, roles: [desk]}")

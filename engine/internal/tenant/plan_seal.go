@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -25,13 +26,49 @@ func decodePlan(item store.Item) (Plan, error) {
 func (p *Plan) key() string { return register.PlanKey(p.District, p.ID) }
 
 // planRegister returns the register that commits to a plan, which is that of the plan's district. Until that district
-// exists, it is the register of the first district that the file continues, or else that of the author. If none of
-// them exists, the result is empty.
+// exists, it is the register that the plan names. A forger could name one that accepts any plan, so such a register
+// yields to any other that has the plan in its schedule.
 func (r *Registry) planRegister(ctx context.Context, p *Plan) (*register.State, error) {
 	own, err := r.registerToChange(ctx, p.District)
 	if err != nil || own.Position > 0 {
 		return own, err
 	}
+	named, err := r.namedRegister(ctx, p, own)
+	if err != nil {
+		return nil, err
+	}
+	if _, isMentioned := named.Schedule()[p.key()]; isMentioned || !named.MayLackPlans() {
+		return named, nil
+	}
+	scheduling, err := r.schedulingRegister(ctx, p)
+	return cmp.Or(scheduling, named), err
+}
+
+// schedulingRegister searches all registers for one in which a plan is still scheduled. It returns nil if there is
+// none, and fails if any district cannot be read.
+func (r *Registry) schedulingRegister(ctx context.Context, p *Plan) (*register.State, error) {
+	districts, err := r.Store.Districts(ctx)
+	if err != nil {
+		return nil, Wrap(err)
+	}
+	for _, d := range districts {
+		state, err := r.Node.Districts.Get(ctx, d.Name)
+		if err != nil || state.Position < d.Register {
+			state, err = r.registerToChange(ctx, d.Name)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if state.Schedule()[p.key()].Digest != "" {
+			return state, nil
+		}
+	}
+	return nil, nil
+}
+
+// namedRegister returns the register of the first district that a plan's file continues, or else that of its author.
+// If none of them exists, it returns own.
+func (r *Registry) namedRegister(ctx context.Context, p *Plan, own *register.State) (*register.State, error) {
 	for _, district := range append(source.District(p.Name, p.File).Continues, p.Author.District) {
 		if district == "" {
 			continue
