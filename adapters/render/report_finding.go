@@ -65,5 +65,6 @@ func (p *reportPrinter) indicator(found []view.CaseFinding, at calendar.Zone) {
 // findingNotes returns the remarks that follow the citations of a finding.
 func (p *reportPrinter) findingNotes(f *view.CaseFinding) string {
 	lost := p.Say("lost ") + finding.FormatWorkingTime(fromSeconds(f.WorkingSeconds)).In(p.Lang)
-	return textIf(f.WorkingSeconds > 0, "; "+lost) + textIf(f.Designed, p.Say("; by design of the procedure"))
+	isLost := f.Family == finding.BuckPassing || f.Family == finding.Delay // the others measure time that was left or gained
+	return textIf(isLost && f.WorkingSeconds > 0, "; "+lost) + textIf(f.Designed, p.Say("; by design of the procedure"))
 }

@@ -17,7 +17,9 @@ var (
 	overdueAtLimit       = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, who had used all the time allowed for the step")
 	overdueThenOverLimit = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, whose step then became overdue too")
 	overdueLongest       = i18n.T("«{timer}» ran out on {to}; no unit exceeded the time allowed for its step, and the case was longest with {holder} ({lost} of working time)")
-	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake or recorded a receipt late")
+	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
+	overdueEnteredLate   = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")
+	overdueOverVisits    = i18n.T("«{timer}» ran out on {to}; {holder} had the same step more than once, and had used up its time by {from}")
 	overdueRequest       = i18n.T("{holder} had not answered another office's request by the deadline, {to}")
 )
 
@@ -61,12 +63,16 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 		f.From = due
 	}
 	switch {
+	case d.debt == owedInGap && s.Entries[d.stints[0].seq-1].Kind == casefile.ReceivedEarlier:
+		f.Condition = overdueEnteredLate
 	case d.debt == owedInGap:
 		f.Condition = overdueInGap
 	case s.isRequest() && (timer == procedure.VisitClock || d.overAt.Equal(due)):
 		f.Condition = overdueRequest
 	case d.overAt.Equal(due):
 		f.Condition = overdueAtLimit
+	case d.isOver() && d.overAt.Before(due) && d.stints[0].visit != d.stints[len(d.stints)-1].visit:
+		f.Condition = overdueOverVisits
 	}
 	f.Cites = append(s.evidenceOf(d), e.Seq)
 	f.Since = e.At

@@ -69,9 +69,6 @@ func joinMapped[T any](s []T, sep string, f func(T) string) string {
 	return strings.Join(mapSlice(s, f), sep)
 }
 
-// firstN returns at most the first n elements.
-func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
-
 // Uncapitalise puts the first letter in lower case, for use inside a sentence, unless the first
 // word is an acronym.
 func Uncapitalise(s string) string {
