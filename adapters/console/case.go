@@ -26,7 +26,7 @@ type casePage struct {
 	Name, Number               string
 	Applicant, Phone           string
 	Key, Received              string
-	District, TakenInBy        string // their titles, if another district's desk received the case
+	DecidedIn, TakenInBy       string // their titles, if another district's desk received the case
 	Told                       string // whether the applicant was sent the latest news
 	PartAwaitsApplicant        bool   // a descendant cannot go on without the applicant
 	Holder, Officer, Duty      string
@@ -165,7 +165,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	}
 	p.DueEndsWait = p.WaitsFor == string(procedure.WaitsForDate) && deref(c.DueOf) == procedure.VisitClock
 	if c.TakenInBy != "" {
-		p.District = c.DistrictTitle
+		p.DecidedIn = c.DistrictTitle
 		p.TakenInBy = c.TakenInByTitle
 	}
 	p.Told = c.DeliveryText().In(req.lang)

@@ -245,7 +245,7 @@ func TestPictureOfTheReadme(t *testing.T) {
 		r.Header.Set("Accept-Language", "en")
 		pages.ServeHTTP(w, r)
 	})
-	p.expect(p.get("bob", "/cases/"+opened.Number), http.StatusOK, "Street café permit", "back and forth")
+	p.expect(p.get("bob", "/cases/"+opened.Number), http.StatusOK, `<p class="place">Riverside</p>`, "Street café permit", "back and forth")
 	if !*update {
 		return
 	}
