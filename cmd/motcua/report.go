@@ -131,7 +131,7 @@ func adviseOnReport(s *session, doc *view.Report) {
 	}
 	awaitsAnswer := func(f view.CaseFinding) bool { return !f.IsAnswered }
 	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return slices.ContainsFunc(d.Findings, awaitsAnswer) }) {
-		s.advise("Whoever is named explains a finding with motcua case answer. A head asks for that with motcua case do CASE ask_explanation --officer OFFICER --reason TEXT --as HEAD.")
+		s.advise("Whoever is named, or the head of a unit that is named, explains a finding with motcua case answer. A head asks for that with motcua case do CASE ask_explanation --officer OFFICER --reason TEXT --as HEAD.")
 	}
 	s.advise("--top N shows more lines, and --all shows every finding.")
 }
