@@ -21,6 +21,8 @@ type inquiry struct {
 	isDropped bool
 	// doubted is the entry that recorded a false ending on which the parent has acted, until the parent returns. Otherwise it is 0.
 	doubted int64
+	// isDeclined is set once the head has decided that the parent does not return for that false ending.
+	isDeclined bool
 	// wasReopenedLate is set if its office reopened it when it was not current.
 	wasReopenedLate bool
 }
@@ -45,6 +47,8 @@ type rounds struct {
 	// visits are the entries that entered a state, without those that were undone.
 	visits  []int64
 	version int
+	// pending is the request about which the head was last asked, or nil if the last correction was another.
+	pending *inquiry
 }
 
 // parents returns the labels of the cases that have children.
@@ -71,6 +75,12 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 		r.version = e.Migration.Version
 	case casefile.TakenBack, casefile.Reopened:
 		r.undoFrom(e.TakesBack)
+	case casefile.CorrectionRequested:
+		r.pending = q
+	case casefile.CorrectionDeclined:
+		if r.pending != nil {
+			r.pending.isDeclined = true
+		}
 	case casefile.ChildEnded:
 		q.ended = e.Seq
 		q.outcome = e.Child.Outcome
@@ -100,6 +110,7 @@ func (r *rounds) undoFrom(seq int64) {
 		q.isDropped = q.isDropped || q.asked >= seq
 		if q.doubted > slices.Max(r.visits) {
 			q.doubted = 0
+			q.isDeclined = false
 		}
 	}
 	for _, q := range r.current() {
@@ -131,7 +142,7 @@ func (r *rounds) isHeeded(q *inquiry) bool { return r.isCurrent(q) && q.doubted 
 
 // awaited returns the requests that keep a move after all children from being taken.
 func (r *rounds) awaited() []*inquiry {
-	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.doubted > 0) })
+	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.doubted > 0 && !q.isDeclined) })
 }
 
 // objections returns the requests whose objection stands.
