@@ -50,6 +50,9 @@ func (c *Case) applyChildReopening(e *Entry) {
 	if e.Child.WasActedOn && ch.doubted == 0 {
 		ch.doubted = ch.EndedSeq
 	}
+	if e.Rules >= 3 && ch.IsDropped {
+		ch.replaced = nil // its values went with the move that asked, and the case may have another answer since
+	}
 	ch.heard = e.Child.Seq
 	c.forgetEnding(ch)
 }
