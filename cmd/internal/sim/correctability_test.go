@@ -42,9 +42,11 @@ func checkVersion(w *world, label string) {
 		return
 	}
 	received := c.Opened
-	for _, e := range c.Journal {
+	// A replacement inherits time limits that may have run out, so their entries can precede the stated receipt.
+	afterOpening := slices.IndexFunc(c.Journal, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != casefile.Engine })
+	for i, e := range c.Journal {
 		// A receipt that is stated with the opening chooses the version even before a head confirms it.
-		isPending := e.Seq == 2 && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
+		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
 		if e.Kind == casefile.ReceivedEarlier || isPending {
 			received = *e.Correction.Stated
 		}

@@ -62,7 +62,7 @@ func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changes
 	if awaited := r.awaited(); e.Event == "answered" && len(awaited) > 0 {
 		w.fail("entry %d of case %s ends the wait for all children, although %s has not answered", e.Seq, label, awaited[0].label)
 	}
-	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.outcome == procedure.Refused })
+	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.outcome == procedure.Refused && !q.awaitsHead() })
 	if e.Event == "objected" && isRefused != (e.Kind == casefile.Moved) {
 		w.fail("entry %d of case %s is %s, but a current request has objected: %t", e.Seq, label, e.Kind, isRefused)
 	}

@@ -34,6 +34,10 @@ func (q *inquiry) isSilent() bool { return q.ending.Event == "silence" }
 // isAgreed reports whether an officer has agreed.
 func (q *inquiry) isAgreed() bool { return q.ending.Event == "agree" }
 
+// awaitsHead reports whether the request was reopened and the parent's head has yet to decide about that. Until then,
+// its new answer must not move the parent.
+func (q *inquiry) awaitsHead() bool { return q.doubted > 0 && !q.isDeclined }
+
 func (q *inquiry) forgetEnding() {
 	q.ended = 0
 	q.outcome = ""
@@ -142,7 +146,7 @@ func (r *rounds) isHeeded(q *inquiry) bool { return r.isCurrent(q) && q.doubted 
 
 // awaited returns the requests that keep a move after all children from being taken.
 func (r *rounds) awaited() []*inquiry {
-	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.doubted > 0 && !q.isDeclined) })
+	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.awaitsHead()) })
 }
 
 // objections returns the requests whose objection stands.
