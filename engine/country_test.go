@@ -222,8 +222,9 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
 	value, err := c.Item(ctx, kv.Outline.Kind(), "ward-1", "")
 	Must(t, err)
-	// An audit compares these bytes. If they must change, so must the kind of kv.Outline.
-	const stored = `{"district":"ward-1","position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
+	// An audit compares these bytes. If they must change for an existing register, so must the kind of kv.Outline.
+	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
+		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
 		`"calendar_title":{"vi":"Lịch làm việc công chức Việt Nam 2020-2030","en":"Working calendar of Viet Nam 2020-2030"},` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
@@ -231,7 +232,12 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	if string(value) != stored {
 		t.Errorf("the outline is %s", value)
 	}
-	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
+	for old, altered := range map[string]string{
+		"ward-0:office": "ward-0:desk",                         // an auditor
+		"84S/":          "AAAA",                                // a login
+		"Xã số 1":       "Xã số 2",                             // the title
+		`"calendar":`:   `"continued_by":"ward-0","calendar":`, // hides it at sign-in
+	} {
 		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Outline.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
 		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)

@@ -101,7 +101,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 }
 
 // DistrictTitles returns the titles of all reachable districts, by id, for a sign-in page. It omits districts
-// that another continues. It reads no register, so it is fast however many districts there are. A district
+// that another continues. It is fast however many districts there are. A district
 // that another engine has loaded appears within ten seconds. The result is shared and must not be changed.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.registry.Titles(ctx)

@@ -275,12 +275,7 @@ func (db tables) change(w *world, d dice, name string) (c cellChange, ok bool) {
 		}
 		return err
 	}
-	kindOf := func(item []any) string { // as stored.txt names it
-		if kind := fmt.Sprintf("%s", item[index("kind")]); kind != "name" || item[index("name")] != "" {
-			return kind
-		}
-		return "title"
-	}
+	kindOf := func(item []any) string { return fmt.Sprintf("%s", item[index("kind")]) }
 	for try := 0; try < 20 && len(rows) > 0; try++ {
 		row := pick(d, rows...)
 		value := otherValue(d, row[at], pick(d, rows...)[at], columns[at].DatabaseTypeName())

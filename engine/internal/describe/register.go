@@ -175,6 +175,10 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case register.OverlayKind:
 		return r.Say("the description of the calendar was updated; working days and hours stay the same"), nil
+	case register.TitleKind:
+		return describeAs(ch, func(_ string, _, title *i18n.Text) string {
+			return r.Say("the district's title") + ": " + title.In(r.Lang)
+		})
 	case register.ScheduleKind:
 		return describeAs(ch, r.schedule)
 	case register.OmissionKind:

@@ -1,7 +1,6 @@
 package kv
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -130,18 +129,4 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 		items[i].IsErasure = t.holds != Nobody && t.holds != CaseByPrefix
 	}
 	return s.PutItems(ctx, district, items)
-}
-
-// Changed returns those of items for [Write] that differ from what a district has stored.
-func Changed(ctx context.Context, s store.Items, district string, items ...store.Item) (changed []store.Item, err error) {
-	for _, item := range items {
-		old, err := Table{kind: item.Kind}.Bytes(ctx, s, district, item.Name)
-		if err != nil {
-			return nil, err
-		}
-		if !bytes.Equal(old, item.Value) {
-			changed = append(changed, item)
-		}
-	}
-	return changed, nil
 }

@@ -4,12 +4,12 @@ package kv
 
 // The tables that describe a district.
 var (
-	// Name holds each officer's display name and login under the officer's id, and the district's
-	// title under the empty name. The register commits to each name, so the engine erases a name
-	// only after the register has recorded the erasure.
+	// Name holds each officer's display name and login under the officer's id. The register commits to each
+	// name, so the engine erases a name only after the register has recorded the erasure. Releases before 0.3.0
+	// stored the district's title under the empty name. It is read only while the register has no title.
 	Name = declare("name", UnnamedToAudit, ErasedByOwner)
-	// Lineage holds the title of a district that no other district continues, under the empty name. It lets the
-	// engine list all lineages without reading their registers.
+	// Lineage holds the title of a district that no other district continues, under the empty name. Only releases
+	// before 0.3.0 wrote it, and it is read only while the register has no title.
 	Lineage = declare("ward", ToBackup, Nobody)
 	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
 	// name. An audit compares it with the register, so an outline with other content needs a new table.

@@ -29,11 +29,12 @@ const (
 	OmissionKind     = "omission"      // a scheduled file was not recorded, or not all of it; the key is its id
 	ScheduleKind     = "schedule"      // changes were scheduled for a date, or are no longer scheduled
 	OverlayKind      = "overlay"       // a file describes the calendar in force in another way
+	TitleKind        = "title"         // the district got the title in the body
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind, TitleKind:
 		return true
 	}
 	return false
@@ -89,7 +90,7 @@ type Omission struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Reminder, Credential, Webhook, Omission or Schedule, or an empty struct for an approval.
+// List, Erasure, Reminder, Credential, Webhook, Omission, Schedule or title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}

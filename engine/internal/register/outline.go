@@ -17,6 +17,8 @@ import (
 // would take seconds to read, and too much memory to keep. It must not be changed.
 type Outline struct {
 	District string `json:"district"`
+	// Title is [State.Title].
+	Title i18n.Text `json:"title,omitzero"`
 	// Position is that of the last record. Began and ChangedAt are the instants of the first, and of the last
 	// that is more than evidence.
 	Position  int64     `json:"position"`
@@ -70,7 +72,7 @@ type Run struct {
 func (s *State) Outline() *Outline {
 	t, org := s.Timeline, s.Timeline.Latest()
 	o := &Outline{
-		District: s.District, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
+		District: s.District, Title: s.Title, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
 		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Province: org.Province(), OnlyOversees: org.OnlyOversees(),
 		HasLeft: s.HasLeft(), HasLists: s.evidence != nil, Overseers: Overseers(org), Bound: boundDistricts(t.Facts()),
 	}

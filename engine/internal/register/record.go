@@ -53,6 +53,9 @@ type Record struct {
 	// Overlay is set in a calendar record, unless release 0.2.0 or an earlier one recorded it. It says in JSON which
 	// part of the calendar is the district's own, so that the district's file can be rebuilt.
 	Overlay string
+	// Title is the district's first title in JSON. It is set in the first record, unless release 0.2.0 or an earlier
+	// one recorded it. Later titles have records of TitleKind.
+	Title string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -75,6 +78,7 @@ const (
 	tagVirtual
 	tagReachesFinishedWork
 	tagOverlay
+	tagTitle
 )
 
 // seal sets Bytes and Hash from the other fields.
@@ -97,6 +101,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Bool(tagVirtual, r.Virtual)
 	w.Bool(tagReachesFinishedWork, r.ReachesFinishedWork)
 	w.Text(tagOverlay, r.Overlay)
+	w.Text(tagTitle, r.Title)
 	return w.Bytes()
 }
 
@@ -119,6 +124,7 @@ func Decode(b []byte) (Record, error) {
 	}
 	rec.ReachesFinishedWork = r.Bool(tagReachesFinishedWork)
 	rec.Overlay = r.Text(tagOverlay)
+	rec.Title = r.Text(tagTitle)
 	return rec, r.Done()
 }
 

@@ -34,6 +34,9 @@ type State struct {
 	ChangedHash [32]byte
 	// Revision is the highest that a file of the district has had, or 0.
 	Revision int
+	// Title is the district's latest title, or its id if its file gives none. It is zero if the file was last loaded by
+	// release 0.2.0 or an earlier one.
+	Title i18n.Text
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
@@ -122,6 +125,9 @@ func (s *State) fold(records []Record) error {
 		r := &records[i]
 		encoded = r.encode(encoded[:0])
 		reason := s.checkRecord(r, encoded)
+		if reason.IsZero() && r.Title != "" {
+			reason = s.setTitle(r.Title)
+		}
 		if reason.IsZero() {
 			switch r.Kind {
 			case CalendarKind:
@@ -130,6 +136,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addFramework(r)
 			case NamesKind:
 				reason = s.addNames(r)
+			case TitleKind:
+				reason = s.setTitle(r.Body)
 			case EpochKind:
 				reason = s.addEpoch(r)
 			case ApprovalKind:

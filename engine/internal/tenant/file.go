@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -39,8 +40,9 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 	if err := r.checkNamesAreRecorded(ctx, state, f.People()); err != nil {
 		return nil, 0, err
 	}
-	if names.District.String() != district {
-		f.Title = names.District
+	title := cmp.Or(state.Title, names.District) // the latter may come from an outline, which is not sealed
+	if title.String() != district {
+		f.Title = title
 	}
 	f.Base = fileBase(state, f.Title)
 	return f, state.Position, nil

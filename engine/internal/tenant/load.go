@@ -3,7 +3,6 @@ package tenant
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -126,7 +125,7 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 			return l, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), r.saveTitle(ctx, f.File)); err != nil {
+	if err := orgs.redirectOthers(f.File, f.opts.By); err != nil {
 		return l, err
 	}
 	withdrawn, withdrawnErr := r.withdrawalWarnings(ctx, f.DistrictFile, f.before)
@@ -142,6 +141,8 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 // The calendar, the indicators and the author are those of checked.
 func (r *Registry) recordFile(ctx context.Context, f *organisation.File, checked *checkedFile, position int64) (registerUpdate, error) {
 	by := checked.opts.By
+	defer r.titles.Clear()
+	defer r.names.Delete(f.District)
 	return r.AppendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
 		if err := checkIsCurrent(f, position, s); err != nil {
 			return nil, err
@@ -149,6 +150,12 @@ func (r *Registry) recordFile(ctx context.Context, f *organisation.File, checked
 		records, err := s.RecordsForFile(f, checked.calendar, checked.framework, by, now)
 		if err != nil {
 			return nil, err
+		}
+		if f.District == checked.District { // a continued district keeps its own title
+			records, err = s.WithTitle(records, f.Title, by, now)
+			if err != nil {
+				return nil, err
+			}
 		}
 		records, err = s.WithOverlay(records, jsonOf(checked.overlay), by, now)
 		if err != nil || s.Position > 0 {

@@ -36,16 +36,20 @@ func (r *Registry) DisplayNames(ctx context.Context, district string) (*describe
 	if err != nil {
 		return nil, Wrap(err)
 	}
-	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
+	title, err := r.recordedTitle(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	n := &cachedNames{describe.Names{District: cmp.Or(title, i18n.Verbatim(district)), Officers: map[string]organisation.Person{}}, now}
 	n.Histories = map[string]register.NameHistory{}
 	for _, item := range items {
-		if item.Name == "" {
-			n.District, err = kv.Decode[i18n.Text](item)
-		} else {
+		if item.Name != "" {
 			var name register.Name
 			name, err = kv.Decode[register.Name](item)
 			n.Officers[item.Name] = name.Person
 			n.Histories[item.Name] = name.History()
+		} else if title.IsZero() {
+			n.District, err = kv.Decode[i18n.Text](item)
 		}
 		if err != nil {
 			return nil, Wrap(err)
@@ -187,15 +191,6 @@ func (r *Registry) nameChanges(
 		}
 	}
 	return changes, items, nil
-}
-
-// replaceItems is putNames for only those items that differ from what is stored.
-func (r *Registry) replaceItems(ctx context.Context, district string, items ...store.Item) error {
-	changed, err := kv.Changed(ctx, r.Store, district, items...)
-	if err != nil {
-		return Wrap(err)
-	}
-	return r.putNames(ctx, district, changed)
 }
 
 // putNames writes items of a district, and drops the district's cached names.

@@ -58,7 +58,11 @@ func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string)
 	if district != f.District {
 		file = f.ForContinued(district, before.Timeline.Latest())
 	}
-	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, calendar.Later(calendar.Later(now, VirtualEpoch), before.At))
+	now = calendar.Later(calendar.Later(now, VirtualEpoch), before.At)
+	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, now)
+	if err == nil && district == f.District {
+		records, err = before.WithTitle(records, f.Title, f.opts.By, now)
+	}
 	if err != nil {
 		return before, after, records, Wrap(err)
 	}

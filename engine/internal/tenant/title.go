@@ -1,7 +1,6 @@
 package tenant
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -9,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // DistrictTitle returns the title of a district for a message, or its id if the title cannot be read.
@@ -20,23 +18,29 @@ func (r *Registry) DistrictTitle(ctx context.Context, district string) i18n.Text
 	return i18n.Verbatim(district)
 }
 
-// Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads no
-// register, so it is quick however many districts there are. A district that another engine has loaded shows within
+// Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads
+// outlines, so it is quick however many districts there are. A district that another engine has loaded shows within
 // ten seconds. The result is shared and must not be changed.
 func (r *Registry) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := r.Node.LocalNow()
 	if cached, ok := r.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
 		return cached.byDistrict, nil
 	}
-	items, err := r.Items(ctx, kv.Lineage, "")
-	if _, err := node.Missing(err); err != nil {
-		return nil, Wrap(err)
+	outlines, err := r.present().AnsweringOutlines(ctx)
+	if err != nil && (len(outlines) == 0 || ctx.Err() != nil) { // one damaged register must not keep everybody out
+		return nil, err
 	}
-	titles := make(map[string]i18n.Text, len(items))
-	for _, item := range items {
-		if titles[item.District], err = kv.Decode[i18n.Text](item); err != nil {
-			return nil, Wrap(err)
+	titles := make(map[string]i18n.Text, len(outlines))
+	unrecorded := map[string]bool{}
+	for _, o := range outlines {
+		titles[o.District] = o.Title
+		if o.Title.IsZero() {
+			titles[o.District] = i18n.Verbatim(o.District)
+			unrecorded[o.District] = true
 		}
+	}
+	if err := r.addOldTitles(ctx, titles, unrecorded); err != nil {
+		return nil, Wrap(err)
 	}
 	r.lastTitles.remember(titles)
 	r.titles.Put(struct{}{}, cachedTitles{titles, now})
@@ -67,23 +71,47 @@ func (r *Registry) LastTitle(district string) i18n.Text {
 	return r.lastTitles.recall(district)
 }
 
-// saveTitle stores the title that a file gives its district, and lists the district in [kv.Lineage] in place of
-// those that it continues.
-func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
-	name := kv.Name.Deletion("")
-	if !f.Title.IsZero() {
-		name = kv.Name.JSON("", f.Title)
+// addOldTitles adds to titles those that a release before 0.3.0 stored for some districts.
+func (r *Registry) addOldTitles(ctx context.Context, titles map[string]i18n.Text, districts map[string]bool) error {
+	if len(districts) == 0 {
+		return nil
 	}
-	defer r.titles.Clear()
-	if err := r.replaceItems(ctx, f.District, name, kv.Lineage.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District)))); err != nil {
+	items, err := r.Items(ctx, kv.Lineage, "")
+	if _, err := node.Missing(err); err != nil {
 		return err
 	}
-	for _, continued := range f.Continues {
-		if err := r.replaceItems(ctx, continued, kv.Lineage.Deletion("")); err != nil {
+	for _, item := range items {
+		if !districts[item.District] {
+			continue
+		}
+		titles[item.District], err = kv.Decode[i18n.Text](item)
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// recordedTitle returns the latest title in a district's register, or zero if there is none.
+func (r *Registry) recordedTitle(ctx context.Context, district string) (i18n.Text, error) {
+	present := r.present()
+	found, err := present.Store.Districts(ctx, district)
+	if err != nil {
+		return i18n.Text{}, Wrap(err)
+	}
+	outlines, err := present.Outlines(ctx, found)
+	if len(outlines) == 0 {
+		return i18n.Text{}, err
+	}
+	return outlines[0].Title, nil
+}
+
+// present returns the registry from which titles are read. Queries about the past show today's titles too.
+func (r *Registry) present() *Registry {
+	if r.Present != nil {
+		return r.Present
+	}
+	return r
 }
 
 // cachedTitles are the titles of all lineages, and when they were read.

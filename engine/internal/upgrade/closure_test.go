@@ -23,7 +23,7 @@ func TestOnlyAClosureAfterTheUpgradeReachesAnEndedCase(t *testing.T) {
 
 	must(t, in.eng.Advance(t.Context(), november(20, 9)))
 	must(t, in.eng.RunOnce(t.Context()))
-	in.close(t, "2026-11-19", 2) // the first load also records the present indicators
+	in.close(t, "2026-11-19", 3) // the first load also records the present indicators and the title
 	c := in.read(t, "ended-late")
 	equal(t, "the last entry after closures that do not reach the case", c.Seq, old.Seq)
 	equal(t, "its clock", timeLimitOf(c.Clocks[0]), timeLimit{Due: new(november(9, 17)), First: new(november(9, 17)), Overdue: true})
