@@ -87,7 +87,7 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 	return append(found, slices.DeleteFunc(alike, func(f foundCase) bool { return slices.Contains(found, f) })...), err
 }
 
-// usesKeys reports whether any case in the lineage of a district has a key.
+// usesKeys reports whether anybody has tried to open a case with a key in the lineage of a district.
 func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
 	logs, err := e.registry.LineageLogs(ctx, district)
 	for _, log := range logs {
@@ -98,10 +98,11 @@ func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
 	return false, err
 }
 
-// rememberKeys makes usesKeys true for a district.
+// rememberKeys makes usesKeys true for a district. It must precede the opening, because the audit fails if a case
+// has a key and its district lacks the item.
 func (e *Engine) rememberKeys(ctx context.Context, district string) error {
-	if hasKeys, err := e.usesKeys(ctx, district); err != nil || hasKeys {
-		return err
+	if hasKeys, err := kv.Keys.Has(ctx, e.store, district, ""); err != nil || hasKeys {
+		return tenant.Wrap(err)
 	}
 	return tenant.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }

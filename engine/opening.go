@@ -78,6 +78,11 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err := q.chooseVersion(ctx, r); err != nil {
 		return Result{}, err
 	}
+	if r.newCase.Key != "" {
+		if err := q.rememberKeys(ctx, district); err != nil {
+			return Result{}, err
+		}
+	}
 	execute := q.execute
 	if o.Received != "" {
 		execute = q.openReceivedEarlier
@@ -87,11 +92,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		return result, err
 	}
 	result.opening = r
-	if r.newCase.Key != "" {
-		// if this is interrupted, a retry completes it
-		err = q.rememberKeys(ctx, district)
-	}
-	return result, err
+	return result, nil
 }
 
 // beginOpening checks the right to open a case in the client's district, makes the request that of an opening there,

@@ -39,7 +39,7 @@ var (
 	// Voided holds the time at which a case was recently voided, under the id of the case. It saves the
 	// check for duplicates from reading every case of a common name.
 	Voided = declare("voided", ToBackup, Nobody)
-	// Keys has one item, under the empty name, if any case of the district was opened with a key.
+	// Keys has one item, under the empty name, which is written before the district opens a case with a key.
 	Keys = declare("keys", ToBackup, Nobody)
 	// Tree holds the hashes of each complete block of the district log, under the index of the block.
 	// Its items are a cache: they can be deleted at any time, and an audit reads none of them.

@@ -125,6 +125,7 @@ func (ca *caseAudit) note() {
 	ca.inCases.count += ca.read.count
 	ca.inCases.sum += ca.read.sum
 	ca.noteInstant(ca.entries[len(ca.entries)-1].At)
+	ca.noteKey()
 	ca.noteFigures()
 	ca.notePrivate()
 	if !ca.isHidden() {

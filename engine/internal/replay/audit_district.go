@@ -37,6 +37,7 @@ type districtScope struct {
 	inCases    entrySet                  // the entries of the cases audited so far
 	summarised Summarised
 	listed     int64 // cases that have a summary
+	hasKeys    bool  // a case calls for the item of kv.Keys
 	figures    view.AuditFigures
 	// The cases with a document whose file is gone, and those whose wording stayed in another database.
 	withoutFiles, reworded tally
