@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -268,10 +269,8 @@ func (x *act) write(ctx context.Context) error {
 			return tenant.WrapFileError(err)
 		}
 	}
-	for _, r := range x.rollouts {
-		if err := r.recordWithdrawal(ctx); err != nil {
-			return err
-		}
+	if err := x.recordWithdrawals(ctx); err != nil {
+		return err
 	}
 	var (
 		group errgroup.Group
@@ -405,4 +404,39 @@ func (x *act) subjectText() i18n.Text {
 		return i18n.T("«%v»", r.subject.Title)
 	}
 	return i18n.T("version %d of «%v»", r.Version, r.subject.Title)
+}
+
+// recordWithdrawals records in every district the bars that the act puts on versions, or lifts.
+func (x *act) recordWithdrawals(ctx context.Context) error {
+	var changes []register.Withdrawal
+	for _, r := range x.rollouts {
+		changes = append(changes, r.withdrawals()...)
+	}
+	if len(changes) == 0 {
+		return nil
+	}
+	logs, err := x.Registry.Node.Logs(ctx)
+	if err != nil {
+		return tenant.Wrap(err)
+	}
+	outlines, err := x.Registry.Outlines(ctx, logs)
+	if err != nil {
+		return err
+	}
+	if err := x.Registry.IndexWithdrawals(ctx, changes); err != nil {
+		return err
+	}
+	for _, o := range outlines {
+		if o.HasLeft {
+			continue
+		}
+		by, err := x.AuthorIn(ctx, o.District)
+		if err != nil {
+			return err
+		}
+		if err := x.Registry.RecordWithdrawals(ctx, o.District, by, changes); err != nil {
+			return err
+		}
+	}
+	return nil
 }

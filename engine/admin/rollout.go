@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errs"
-	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -275,25 +275,29 @@ func (r *rollout) isInForce(t *target) bool {
 	return t.From != 0 && r.covers(t.From)
 }
 
-// recordWithdrawal bars a version that is withdrawn from all districts. Adopting the version for all districts, or
-// cancelling its withdrawal, lifts the bar.
-func (r *rollout) recordWithdrawal(ctx context.Context) error {
+// withdrawals returns the bars that the call puts on versions, or lifts. Withdrawing a version from all districts
+// bars it. Adopting the version for all districts, or cancelling its withdrawal, lifts the bar.
+func (r *rollout) withdrawals() (changes []register.Withdrawal) {
 	if !r.isForAll || r.Version == 0 || len(r.targets) == 0 && !r.isAmended && !r.Withdraw {
 		return nil
 	}
 	for version := cmp.Or(r.lowest, r.Version); version <= r.Version; version++ {
-		var err error
-		switch name := tenant.WithdrawalName(r.Procedure, version); {
-		case r.Withdraw:
-			err = kv.Withdrawal.PutBytes(ctx, r.Registry.Store, kv.WholeStore, name, []byte{1})
-		case r.withdrawn[name] && (r.Cancel || version == r.Version):
-			err = kv.Withdrawal.Delete(ctx, r.Registry.Store, kv.WholeStore, name)
-		}
-		if err != nil {
-			return tenant.Wrap(err)
+		lifts := r.isBarredAnywhere(version) && (r.Cancel || version == r.Version)
+		if r.Withdraw || lifts {
+			changes = append(changes, register.Withdrawal{Procedure: r.Procedure, Version: version, IsLifted: !r.Withdraw})
 		}
 	}
-	return nil
+	return changes
+}
+
+// isBarredAnywhere reports whether a version is barred, or a district still says so because the lifting was interrupted.
+func (r *rollout) isBarredAnywhere(version int) bool {
+	bars := func(w register.Withdrawal) bool {
+		return w.Procedure == r.Procedure && w.Version == version && !w.IsLifted
+	}
+	return r.withdrawn.Has(r.Procedure, version) || slices.ContainsFunc(r.targets, func(t *target) bool {
+		return slices.ContainsFunc(t.state.Withdrawals(), bars)
+	})
 }
 
 // version returns a published version of the procedure. The subject counts as published.

@@ -179,6 +179,13 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, func(_ string, _, title *i18n.Text) string {
 			return r.Say("the district's title") + ": " + title.In(r.Lang)
 		})
+	case register.WithdrawalKind:
+		return describeAs(ch, func(_ string, _, w *register.Withdrawal) string {
+			if w.IsLifted {
+				return r.Say("version %d of «%s» may be used again", w.Version, w.Procedure)
+			}
+			return r.Say("version %d of «%s» is withdrawn from all districts", w.Version, w.Procedure)
+		})
 	case register.ScheduleKind:
 		return describeAs(ch, r.schedule)
 	case register.OmissionKind:

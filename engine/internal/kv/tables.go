@@ -115,8 +115,8 @@ var (
 	// Probe briefly holds an item, under the empty name, by which a node finds out whether the database takes writes.
 	// To test the machine of one district, the item is kept under that district.
 	Probe = declare("probe", Never, Nobody)
-	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all districts. No
-	// register can record that for a district which never had the version.
+	// Withdrawal has an item NAME@VERSION for each procedure version that has been withdrawn from all districts. It
+	// tells a load whether to consult the registers, which decide. Releases before 0.3.0 stored only the item.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
 	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
 	Pause = declare("pause", Never, Nobody)

@@ -173,6 +173,9 @@ func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 		return journal.Differs("key", r.Key, e.ID)
 	}
 	s.epochs = append(slices.Clip(s.epochs), e)
+	if e.Cause == Joined {
+		s.withdrawals = nil // they concern the catalogue of the other database
+	}
 	return reason
 }
 

@@ -30,11 +30,12 @@ const (
 	ScheduleKind     = "schedule"      // changes were scheduled for a date, or are no longer scheduled
 	OverlayKind      = "overlay"       // a file describes the calendar in force in another way
 	TitleKind        = "title"         // the district got the title in the body
+	WithdrawalKind   = "withdrawal"    // a version of a procedure was withdrawn from all districts, or that was lifted
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind, TitleKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind, TitleKind, WithdrawalKind:
 		return true
 	}
 	return false
@@ -90,7 +91,7 @@ type Omission struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Reminder, Credential, Webhook, Omission, Schedule or title, or an empty struct for an approval.
+// List, Erasure, Reminder, Credential, Webhook, Omission, Schedule, Withdrawal or title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}

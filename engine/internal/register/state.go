@@ -42,6 +42,9 @@ type State struct {
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
 	// and the first record will say so.
 	Virtual bool
+	// SealsWithdrawals reports that every [Withdrawal] since the district began has a record. It is false for a
+	// district that release 0.2.0 or an earlier one created.
+	SealsWithdrawals bool
 	// Parser, if set, reads the calendars and frameworks of this state and of those that follow it.
 	Parser Parser
 
@@ -54,6 +57,7 @@ type State struct {
 	names      Names               // in force
 	namings    map[string][]naming // by officer, in the order of their records
 
+	withdrawals      []Withdrawal
 	schedule         Schedule
 	overlay          string // of the latest calendar
 	headBeforeEpochs [32]byte
@@ -138,6 +142,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addNames(r)
 			case TitleKind:
 				reason = s.setTitle(r.Body)
+			case WithdrawalKind:
+				reason = s.addWithdrawal(r)
 			case EpochKind:
 				reason = s.addEpoch(r)
 			case ApprovalKind:
@@ -162,6 +168,7 @@ func (s *State) fold(records []Record) error {
 		}
 		if r.Position == 1 {
 			s.Virtual = r.Virtual
+			s.SealsWithdrawals = r.Title != "" // both began with release 0.3.0
 		}
 		s.Position = r.Position
 		s.At = r.At

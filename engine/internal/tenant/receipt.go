@@ -16,7 +16,7 @@ import (
 // If that version was withdrawn as faulty, or the district ran none, it is the next one. If that one applies only
 // from a later date, any other that the district has run is preferred, an earlier one first.
 func (r *Registry) VersionAt(ctx context.Context, state *register.State, name string, receipt time.Time) (*procedure.Machine, error) {
-	barred, err := r.Withdrawals(ctx)
+	barred, err := r.foldWithdrawals(ctx, state.Withdrawals(), state.SealsWithdrawals)
 	if err != nil {
 		return nil, err
 	}

@@ -106,7 +106,7 @@ func (r *Registry) recordedTitle(ctx context.Context, district string) (i18n.Tex
 	return outlines[0].Title, nil
 }
 
-// present returns the registry from which titles are read. Queries about the past show today's titles too.
+// present returns the registry from which titles and withdrawals are read. Queries about the past show today's.
 func (r *Registry) present() *Registry {
 	if r.Present != nil {
 		return r.Present

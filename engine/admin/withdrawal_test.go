@@ -1,0 +1,28 @@
+package admin_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+)
+
+func TestItemsNeitherPlantNorHideAWithdrawal(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(admin.Adoption{Version: 3, Withdraw: true})
+	Must(t, kv.Withdrawal.Delete(t.Context(), p.Store, kv.WholeStore, "letter@3"))
+	Must(t, kv.Withdrawal.PutBytes(t.Context(), p.Store, kv.WholeStore, "letter@2", []byte{1}))
+
+	shown := render.Text(p.coverage(), i18n.EN)
+	wantText(t, shown, "Withdrawn: Letter, version 3")
+	if strings.Contains(shown, "Withdrawn: Letter, version 2") {
+		t.Errorf("the planted withdrawal is shown:\n%s", shown)
+	}
+	p.adopt(admin.Adoption{})
+	p.expect("a2 b2 c2")
+	p.CheckAudit()
+}
