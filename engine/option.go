@@ -256,10 +256,28 @@ func (r *request) questionsIn(d *describe.Case) []casefile.Question {
 // openQuestions returns the findings of a case that wait for an answer.
 func openQuestions(d *describe.Case) (list []casefile.Question) {
 	found := d.Found()
-	for _, i := range finding.Unanswered(found, finding.AnswerEntries(d.History)) {
-		list = append(list, questionOf(&found[i]))
+	standing := finding.AnswerEntries(d.History)
+	returned := answersToRewrite(d.History)
+	for i := range found {
+		if !finding.IsAnswered(found, i, standing) || finding.IsAnswered(found, i, returned) {
+			list = append(list, questionOf(&found[i]))
+		}
 	}
 	return list
+}
+
+// answersToRewrite returns the answers that a leader has returned since the last answer in a case. Their authors may
+// answer again, even if another party's answer stands.
+func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
+	for i := range h.Entries {
+		switch e := &h.Entries[i]; e.Kind {
+		case casefile.Answered:
+			returned = nil
+		case casefile.AnswerReturned:
+			returned = append(returned, h.Entries[e.Answer-1].Entry)
+		}
+	}
+	return returned
 }
 
 // mayAnswer returns a test of whether person, who acts for whom, may answer a question. The

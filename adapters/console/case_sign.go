@@ -39,7 +39,7 @@ func itemNote(c *view.CaseDetail) *findingNote {
 	note := &all[0]
 	note.Also = all[1:]
 	note.Answers = item.Answers
-	note.AwaitedFrom = strings.Join(item.Asked, "; ")
+	note.AwaitedFrom = strings.Join(item.Respondents, "; ")
 	for _, message := range item.Further {
 		note.Further = append(note.Further, sentence(message))
 	}

@@ -17,7 +17,7 @@ func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 	for _, message := range item.Further {
 		p.Line("%s%s %s", indent, p.Say("besides:"), message)
 	}
-	p.writeAnswers(item.Answers, item.Asked, indent, at)
+	p.writeAnswers(item.Answers, item.Respondents, indent, at)
 }
 
 // writeAnswers writes the explanations that were given, and the names of those who still owe one.

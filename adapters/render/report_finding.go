@@ -41,7 +41,7 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 	}
 	if hidden := len(d.Findings) - len(shown); hidden > 0 {
 		p.isAbridged = true
-		p.Line("\n  %s", p.Say("%d more {awaits|await} the unit's answer", hidden))
+		p.Line("\n  %s", p.Say("%d more {awaits|await} the unit's answer, for which it has three working days", hidden))
 	}
 }
 
@@ -50,16 +50,20 @@ func (p *reportPrinter) indicator(found []view.CaseFinding, at calendar.Zone) {
 	slices.SortStableFunc(found, func(a, b view.CaseFinding) int { return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds) })
 	first := &found[0]
 	p.Line("\n  %s: %s (%d, %s)", first.Family.Title().In(p.Lang), first.Title, len(found), severityTexts[first.Severity].In(p.Lang))
-	for _, f := range firstN(found, p.Top) {
+	shown := found
+	if !p.All {
+		shown = firstN(found, p.Top)
+	}
+	for _, f := range shown {
 		p.Line("    %s", f.Message)
 		p.Line("      %s %s, %s; %s%s", p.Say("case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(&f))
-		awaited := f.Asked
+		awaited := f.Respondents
 		if f.IsAnswered {
 			awaited = nil
 		}
 		p.writeAnswers(f.Answers, awaited, "      ", at)
 	}
-	p.more(len(found) - p.Top)
+	p.more(len(found) - len(shown))
 }
 
 // findingNotes returns the remarks that follow the citations of a finding.

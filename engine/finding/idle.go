@@ -58,6 +58,9 @@ func (d idle) stalls(s *search) []stall {
 		}
 		if f, isLong := s.longSpan(x, l, allowedUntil, x.pauses()); isLong {
 			f.Condition = condition
+			if x.to == nil && s.Machine != nil {
+				f.Condition = i18n.T("%v. That is still so", condition)
+			}
 			stalls = append(stalls, stall{f, x.state})
 		}
 	}

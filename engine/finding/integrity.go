@@ -190,6 +190,9 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 	if ending := e.Machine.State(e.Before.State); ending != nil {
 		f.Steps = ending.Title
 	}
+	if e.At.Sub(e.Gap.From) < time.Hour {
+		f.Condition = i18n.T("%v. Hardly any time was lost; every reopening is listed, because the applicant may have been told that the case had ended", f.Condition)
+	}
 	if !s.Entries[e.TakesBack-1].ByOfficer() {
 		f.Condition = reopenedOnRequest
 		f.Parties = []Party{s.actor(e)}

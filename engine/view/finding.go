@@ -33,6 +33,8 @@ type Finding struct {
 	Asked          []string          `json:"asked"`           // the names of the parties that should explain it
 	Answers        []Entry           `json:"answers"`         // the entries that hold the parties' explanations, except those that a leader returned
 	IsAnswered     bool              `json:"answered"`        // whether it has an answer that was given under its present indicator
+	// Respondents is Asked as people read it: a unit is followed by the head who answers for it now.
+	Respondents []string `json:"respondents,omitempty"`
 }
 
 // Item groups all findings of a case into one item for review under the most serious finding. One
@@ -50,6 +52,8 @@ type Item struct {
 	Further []string `json:"further"`
 	Asked   []string `json:"asked"`   // the names of the parties that have yet to answer; empty once all have
 	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first
+	// Respondents is Asked as in [Finding].
+	Respondents []string `json:"respondents,omitempty"`
 }
 
 // ItemOf groups the findings of one case. It returns nil if there are none.
@@ -70,6 +74,7 @@ func ItemOf(findings []Finding) *Item {
 		item.Answers = append(item.Answers, f.Answers...)
 		if !f.IsAnswered {
 			item.Asked = appendNew(item.Asked, f.Asked...)
+			item.Respondents = appendNew(item.Respondents, f.Respondents...)
 		}
 		if f.asksMoreThan(first) {
 			item.Further = appendNew(item.Further, f.Message)

@@ -105,6 +105,7 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Severity = ind.Severity
 	doc.Message = f.Explain(ind, namer, d.Lang)
 	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
+	doc.Respondents = mapSlice(f.Answerable(), namer.respondent)
 	return doc
 }
 
@@ -143,6 +144,18 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 		return i18n.Verbatim(officer)
 	}
 	return i18n.T("%s (%s)", officer, title)
+}
+
+// respondent names a party and, if it is a unit, the head who answers for it now.
+func (n findingNamer) respondent(p finding.Party) string {
+	d := n.district
+	name := n.Party(p).In(d.Lang)
+	org := d.Organisation()
+	unit := org.Unit(org.CurrentUnit(p.Unit))
+	if p.Officer != "" || unit == nil || unit.Head == "" {
+		return name
+	}
+	return d.say("%s (head: %s)", name, d.officer(unit.Head))
 }
 
 // Timer returns the title of a clock or of the step's limit.
