@@ -53,6 +53,9 @@ type Child struct {
 	// replaced are the values that the child's ending replaced; one that was not set has only its name.
 	// It is never modified, so copies of a case share it.
 	replaced []Datum
+	// returned are the values that the parent had from this child when it last asked again under the same name. They count
+	// again if that is undone. The slice is shared too.
+	returned []Datum
 	// wait is the parent before it left the visit in which the child ended, or an unstarted case if it
 	// cannot return there. It is shared too, and not encoded; see ErrNeedsJournal.
 	wait *Case

@@ -132,6 +132,7 @@ func (c *codec) child(x *Child) {
 	c.boolean(21, &x.isReturnDeclined)
 	c.data(22, &x.withheld)
 	str(c, 23, &x.askers)
+	c.data(24, &x.returned)
 }
 
 func (c *codec) foldState(m *foldState) {

@@ -86,11 +86,16 @@ func (c *Case) restoreDatum(name string, from []Datum) {
 	}
 }
 
-// rememberReplaced notes the values that a child's ending is about to replace. Entries of rules
+// rememberReplaced notes the values that a child's ending or a new request is about to replace. Entries of rules
 // edition 1 name no entry of the child, and the cases that they fold to must keep their bytes.
 func (c *Case) rememberReplaced(e *Entry) {
 	if e.Kind == ChildEnded && e.Child.Seq > 0 && !e.isWithheld() {
 		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
+	}
+	for i := range e.ChildRequests {
+		if earlier := currentAmong(c.Children, e.ChildRequests[i].Name); earlier != nil && e.Rules >= 3 {
+			earlier.returned = c.valuesNamed(earlier.replaced)
+		}
 	}
 }
 
@@ -267,8 +272,12 @@ func (c *Case) passChildrenTo(before *Case, e *Entry) {
 		if was := &before.Children[i]; was.EndedSeq != ch.EndedSeq {
 			before.forgetEnding(was)
 			ch.replaced = before.valuesNamed(ch.replaced)
+			answer := c.Data
+			if ch.returned != nil && !c.IsCurrent(ch) {
+				answer = ch.returned
+			}
 			for _, d := range ch.replaced {
-				before.restoreDatum(d.Name, c.Data)
+				before.restoreDatum(d.Name, answer)
 			}
 		}
 		counts := ch.doubted == 0 && !ch.isReturnDeclined && isCurrentAmong(c.Children[:len(before.Children)], ch)
