@@ -48,6 +48,12 @@ type Case struct {
 	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
 	External      *ExternalCase   `json:"external"`          // the official system's details, if this is an external case; otherwise null
+	// ResultDue is the applicant's due date: the date on the receipt, as pauses and extensions have moved it. An apology
+	// does not move it. For a request to another office it is the request's own limit. It is null if no clock runs.
+	ResultDue *time.Time `json:"result_due"`
+	// ResultOverdue reports that ResultDue was missed. Texts for people call only such a case "overdue", and say "step
+	// late" if Overdue alone is set.
+	ResultOverdue bool `json:"result_overdue"`
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`

@@ -22,16 +22,6 @@ type DailyReport struct{ *externallist.DailyReport }
 // NewDailyReport returns the daily report of m.
 func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
 
-// Urgency classifies an external case by the last day on which it can be finished in time.
-type Urgency uint8
-
-// The urgencies, the most urgent first.
-const (
-	Overdue Urgency = iota
-	DueToday
-	DueTomorrow // to be finished on the next working day
-)
-
 // Worklist holds the external cases that one officer must finish. Officer is "" if the list names only a unit.
 // Dossiers that are doubted are in a worklist that names nobody.
 type Worklist struct {

@@ -12,26 +12,43 @@ import (
 // rưỡi", "còn 3 ngày làm việc", "trễ 2 ngày làm việc". Remaining time is rounded down, so that
 // nobody counts on time they do not have. While the office has been closed since due, it is "trễ từ 25/12".
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if now.Sub(due) > time.Minute && cal.Between(due, now) == 0 {
-		since := ShortDate(cal.DueDate(due))
-		if cal.DueDate(due) == cal.DateOf(now) {
-			since = i18n.Verbatim(cal.Local(due).Format("15:04"))
-		}
-		return i18n.T("late since %s", since)
+	if isClosedSince(cal, due, now) {
+		return i18n.T("late since %s", describeMoment(cal, due, now))
 	}
 	if due.Before(now) {
 		return describeDelay(cal, due, now)
 	}
-	open := cal.Between(now, due)
-	left := describeHours(open)
-	if last := cal.DueDate(due); last != cal.DateOf(now) {
-		if n := openDays(cal, now, cal.Midnight(last)); n > 0 && open >= min(workday, cal.Between(cal.Midnight(last), cal.Midnight(last+1))) {
-			left = describeDays(n)
-		} else { // on the same day, hours need no label
-			left = i18n.T("%s of work", left)
-		}
+	left := describeHours(cal.Between(now, due))
+	if n := daysLeft(cal, due, now); n > 0 {
+		left = describeDays(n)
+	} else if cal.DueDate(due) != cal.DateOf(now) { // on the same day, hours need no label
+		left = i18n.T("%s of work", left)
 	}
 	return i18n.T("%s left", left)
+}
+
+// isClosedSince reports whether due has passed and the office has not been open since.
+func isClosedSince(cal *calendar.Calendar, due, now time.Time) bool {
+	return now.Sub(due) > time.Minute && cal.Between(due, now) == 0
+}
+
+// describeMoment gives the time of day of a due time that is today, and the date of any other.
+func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	if cal.DueDate(due) == cal.DateOf(now) {
+		return i18n.Verbatim(cal.Local(due).Format("15:04"))
+	}
+	return ShortDate(cal.DueDate(due))
+}
+
+// daysLeft counts the working days after today, up to and including the due date. It returns 0 if less than a
+// workday remains, which is described in hours.
+func daysLeft(cal *calendar.Calendar, due, now time.Time) int {
+	last := cal.DueDate(due)
+	lastDay := cal.Between(cal.Midnight(last), cal.Midnight(last+1))
+	if last == cal.DateOf(now) || cal.Between(now, due) < min(workday, lastDay) {
+		return 0
+	}
+	return openDays(cal, now, cal.Midnight(last))
 }
 
 // TimeSaved describes how much working time a result came before or after due: "sớm 2 giờ",

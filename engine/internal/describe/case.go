@@ -125,11 +125,31 @@ func (c *Case) Summary() view.Case {
 	} else {
 		doc.StepTarget = timeOrNull(f.Visit.Target)
 	}
+	if k := ResultClock(f); k != nil {
+		doc.ResultDue = timeOrNull(k.Due)
+		doc.ResultOverdue = k.Expired
+	}
 	doc.Overdue = f.IsOverdue(c.Machine)
 	if doc.Overdue && c.History != nil {
 		doc.Inherited = c.Inherited(c.History)
 	}
 	return doc
+}
+
+// ResultClock returns the running clock that sets the applicant's due date, or nil. Of several it is the one that
+// started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
+func ResultClock(f *casefile.Case) *casefile.Timer {
+	var result *casefile.Timer
+	for i := range f.Clocks {
+		k := &f.Clocks[i]
+		if !k.Active {
+			continue
+		}
+		if result == nil || cmp.Or(k.FirstStarted.Compare(result.FirstStarted), CompareTimes(result.Due, k.Due)) < 0 {
+			result = k
+		}
+	}
+	return result
 }
 
 // Base returns the base of a command that is prepared from the case as it was read.

@@ -94,9 +94,11 @@ func (d *ExternalCase) Summary() view.Case {
 	default:
 		due := last.Due.Deadline(cal)
 		doc.Due, doc.BindingDue, doc.StepDue = new(due), new(due), new(due)
+		doc.ResultDue = new(due)
 		doc.DueText = d.formatDue(due)
 		if i, ok := slices.BinarySearchFunc(m.Overdue, doc.ID, func(o externallist.Owed, code string) int { return cmp.Compare(o.Code, code) }); ok {
 			doc.Overdue = true
+			doc.ResultOverdue = true
 			doc.External.Origin = view.NewDailyReport(m).Origin(m.Overdue[i]).In(d.Lang)
 		}
 	}

@@ -1,0 +1,136 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Urgency says how soon somebody must act on a case.
+type Urgency uint8
+
+// The urgencies, the most urgent first.
+const (
+	Overdue     Urgency = iota // the applicant's due date has passed
+	StepLate                   // an office has missed an internal limit, but the result is not overdue
+	DueToday                   // to be finished today
+	DueTomorrow                // to be finished on the next working day; only reports tell it from OnTime
+	OnTime                     // the next deadline is later
+	NoDeadline                 // the case has ended, or no time limit is running
+)
+
+// Standing is how a case stands against its time limits, in the words that every list uses.
+type Standing struct {
+	Urgency Urgency
+	// Headline is "Overdue by 2 days", "Step late by 3 hours" or "4 hours left", in working time. It is zero for a
+	// case that has ended.
+	Headline i18n.Text
+	// Due is "Result due 16/03". It is zero if the case has no ResultDue.
+	Due i18n.Text
+}
+
+// IsStepLate reports whether an office has missed an internal limit of a case whose result is not overdue.
+func (c *Case) IsStepLate() bool { return c.Overdue && !c.ResultOverdue }
+
+// Deadline returns the date that determines how urgent the case is at a given time, or the zero time. That is the
+// applicant's due date if the case is overdue, and otherwise the earliest date of its step and its clocks.
+func (c *Case) Deadline(now time.Time) time.Time {
+	if c.ResultOverdue {
+		return deref(c.ResultDue)
+	}
+	return c.DueAt(now)
+}
+
+// CompareUrgency orders cases as lists show them. Overdue cases come first, the longest overdue at the top. The
+// others follow by their earliest deadline, and those without one come last.
+func CompareUrgency(a, b *Case, now time.Time) int {
+	first, second := a.Deadline(now), b.Deadline(now)
+	switch {
+	case a.ResultOverdue && !b.ResultOverdue:
+		return -1
+	case b.ResultOverdue && !a.ResultOverdue:
+		return 1
+	case first.IsZero() || second.IsZero():
+		return second.Compare(first)
+	}
+	return first.Compare(second)
+}
+
+// Standing describes the case at the time of the response that contains it. cal is its district's calendar.
+func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
+	s := Standing{Urgency: NoDeadline, Due: c.describeResultDue(cal, now)}
+	deadline := c.Deadline(now)
+	hasPassed := !deadline.IsZero() && deadline.Before(now)
+	switch {
+	case c.Outcome != nil:
+	case c.ResultOverdue, c.External != nil && hasPassed:
+		s.Urgency = Overdue
+		s.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
+	case c.Suspended:
+		s.Headline = i18n.T("case::Suspended")
+	case c.Overdue && !deadline.IsZero():
+		s.Urgency = StepLate
+		s.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
+	case deadline.IsZero() && c.WaitsFor != nil:
+		s.Headline = i18n.T("Waiting")
+	case deadline.IsZero():
+		s.Headline = i18n.T("No due date")
+	case hasPassed: // the time of somebody outside the office has run out
+		s.Urgency = DueToday
+		s.Headline = i18n.T("Time is up")
+	default:
+		s.Urgency = OnTime
+		if cal.DueDate(deadline) == cal.DateOf(now) {
+			s.Urgency = DueToday
+		}
+		s.Headline = i18n.T("standing::%s left", describeRemainder(cal, deadline, now))
+	}
+	return s
+}
+
+// describeResultDue names the applicant's due date, with its year if that is not obvious.
+func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Text {
+	if c.ResultDue == nil {
+		return i18n.Text{}
+	}
+	day := cal.DueDate(*c.ResultDue)
+	today := cal.DateOf(now)
+	date := cal.Zone().Format(cal.Midnight(day), "{day}")
+	if day == today {
+		return i18n.T("Result due today, %s", date)
+	}
+	const halfYear = 182
+	if day > today+halfYear || day < today-halfYear {
+		date = cal.Zone().FormatDate(day)
+	}
+	return i18n.T("Result due %s%s", date, ProvisionalNote(c.External == nil && IsProvisional(cal, *c.ResultDue)))
+}
+
+// describeExcess says by how much working time a deadline was missed or, if none has passed, since when.
+func describeExcess(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	if isClosedSince(cal, due, now) {
+		return i18n.T("since %s", describeMoment(cal, due, now))
+	}
+	span := describeHours(cal.Between(due, now))
+	if n := daysLate(cal, due, now); n > 0 {
+		span = describeDaysBriefly(n)
+	}
+	return i18n.T("standing::by %s", span)
+}
+
+// describeRemainder describes the working time until a deadline.
+func describeRemainder(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	if n := daysLeft(cal, due, now); n > 0 {
+		return describeDaysBriefly(n)
+	}
+	return describeHours(cal.Between(now, due))
+}
+
+// describeDaysBriefly is describeDays for a narrow column.
+func describeDaysBriefly(n int) i18n.Text {
+	if n >= minDaysForMonths {
+		return describeDays(n)
+	}
+	return i18n.T("%d {day|days}", n)
+}
