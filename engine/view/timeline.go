@@ -7,6 +7,12 @@ import "time"
 // doing, and its colour shows whether the case was late. Handovers are vertical lines between lanes.
 // Package render draws it as SVG. Its fields refer to lanes by index.
 type Timeline struct {
+	// Heading says where the time was lost, or that none was.
+	Heading string
+	// Cause is nil unless time was lost.
+	Cause *TimelineCause
+	// Loops are the periods in which the case was passed back and forth, the earliest first. They do not overlap.
+	Loops []TimelineLoop
 	// Lanes are the units, in the order in which the case first reached them.
 	Lanes []TimelineLane
 	// Segments form the line, the earliest first. A segment that starts where the previous one
@@ -92,4 +98,17 @@ type TimelineFinding struct {
 	Cites  []int
 	// Lane has the mark. It is the lane of Entry, unless Entry only sent the case to the unit that the finding concerns.
 	Lane int
+}
+
+// TimelineCause says where a case lost its time.
+type TimelineCause struct {
+	Unit    string // the title of the responsible unit; empty if no unit of the district is responsible
+	Summary string // "Economy team: 3.5 days over"
+	Detail  string // "Used 5.5 days, allowed 2 days"
+}
+
+// TimelineLoop is a period in which the case was passed back and forth, from the first handover to the last.
+type TimelineLoop struct {
+	From, To time.Time
+	Returns  int
 }
