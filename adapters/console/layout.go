@@ -22,7 +22,6 @@ type layout struct {
 	Tabs             []navTab
 	Day, Clock       string
 	SearchText       string // the content of the search box
-	Scenario         *scenarioHint
 	Help             string // explains the page on the first visit
 	HelpURL          string // shows Help again; "" if the page has none
 	OtherLanguageURL string // this page in the other language
@@ -82,7 +81,7 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 // "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Scenario: req.currentHint(), Missing: render.Text(req.missing, req.lang),
+		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {
@@ -111,9 +110,7 @@ func (req *request) newLayout(title, tab string) layout {
 			q.Set("help", "")
 			l.HelpURL = buildURL(req.r.URL.Path, q)
 			q.Del("help")
-			if l.Scenario == nil {
-				l.Help = req.helpText(i, t.help)
-			}
+			l.Help = req.helpText(i, t.help)
 		}
 		switch {
 		case t.address == "/reception" && !req.canReceive(): // hidden

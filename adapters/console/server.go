@@ -45,7 +45,7 @@ type Config struct {
 	Alerts func(context.Context) []view.Alert
 	// Docs, if set, is the folder cmd/motcua/docs of motcua's source. Anybody can then read that documentation at /docs.
 	Docs fs.FS
-	// Demo enables the guided [Scenarios].
+	// Demo says that users have no passwords.
 	Demo bool
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
 	DemoClock DemoClock
@@ -124,11 +124,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))               // editor.go
 	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                      // editor_annex.go
 	mux.Handle("/editor/walk", s.handle((*request).runTrial))                        // editor_trial.go
-	if c.Demo {                                                                      // demo_scenario.go
-		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
-		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
-	}
-	if c.Docs != nil { // guide.go
+	if c.Docs != nil {                                                               // guide.go
 		mux.Handle("GET /docs", s.handlePublic((*request).showDocs))
 		mux.Handle("GET /docs/{name...}", s.handlePublic((*request).showDocs))
 	}

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"cmp"
-	"context"
 	"log/slog"
 	"net/http"
 	"net/netip"
@@ -61,16 +60,6 @@ type Config struct {
 	OpenID *OpenID
 	// Demo lets visitors from this machine sign in as any officer with one click.
 	Demo bool
-	// Scenarios, if set, returns the guided scenarios that the sign-in page of a demo
-	// offers.
-	Scenarios func(context.Context) ([]Scenario, error)
-}
-
-// Scenario is a guided tour of the demo, in which the visitor plays an officer.
-type Scenario struct {
-	District, Officer string
-	Title, Summary    i18n.Text
-	StartURL          string // its first page
 }
 
 type server struct {

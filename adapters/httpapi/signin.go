@@ -48,9 +48,8 @@ type signInPage struct {
 	Next           string // where to go after signing in
 	Provider       string // the label of the OpenID button
 	Districts      []districtChoice
-	Scenarios      []persona // in a demo
-	CanImpersonate bool      // the visitor can pick any officer
-	NeedsSetup     bool      // there is no district
+	CanImpersonate bool // the visitor can pick any officer
+	NeedsSetup     bool // there is no district
 
 	HasConsole  bool   // the guide and the public look-up are served
 	Invitation  string // the secret of the invitation
@@ -72,9 +71,8 @@ type unitChoice struct {
 	Officers []persona
 }
 
-// persona is an officer whom a demo visitor can play. Title, Summary and Next, the first
-// page, are set for a scenario.
-type persona struct{ District, ID, Name, Title, Summary, Next string }
+// persona is an officer whom a demo visitor can play.
+type persona struct{ ID, Name string }
 
 // homeURL returns the default target of the redirect after signing in.
 func (s *server) homeURL() string {
@@ -184,17 +182,6 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	}
 	if s.openID != nil {
 		page.Provider = cmp.Or(s.openID.Title.In(lang), "OpenID")
-	}
-	if s.canImpersonate(r) && s.Scenarios != nil {
-		scenarios, err := s.Scenarios(r.Context())
-		if err != nil {
-			return err
-		}
-		for _, sc := range scenarios {
-			page.Scenarios = append(page.Scenarios, persona{
-				District: sc.District, ID: sc.Officer, Title: sc.Title.In(lang), Summary: sc.Summary.In(lang), Next: sc.StartURL,
-			})
-		}
 	}
 	titles, err := s.engine.DistrictTitles(r.Context())
 	if err == nil && len(titles) == 0 && s.Pages != nil {

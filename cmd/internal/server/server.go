@@ -111,7 +111,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	api := httpapi.Config{
 		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
 		Hosts: settings.Hosts, Origins: settings.Origins, Language: settings.Language,
-		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
+		Stopping: ctx.Done(), Demo: settings.Demo,
 	}
 	if api.TrustedProxies, err = parseRanges(settings.TrustedProxies); err != nil {
 		return nil, err

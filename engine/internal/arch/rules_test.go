@@ -138,7 +138,7 @@ var bans = []ban{
 		in:   []string{"adapters/httpapi", "adapters/console"},
 		uses: []string{"engine.Engine.Operator", "access.Access.Operator"},
 		// The feed reads a log once for all who may follow it. The demo and a trial have no real cases.
-		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo_scenario.go", "adapters/console/editor_trial.go"},
+		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo.go", "adapters/console/editor_trial.go"},
 	},
 	{
 		rule: "no exported cell is a formula; write tables with render.CSV",
