@@ -150,7 +150,6 @@ func (req *request) showFollowUps() error {
 	for i := range page.Rows {
 		row := &page.Rows[i]
 		row.Findings = found.Cases[i].FollowUp
-		row.Inherited = "" // a finding says itself who is responsible
 	}
 	page.Heading = req.say("Unanswered findings in the units that you lead")
 	page.Total = len(page.Rows)
@@ -170,14 +169,8 @@ func (req *request) listCases(district string, q engine.Query) (view.Cases, erro
 
 // newListPage returns the rows of what listCases found, and the link to the next page.
 func (req *request) newListPage(district string, found *view.Cases) (page listPage) {
-	coversSeveral := district == "" && len(found.AsOf.Positions) > 1+len(req.home.Continues)
 	for i := range found.Cases {
-		c := &found.Cases[i]
-		row := req.newListRow(c)
-		if coversSeveral {
-			row.Duty += ", " + c.DistrictTitle
-		}
-		page.Rows = append(page.Rows, row)
+		page.Rows = append(page.Rows, req.newCaseRow(&found.Cases[i]))
 	}
 	if found.Next != nil {
 		params := req.r.URL.Query()
@@ -185,23 +178,4 @@ func (req *request) newListPage(district string, found *view.Cases) (page listPa
 		page.NextURL = buildURL(req.r.URL.Path, params)
 	}
 	return page
-}
-
-// newListRow returns the row of a case. Times follow the calendar of its own district.
-func (req *request) newListRow(c *view.ListedCase) caseRow {
-	row := req.newCaseRow(c)
-	if row.Duty = c.StateTitle; c.Holder != nil {
-		row.Duty += ", " + c.Holder.UnitTitle
-	}
-	if c.External != nil {
-		row.Duty = req.say("%s; according to the lists from %s", row.Duty, c.External.System)
-	}
-	if c.Settled != nil {
-		row.Left = c.Calendar.Zone().Format(*c.Settled, "{date}")
-	} else if due := c.DueAt(req.now); !due.IsZero() {
-		if row.Left = view.TimeLeft(c.Calendar, due, req.now).In(req.lang); due.Before(req.now) {
-			row.Class = "late"
-		}
-	}
-	return row
 }

@@ -54,26 +54,6 @@ type deskList struct {
 	cases                []*view.ListedCase // those of Rows
 }
 
-// caseRow is a case in a list.
-type caseRow struct {
-	URL, Number, Anchor    string
-	Applicant, Title, Duty string
-	Class                  string // late, today, later
-	Left, Due              string
-	Inherited              string // where the case became late, if not with its holder
-	Doubt                  string
-	Findings               []view.Finding // those that the user should follow up
-	Remark                 string         // what happened last, or what else the user should know
-	IsNew                  bool           // somebody else has acted since the user last saw the desk
-	Phone, Dial            string         // as it was entered, and the digits to call
-	Draft                  []documentLink // the files to read before signing
-	Move, Second           *moveButton    // the usual move, and what else is often done
-	ExtrasURL              string         // opens the optional inputs of Move
-	Form                   *moveForm
-	CheckboxValue          string // the case number and sequence, for a bulk action
-	System, SystemURL      string // set for a watched dossier
-}
-
 // waitGroup holds the cases that wait for the same thing.
 type waitGroup struct {
 	For   string

@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,20 +63,6 @@ func (b *deskBuilder) addRows(l *deskList) (err error) {
 // workRow returns the row of a case that needs the user.
 func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	r := b.newCaseRow(c)
-	r.Left = b.say("desk::no due date")
-	r.Class = "later"
-	if c.Outcome != nil {
-		r.Left = b.say("ended")
-		r.Duty = c.StateTitle
-	} else if due := c.DueAt(b.now); !due.IsZero() {
-		r.Left = view.TimeLeft(b.cal, due, b.now).In(b.lang)
-		r.Due = c.LongDue(b.cal, due, b.now).In(b.lang)
-		if c.IsLateAt(b.now) {
-			r.Class = "late"
-		} else if b.cal.DueDate(due) == b.cal.DateOf(b.now) {
-			r.Class = "today"
-		}
-	}
 	if c.For != nil {
 		r.Duty = b.say("For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
@@ -119,7 +104,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		}
 		r.Draft = append(r.Draft, documentLink{title, attachmentURL(c.Number, 0, view.EntryDocument{Document: ref})})
 	}
-	r.CheckboxValue = c.Number + " " + c.Base
+	r.Checkbox = &rowCheckbox{Value: c.Number + " " + c.Base}
 	b.addMove(&r, c)
 	if claim := findOption(c.Next, engine.Claim); claim != nil && claim.Possible {
 		r.Second = b.deskButton(c, claim)
@@ -157,29 +142,6 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 		r.Second.FormURL = ""
 		r.Second.Title = b.say("Called")
 		r.Second.Reason = b.say("Called the applicant")
-	}
-	return r
-}
-
-// newCaseRow returns the basic row of a case.
-func (req *request) newCaseRow(c *view.ListedCase) caseRow {
-	r := caseRow{
-		Doubt: c.Doubt,
-		URL:   caseURL(c.Number), Number: externallist.Number(c.Number), Anchor: c.Number,
-		Applicant: c.Applicant, Title: c.Heading(), Duty: deref(c.Duty), Inherited: view.Capitalise(deref(c.Inherited).Message),
-	}
-	if w := c.External; w != nil {
-		r.System = w.System
-		r.SystemURL = req.Systems[w.System]
-		r.Applicant = w.Applicant
-		r.Duty = c.StateTitle
-		r.Inherited = view.Capitalise(w.Origin)
-	}
-	if r.Applicant != "" {
-		r.Title = view.Uncapitalise(r.Title)
-	}
-	if req.isElsewhere(receivedFor(&c.Case)) {
-		r.Title += " (" + c.DistrictTitle + ")"
 	}
 	return r
 }

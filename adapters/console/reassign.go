@@ -62,11 +62,11 @@ func (req *request) reassign() error {
 	p.Caveat = doc.Caveat(req.lang)
 	p.IsDone = !r.DryRun
 	for i := range doc.Moved {
-		p.Moved = append(p.Moved, req.newListRow(&doc.Moved[i]))
+		p.Moved = append(p.Moved, req.newCaseRow(&doc.Moved[i]))
 	}
 	for i := range doc.Refused {
-		row := req.newListRow(&doc.Refused[i].ListedCase)
-		row.Remark = sentence(doc.Refused[i].Refusal.Reason)
+		row := req.newCaseRow(&doc.Refused[i].ListedCase)
+		row.Refusal = sentence(doc.Refused[i].Refusal.Reason)
 		p.Refused = append(p.Refused, row)
 	}
 	if r.DryRun && len(p.Moved) > 0 {

@@ -1,0 +1,116 @@
+package console
+
+import (
+	"cmp"
+
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseRow is a case in any list. Its columns are time, case, duty, holder and action.
+type caseRow struct {
+	Anchor   string
+	Checkbox *rowCheckbox // nil if the case cannot be selected
+
+	Left string // the time that is left, or by which a limit was missed
+	Tone string // the class that colours Left, or ""
+	Due  string // the applicant's due date
+
+	URL, Number      string
+	Applicant, Title string
+	Phone, Dial      string // as it was entered, and the digits to call
+
+	Duty     string
+	Tags     []rowTag
+	Draft    []documentLink // the files to read before signing
+	Findings []view.Finding // those that the user should follow up
+	Remark   string         // what happened last, or what else the user should know
+	IsNew    bool           // somebody else has acted since the user last saw the list
+	Doubt    string
+	Refusal  string // why an action on the case was refused
+
+	Holder     string
+	HolderNote string // the holder's unit, or how they came to hold the case
+	Cause      string // where the time was lost, if not with the holder
+
+	Move, Second      *moveButton // the usual move, and what else is often done
+	ExtrasURL         string      // opens the optional inputs of Move
+	Form              *moveForm   // is shown under the row, in place of its buttons
+	System, SystemURL string      // where an external case is handled
+}
+
+// rowTag is a short label beside the duty.
+type rowTag struct{ Text, Tone string }
+
+// rowCheckbox selects a case for a bulk action.
+type rowCheckbox struct {
+	Value     string // the case's number and base
+	Offers    string // what the bar may offer for the case, separated by spaces
+	IsChecked bool
+}
+
+// urgencyTones maps an urgency to the class that colours it.
+var urgencyTones = map[view.Urgency]string{view.Overdue: "danger", view.StepLate: "warning", view.DueToday: "warning"}
+
+// newCaseRow returns the row of a case, without a check box or an action. Times follow the calendar of the case's
+// own district.
+func (req *request) newCaseRow(c *view.ListedCase) caseRow {
+	cal := cmp.Or(c.Calendar, req.cal)
+	standing := c.Standing(cal, req.now)
+	row := caseRow{
+		Anchor:    c.Number,
+		Left:      standing.Headline.In(req.lang),
+		Tone:      urgencyTones[standing.Urgency],
+		Due:       standing.Due.In(req.lang),
+		URL:       caseURL(c.Number),
+		Number:    externallist.Number(c.Number),
+		Applicant: c.Applicant,
+		Title:     c.Heading(),
+		Duty:      cmp.Or(deref(c.Duty), c.StateTitle),
+		Doubt:     c.Doubt,
+	}
+	if c.Outcome != nil {
+		row.Left = view.Capitalise(req.say("ended"))
+	}
+	if c.Settled != nil && c.ResultDue == nil {
+		row.Due = req.say("Settled on %s", cal.Zone().Format(*c.Settled, "{date}"))
+	}
+	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
+	if c.Inherited != nil {
+		row.Cause = req.say("Time lost at %s", c.Inherited.UnitTitle)
+	}
+	if external := c.External; external != nil {
+		row.System = external.System
+		row.SystemURL = req.Systems[external.System]
+		row.Applicant = external.Applicant
+		row.Duty = c.StateTitle
+		row.Cause = view.Capitalise(external.Origin)
+	}
+	if req.isElsewhere(c.District) {
+		row.Title += " (" + c.DistrictTitle + ")"
+	}
+	return row
+}
+
+// describeRowHolder returns the two lines of the holder column.
+func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
+	h := c.Holder
+	if h == nil {
+		return "", ""
+	}
+	unit := cmp.Or(h.UnitTitle, h.Unit)
+	isUser := deref(h.Officer) == req.user.Officer && !req.isElsewhere(c.District)
+	switch {
+	case isUser && h.Returned:
+		return req.say("Me"), req.say("returned to me")
+	case isUser:
+		return req.say("Me"), ""
+	case h.Returned:
+		return h.OfficerLabel(), req.say("%s, returned to them", unit)
+	case h.OfficerLabel() != "":
+		return h.OfficerLabel(), unit
+	case h.IsUnnamed || c.External != nil || c.WaitsFor != nil:
+		return unit, ""
+	}
+	return unit, req.say("row::not claimed")
+}
