@@ -154,7 +154,7 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 		return view.Reassignment{}, err
 	}
 	ctx = WithRegisterCache(ctx)
-	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: ByDue, Applicants: true})
+	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: ByUrgency, Applicants: true})
 	if err != nil {
 		return view.Reassignment{}, err
 	}

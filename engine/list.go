@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -59,12 +60,23 @@ type listPosition struct {
 	at  time.Time // the time to sort by; zero comes last
 	log string    // the case's district; see externalSuffix
 	id  string
+	// isOverdue puts the case before all others. Only ByUrgency sets it.
+	isOverdue bool
 }
 
 // externalSuffix is appended to the district of an external case, so that external cases sort as a log of their own.
 const externalSuffix = "~"
 
+// overduePrefix precedes the time in the cursor of a position that has isOverdue.
+const overduePrefix = "o"
+
 func (p listPosition) compare(o listPosition) int {
+	switch {
+	case p.isOverdue && !o.isOverdue:
+		return -1
+	case o.isOverdue && !p.isOverdue:
+		return 1
+	}
 	return cmp.Or(describe.CompareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
 }
 
@@ -73,6 +85,9 @@ func (p listPosition) cursor(o Order) string {
 	at := ""
 	if !p.at.IsZero() {
 		at = strconv.FormatInt(p.at.UnixMicro(), 10)
+	}
+	if p.isOverdue {
+		at = overduePrefix + at
 	}
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
@@ -83,6 +98,7 @@ func parseCursor(text string, o Order) (p listPosition, ok bool) {
 		return p, false
 	}
 	p.log, p.id = parts[2], parts[3]
+	parts[1], p.isOverdue = strings.CutPrefix(parts[1], overduePrefix)
 	if parts[1] != "" {
 		us, err := strconv.ParseInt(parts[1], 10, 64)
 		if err != nil {
@@ -180,6 +196,13 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	if err := l.collectElsewhere(ctx, district, logs); err != nil {
 		return err
 	}
+	if q.Order == ByUrgency {
+		for _, s := range l.streams {
+			if err := l.collectPastDeadline(ctx, s); err != nil {
+				return err
+			}
+		}
+	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
 		return !q.matches(&item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
 	})
@@ -192,7 +215,7 @@ func (l *lister) parseQuery() error {
 	if l.q.Order == "" {
 		switch {
 		case l.q.Mine != "":
-			l.q.Order = ByDue
+			l.q.Order = ByUrgency
 		case l.q.Text != "":
 			l.q.Order = "-" + ByOpening
 		default:
@@ -200,10 +223,13 @@ func (l *lister) parseQuery() error {
 		}
 	}
 	by, descending := strings.CutPrefix(string(l.q.Order), "-")
+	if l.q.Order == ByUrgency {
+		by = string(ByDue) // see collectPastDeadline
+	}
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
 		return errs.New(ErrInvalid, "no sort order «%s»", string(l.q.Order)).
-			WithHint("choose opened, due or changed; put - before it for the latest first")
+			WithHint("choose urgency, opened, due or changed; put - before a time for the latest first")
 	}
 	l.order = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at]
 	l.descending = descending
@@ -250,6 +276,10 @@ func (l *lister) positionOf(c *view.ListedCase) listPosition {
 		p.log += externalSuffix
 	}
 	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: deref(c.Due), store.ByChange: c.At}[l.order]
+	if l.q.Order == ByUrgency {
+		p.at = c.Deadline(l.now)
+		p.isOverdue = c.ResultOverdue
+	}
 	return p
 }
 
@@ -361,11 +391,41 @@ func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryS
 	if l.q.Settled != "" && s.Changed.From.Before(l.settledFrom) {
 		s.Changed.From = l.settledFrom
 	}
-	if l.after != nil {
+	if l.after != nil && !l.after.isOverdue {
 		s.After = l.pageKey(*l.after, district)
 	}
 	l.streams = append(l.streams, s)
 	return s
+}
+
+// collectPastDeadline takes the cases that have passed a deadline out of a stream, and loads them, because a summary
+// does not say which deadline that was. For the cases that remain, the orders by urgency and by due date are the same.
+func (l *lister) collectPastDeadline(ctx context.Context, s *summaryStream) error {
+	if s.Status == store.Ended {
+		return nil
+	}
+	pastDue := s.SummaryQuery // includes a missed target, which makes nobody late
+	pastDue.Due.Until = calendar.Sooner(pastDue.Due.Until, l.now)
+	late := s.SummaryQuery // includes a suspended case, which has no due date
+	late.Late = l.now
+	var ids []uuid.UUID
+	for _, query := range []store.SummaryQuery{pastDue, late} {
+		for summary, err := range store.AllSummaries(ctx, l.store, query) {
+			if err != nil {
+				return tenant.Wrap(err)
+			}
+			if s.includes(&summary) {
+				s.loaded[summary.Case] = true
+				ids = append(ids, summary.Case)
+			}
+		}
+	}
+	before := len(l.loaded)
+	err := l.collectByID(ctx, s.District, ids)
+	for i := before; i < len(l.loaded); i++ {
+		l.loaded[i].workload = s.workload
+	}
+	return err
 }
 
 func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
@@ -547,6 +607,11 @@ type summaryStream struct {
 	more      bool
 }
 
+// includes reports whether the stream yields the case of a summary.
+func (s *summaryStream) includes(summary *store.Summary) bool {
+	return !s.loaded[summary.Case] && s.matches(summary) && (s.workload == nil || s.workload.mayInclude(summary))
+}
+
 // fill reads more pages while the stream has no position left.
 func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
@@ -556,8 +621,9 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)
-			if s.After = &m; !s.loaded[m.Case] && s.matches(&rows[i]) && (s.workload == nil || s.workload.mayInclude(&rows[i])) {
-				s.positions = append(s.positions, listPosition{m.At, s.District, m.Case.String()})
+			s.After = &m
+			if s.includes(&rows[i]) {
+				s.positions = append(s.positions, listPosition{at: m.At, log: s.District, id: m.Case.String()})
 			}
 		}
 		s.more = len(rows) == s.Limit

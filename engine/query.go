@@ -47,7 +47,7 @@ type Query struct {
 	TakenInBy string
 	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
 	Open, Ended bool
-	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
+	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
 	Overdue, Suspended bool
 	// Settled selects the own and external applications that were settled under a time limit in a period, as the
 	// overview of package report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those
@@ -69,7 +69,7 @@ type Query struct {
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed Span
 
-	// Order defaults to ByOpening; with Mine to ByDue; and with Text to the latest opening first.
+	// Order defaults to ByOpening; with Mine to ByUrgency; and with Text to the latest opening first.
 	Order Order
 	// After is Cases.Next of the previous page, or "" for the first. Limit is the size of a
 	// page, or 0 for all cases.
@@ -97,10 +97,13 @@ const (
 	ByOpening Order = "opened"
 	ByDue     Order = "due" // by Case.Due; cases without one come last
 	ByChange  Order = "changed"
+	// ByUrgency is the order of [view.CompareUrgency], and cannot be reversed. Each page reads all matching cases that
+	// have passed a deadline, so prefer ByDue for a large list.
+	ByUrgency Order = "urgency"
 )
 
 // Orders lists all orders.
-var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
+var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange, ByUrgency}
 
 // Sample draws a reproducible random sample of the cases that match a query. It ranks them by the
 // SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External

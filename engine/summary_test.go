@@ -47,6 +47,12 @@ func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
 	by, latest := strings.CutPrefix(string(o), "-")
 	key := func(c view.Case) string {
 		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: Deref(c.Due), engine.ByChange: c.At}[engine.Order(by)]
+		switch {
+		case o == engine.ByUrgency && c.ResultOverdue:
+			at = c.ResultDue.AddDate(-100, 0, 0)
+		case o == engine.ByUrgency:
+			at = Deref(c.Due)
+		}
 		if at.IsZero() {
 			at = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
@@ -99,8 +105,8 @@ func checkLists(c *City, when string) {
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
 		for i, o := range engine.Orders {
-			if x.q.Order = o; i != len(name)%len(engine.Orders) && name != "all" {
-				continue // one order for each filter, and all for all
+			if x.q.Order = o; i != len(name)%len(engine.Orders) && name != "all" && o != engine.ByUrgency {
+				continue // a filter is tried by urgency and in one other order
 			}
 			want := sortNaively(o, kept)
 			if got := paged(c, x.q, 1+i); !slices.Equal(got, want) {

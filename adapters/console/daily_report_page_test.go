@@ -108,7 +108,7 @@ func TestOtherDailyReports(t *testing.T) {
 	one := externallist.Case{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: externallist.Moment{Date: today - 5}}
 	for want, p := range map[string]string{
 		"Đây là danh sách đầu tiên":                         page(t, read(t, externallist.List{Day: today, Cases: []externallist.Case{one}}), i18n.VI),
-		"Không hồ sơ nào trễ, <b>hôm nay không hồ sơ nào":   page(t, read(t, externallist.List{Day: today}), i18n.VI),
+		"Không hồ sơ nào quá hạn, <b>hôm nay không hồ sơ nào":   page(t, read(t, externallist.List{Day: today}), i18n.VI),
 		"Nothing is late, <b>nothing is due today":          page(t, read(t, externallist.List{Day: today - 1}, externallist.List{Day: today}), i18n.EN),
 		"Các cột có: Lĩnh vực, Quá hạn.":                    noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Quá hạn"}}, i18n.VI),
 		"This file cannot be read:</b> it needs a password": noList(t, console.UnreadableFile{File: "a.xlsx", Reason: i18n.Text{EN: "it needs a password"}}, i18n.EN),
@@ -128,9 +128,9 @@ func TestOldLists(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := page(t, later, i18n.VI)
-	for _, want := range []string{"1 hồ sơ trễ", "theo danh sách ngày 07/01"} {
+	for _, want := range []string{"1 hồ sơ quá hạn", "theo danh sách ngày 07/01"} {
 		if !strings.Contains(p, want) {
-			t.Errorf("five days later the page does not have %q", want)
+			t.Errorf("five days overduer the page does not have %q", want)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 		all = append(all, sum)
 	}
 	for i, f := range all {
-		p.Line("%s", p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop",
+		p.Line("%s", p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue or step late and %d in a loop",
 			textIf(i == 0, p.Say("Figures recomputed from the journals:\n")),
 			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop))
 	}

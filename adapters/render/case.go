@@ -7,9 +7,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// overdueNote returns the suffix for the due of an overdue case, with where the delay arose.
-func (p *Printer) overdueNote(c *view.Case, separator string) string {
-	return textIf(c.Overdue, separator+p.Say("OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
+// lateMark names what a late case has missed: the applicant's due date, or only that of a step.
+func (p *Printer) lateMark(isResultOverdue bool) string {
+	if isResultOverdue {
+		return p.Say("OVERDUE")
+	}
+	return p.Say("STEP LATE")
+}
+
+// dueSuffix returns what follows the earliest due date of a case: the applicant's due date if that is another, a mark
+// after the date that was missed, and where the delay arose.
+func (p *Printer) dueSuffix(c *view.Case, separator string) string {
+	result := textIf(c.ResultDueText != "", "; "+p.Say("result due %s", c.ResultDueText))
+	if !c.Overdue {
+		return result
+	}
+	mark := separator + p.lateMark(c.ResultOverdue)
+	cause := textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
+	if c.ResultOverdue {
+		return result + mark + cause
+	}
+	return mark + result + cause
 }
 
 func holderCell(c *view.Case) string {
@@ -35,18 +53,18 @@ func (p *Printer) absenceNote(c *view.Case) string {
 
 // dueCell returns the deadline of c for a table, or the reason why it has none.
 func (p *Printer) dueCell(c *view.Case) string {
-	late := p.overdueNote(c, " ")
+	suffix := p.dueSuffix(c, " ")
 	switch {
 	case c.Outcome != nil:
 		return "-"
 	case c.Suspended:
-		return p.Say("suspended") + late
+		return p.Say("suspended") + suffix
 	case c.DueText != "":
-		return c.DueText + late
+		return c.DueText + suffix
 	case c.External != nil:
 		return deref(c.Wait)
 	}
-	return p.Say("case::no due date") + late
+	return p.Say("case::no due date") + suffix
 }
 
 // summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
@@ -74,7 +92,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Holder", holder+p.absenceNote(c))
 		row("Duty", deref(c.Duty))
 	}
-	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("case::no due date"))+p.overdueNote(c, " — "))
+	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("case::no due date"))+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows
 }
 

@@ -22,7 +22,7 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 	}
 	rows := Table{{p.Say("procedure"), p.Say("version"), p.Say("best"),
 		p.Say("districts"),
-		p.Say("cases"), p.Say("late now"), p.Say("on time")}}
+		p.Say("cases"), p.Say("overdue or step late"), p.Say("on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
 		var sum view.CaseCounts

@@ -55,11 +55,11 @@ func TestDailyReportMessage(t *testing.T) {
 	)
 	for l, want := range map[i18n.Lang]string{
 		i18n.VI: `Xã Đồng Gió, thứ sáu 18/12/2026
-2 hồ sơ trễ, 1 phải xong hôm nay, 1 hạn thứ hai.
+2 hồ sơ quá hạn, 1 phải xong hôm nay, 1 hạn thứ hai.
 
-Trễ:
-- Lê An: H99.31-261201-0002 (trễ 5 ngày)
-- Văn phòng: H99.31-261201-0001 (trễ 1 ngày)
+Quá hạn:
+- Lê An: H99.31-261201-0002 (quá hạn 5 ngày)
+- Văn phòng: H99.31-261201-0001 (quá hạn 1 ngày)
 
 Hôm nay:
 - Lê An: H99.31-261201-0003
@@ -68,11 +68,11 @@ Thứ hai:
 - Tổ Thẩm định: H99.31-261201-0004
 `,
 		i18n.EN: `Xã Đồng Gió, Friday 18 Dec 2026
-2 cases late, 1 due today, 1 due Monday.
+2 cases overdue, 1 due today, 1 due Monday.
 
-Late:
-- Lê An: H99.31-261201-0002 (5 days late)
-- Văn phòng: H99.31-261201-0001 (1 day late)
+Overdue:
+- Lê An: H99.31-261201-0002 (5 days overdue)
+- Văn phòng: H99.31-261201-0001 (1 day overdue)
 
 Today:
 - Lê An: H99.31-261201-0003
@@ -90,8 +90,8 @@ Monday:
 func TestALongMessageCounts(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 18)
 	for n, want := range map[int]string{
-		20:  "- Lan: A-261201-0000 (trễ 1 ngày), A-261201-0001 (trễ 1 ngày), ",
-		100: "A-261201-0009 (trễ 1 ngày) và 90 khác\n",
+		20:  "- Lan: A-261201-0000 (quá hạn 1 ngày), A-261201-0001 (quá hạn 1 ngày), ",
+		100: "A-261201-0009 (quá hạn 1 ngày) và 90 khác\n",
 	} {
 		var all []externallist.Case
 		for i := range n {
@@ -107,7 +107,7 @@ func TestALongMessageCounts(t *testing.T) {
 func TestAMessageWithoutAPlaceBeginsWithTheDate(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	m := read(t, day, 16, "", externallist.Case{Code: "H99.31-261201-0001", Due: externallist.Moment{Date: day, Clock: 14 * 60}})
-	if text := render.ChatMessage(m, i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
+	if text := render.ChatMessage(m, i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ quá hạn, hôm nay không hồ sơ nào đến hạn.\n") {
 		t.Errorf("without a place it begins %q", text)
 	}
 }

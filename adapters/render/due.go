@@ -1,8 +1,8 @@
 package render
 
 import (
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -14,16 +14,20 @@ func caseDuesText(v view.CaseDues, lang i18n.Lang) string {
 		p.Line("%s", p.Say("No time limit is running."))
 	}
 	for i := range v.Dues {
-		p.writeDue(&v.Dues[i], v.Zone)
+		p.writeDue(&v.Case, &v.Dues[i])
 	}
 	return p.String()
 }
 
-func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
+func (p *Printer) writeDue(c *view.Case, d *view.CaseDue) {
+	at := c.Zone
+	isStep := d.Name == procedure.VisitClock
 	state := ""
 	switch {
+	case d.Overdue && isStep && c.WaitsFor != nil:
+		state = " — " + p.Say("Time is up")
 	case d.Overdue:
-		state = p.Say(" — OVERDUE")
+		state = " — " + p.lateMark(!isStep || c.ResultOverdue && deref(c.ResultDue).Equal(deref(d.Due)))
 	case d.Paused:
 		state = p.Say(" — paused")
 	case !d.Running:

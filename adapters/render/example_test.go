@@ -21,7 +21,7 @@ func ExampleText() {
 	fmt.Print(render.Text(page, i18n.EN))
 	// Output:
 	// CASE     DISTRICT  PROCEDURE  STATE       HOLDER              DUE
-	// PP-0001  Borough   Permit     Validation  Alice (Front desk)  04/03/2026 17:00 OVERDUE
+	// PP-0001  Borough   Permit     Validation  Alice (Front desk)  04/03/2026 17:00 STEP LATE
 }
 
 func ExamplePrinter_Table() {

@@ -16,7 +16,7 @@ func (p *Printer) writeExternal(v *view.CaseDetail) {
 		rows = append(rows, []string{p.Say("Applicant:"), who})
 	}
 	if v.External.Origin != "" {
-		rows = append(rows, []string{p.Say("Where it became late:"), v.External.Origin})
+		rows = append(rows, []string{p.Say("Where it became overdue:"), v.External.Origin})
 	}
 	for _, doubt := range v.External.Doubts {
 		rows = append(rows, []string{p.Say("In doubt:"), doubt})

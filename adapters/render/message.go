@@ -49,7 +49,7 @@ func (m *message) text(lang i18n.Lang) (text string) {
 		p := NewPrinter(lang)
 		p.writeDoubts(m.doubts(min(limit, maxReminderCodes)))
 		p.Line("%s", strings.Join(m.heading, "\n"))
-		titles := []string{view.Overdue: p.Say("message::Late"), view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang))}
+		titles := []string{view.Overdue: p.Say("Overdue"), view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang))}
 		for urgency, title := range titles {
 			var lines []string
 			for _, l := range m.lines {

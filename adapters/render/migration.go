@@ -51,7 +51,7 @@ func (p *Printer) writeMigratedCases(d *view.Migration, reason string) {
 		if deref(c.Reason) != reason {
 			continue
 		}
-		cells := []string{c.Number + textIf(c.Overdue, p.Say(" OVERDUE")), truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
+		cells := []string{c.Number + textIf(c.Overdue, " "+p.lateMark(c.ResultOverdue)), truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
 		for _, due := range c.Dues {
 			rows.Row(append(cells, due)...)
 			cells = make([]string, len(cells))

@@ -99,17 +99,17 @@ func (p *reportPrinter) vacancy(x view.Vacancy) string {
 func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b view.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
-		p.heading("No overdue case is waiting on an office.")
+		p.heading("No office has an overdue case or a late step.")
 		return
 	}
-	p.heading("WHERE OVERDUE CASES ARE")
+	p.heading("WHERE OVERDUE CASES AND LATE STEPS ARE")
 	rows := Table{{
-		p.Say("unit"), p.Say("procedure"), p.Say("step"), p.Say("report::late"),
+		p.Say("unit"), p.Say("procedure"), p.Say("step"), p.Say("overdue"), p.Say("step late"),
 		p.Say("waiting"), p.Say("oldest since"),
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
-			FormatCount(x.Late), FormatCount(x.Cases), view.FormatTime(x.Since, d.Zone))
+			FormatCount(x.ResultOverdue), FormatCount(x.Late-x.ResultOverdue), FormatCount(x.Cases), view.FormatTime(x.Since, d.Zone))
 	}
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
@@ -214,10 +214,10 @@ func (p *reportPrinter) ranking(list []view.DistrictRank) {
 	}
 	p.heading("DISTRICTS")
 	rows := Table{{"", "", p.Say("on time by the original due date"),
-		p.Say("overdue now"),
+		p.Say("overdue now"), p.Say("step late"),
 		p.Say("cases"), p.Say("to check"), p.Say("per 100 cases")}}
 	for _, x := range list {
-		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
+		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.ResultOverdue), FormatCount(x.Late-x.ResultOverdue), FormatCount(x.Cases),
 			FormatCount(x.Findings), p.decimal(x.Per100))
 	}
 	p.Table("  ", 2, rows...)
@@ -245,7 +245,7 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 	p.heading("UNITS (highest share of cases with a finding first; unranked below %d {case|cases})", p.MinCases)
 	rows := Table{{"", "", p.Say("cases"), p.Say("to check"),
 		p.Say("per 100 cases"),
-		p.Say("early steps"), p.Say("on time"), p.Say("report::late"),
+		p.Say("early steps"), p.Say("on time"), p.Say("step late"),
 		p.Say("report::open"), p.Say("hours")}}
 	for _, u := range d.Units {
 		rows.Row(rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),

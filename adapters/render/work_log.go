@@ -16,14 +16,14 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 	if v.Count == 0 {
 		return p.String()
 	}
-	p.Line("%s %d, %s %d, %s %d", p.Say("On time"), v.InTime, p.Say("work_log::late"),
+	p.Line("%s %d, %s %d, %s %d", p.Say("On time"), v.InTime, p.Say("step late"),
 		v.Late, p.Say("case::no due date"), v.NoDue)
 	if v.LateBefore > 0 {
-		p.Line("%s", p.Say("Already late when received: %d", v.LateBefore))
+		p.Line("%s", p.Say("Step already late when received: %d", v.LateBefore))
 	}
 	rows := [][]string{{
 		p.Say("PROCEDURE"), p.Say("WORK"), p.Say("COUNT"),
-		p.Say("ON TIME"), p.Say("LATE"),
+		p.Say("ON TIME"), p.Say("STEP LATE"),
 	}}
 	for _, k := range v.Kinds {
 		rows = append(rows, []string{k.Title, k.Did, FormatCount(k.Count), FormatCount(k.InTime), FormatCount(k.Late)})
@@ -40,9 +40,9 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 		}
 		switch {
 		case x.LateBefore:
-			progress = p.Say("late, already when received")
+			progress = p.Say("step already late when received")
 		case x.Late:
-			progress = p.Say("work_log::late")
+			progress = p.Say("step late")
 		}
 		if x.For != nil {
 			progress = strings.TrimPrefix(progress+", "+p.Say("for ")+cmp.Or(x.ForName, *x.For), ", ")

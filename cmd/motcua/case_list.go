@@ -36,6 +36,9 @@ func caseListCmd(a *app) *cobra.Command {
 			if f.Text != "" && !c.Flags().Changed("limit") {
 				f.Limit = searchLimit
 			}
+			if f.Order == "" && (f.Open || f.Overdue || f.Circulating) {
+				f.Order = engine.ByUrgency
+			}
 			f.Sample, err = sample.parse(c)
 			return err
 		},
@@ -135,7 +138,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
 	p.Add(&f.Open, "--open", "Show only open cases")
 	p.Add(&f.Ended, "--ended", "Show only ended cases")
-	p.Add(&f.Overdue, "--overdue", "Show only overdue cases")
+	p.Add(&f.Overdue, "--overdue", "Show only cases that are overdue or late in a step")
 	p.Add(&f.Suspended, "--suspended", "Show only suspended cases")
 	p.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
 	p.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
@@ -154,7 +157,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 		p.Add(of.from, "--"+of.name+"-from TIME", "%s", i18n.Text{VI: of.vi + " từ ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or after this date or time"})
 		p.Formerly(of.name+"-until", p.Add(of.to, "--"+of.name+"-to TIME", "%s", i18n.Text{VI: of.vi + " đến hết ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or before this date or time"}))
 	}
-	p.Add((*string)(&f.Order), "--order ORDER", "Sort by opened, due or changed; prefix with - for the latest first")
+	p.Add((*string)(&f.Order), "--order ORDER", "Sort by urgency, opened, due or changed; prefix a time with - for the latest first")
 	p.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
 	p.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")
 	cli.Complete(c, "order", engine.Orders...)

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -102,4 +103,38 @@ func (c *Case) IsOverdue(m *procedure.Machine) bool {
 	}
 	return c.Visit.Expired && m.State(c.State).Works() ||
 		slices.ContainsFunc(c.Clocks, func(k Timer) bool { return k.Active && k.Expired })
+}
+
+// ResultTimer returns the running timer that sets the applicant's due date, or nil. Of several clocks it is the one that
+// started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
+func (c *Case) ResultTimer() *Timer {
+	if c.Ended() {
+		return nil
+	}
+	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" {
+		return &c.Visit
+	}
+	var result *Timer
+	for i := range c.Clocks {
+		k := &c.Clocks[i]
+		if !k.Active {
+			continue
+		}
+		if result == nil || cmp.Or(k.FirstStarted.Compare(result.FirstStarted), result.Due.Compare(k.Due)) < 0 {
+			result = k
+		}
+	}
+	return result
+}
+
+// IsResultOverdue reports whether the case is open and has missed the applicant's due date.
+func (c *Case) IsResultOverdue() bool {
+	t := c.ResultTimer()
+	return t != nil && t.Expired
+}
+
+// IsStepTimer reports whether the named timer limits only a step. In a request without a clock, the limit of the step
+// is that of the whole request.
+func (c *Case) IsStepTimer(name string) bool {
+	return name == procedure.VisitClock && (c.Parent.Case == "" || len(c.Clocks) > 0)
 }

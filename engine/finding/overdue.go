@@ -15,7 +15,7 @@ import (
 var (
 	overdueOverLimit     = i18n.T("«{timer}» ran out on {to}; the time allowed for the step at {holder} was used up on {from}")
 	overdueAtLimit       = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, who had used all the time allowed for the step")
-	overdueThenOverLimit = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, whose step then became overdue too")
+	overdueThenOverLimit = i18n.T("«{timer}» ran out on {to} while the case was with {holder}, whose step then became late too")
 	overdueLongest       = i18n.T("«{timer}» ran out on {to}; no unit exceeded the time allowed for its step, and the case was longest with {holder} ({lost} of working time)")
 	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
 	overdueEnteredLate   = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")

@@ -23,6 +23,8 @@ type Sum struct {
 	Results []Settlement
 	// Overdue counts the cases in which an office is late now, whatever the period, by the unit that holds them.
 	Overdue map[string]int
+	// ResultOverdue counts those of them that have missed the applicant's due date.
+	ResultOverdue map[string]int
 	// Procedures has the same tallies for each procedure, sorted by name.
 	Procedures []ProcedureTally
 	// Units is sorted by unit, then district.
@@ -101,6 +103,12 @@ func (s *Sum) countVoided() {
 }
 
 func (s *Sum) addRow(h *History, row Row) {
+	if h.Case.IsResultOverdue() {
+		if s.ResultOverdue == nil {
+			s.ResultOverdue = map[string]int{}
+		}
+		s.ResultOverdue[h.Case.Holder.Unit]++
+	}
 	if row.IsOverdue {
 		if s.Overdue == nil {
 			s.Overdue = map[string]int{}
@@ -328,7 +336,9 @@ type Queue struct {
 	Cases       int
 	// Late counts the cases whose step or whole case is late.
 	Late int
-	// LateFrom has, for each of these whose lateness is [Inherited], the unit in which it arose.
+	// Overdue counts those of Late that have missed the applicant's due date, whether or not the result is ready by now.
+	Overdue int
+	// LateFrom has, for each of Late whose lateness is [Inherited], the unit in which it arose.
 	LateFrom []string
 	// Since is when the oldest of them arrived.
 	Since time.Time
@@ -347,7 +357,12 @@ func (s *Sum) enqueue(f *caseCount) {
 		s.Queues = slices.Insert(s.Queues, i, x)
 	}
 	at := &s.Queues[i]
-	if at.Cases++; f.lateUnit.unit != "" || judge(f.History, dueInForce, s.To) == endedLate {
+	at.Cases++
+	isOverdue := c.IsResultOverdue() || judge(f.History, dueInForce, s.To) == endedLate
+	if isOverdue {
+		at.Overdue++
+	}
+	if isOverdue || f.lateUnit.unit != "" {
 		at.Late++
 		if late := InheritedLateness(f.History); late != nil {
 			at.LateFrom = append(at.LateFrom, late.From.Unit)

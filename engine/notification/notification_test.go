@@ -106,7 +106,7 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
 	news := c.Take()
 	if !slices.ContainsFunc(news, func(n view.Notification) bool {
-		return n.To.Officer == "binh" && strings.Contains(n.Text, "Đã quá hạn")
+		return n.To.Officer == "binh" && strings.Contains(n.Text, "Chậm bước")
 	}) {
 		t.Errorf("the holder is not told: %+v", news)
 	}
@@ -149,11 +149,11 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 
 	// The unit's head hears once that the case is idle two days after the reminder, and again when it is overdue.
 	c.expect(15*time.Hour+30*time.Minute, "binh:digest")
-	wantWords(t, c.expect(24*time.Hour, "an:late binh:digest")[0], "Đang ở Lê Bình", "Đã quá hạn")
+	wantWords(t, c.expect(24*time.Hour, "an:late binh:digest")[0], "Đang ở Lê Bình", "Chậm bước", "Hạn trả 17:00 thứ hai 09/03")
 	c.expect(24*time.Hour, "binh:digest")
 	c.expect(24*time.Hour, "") // Saturday
 	c.expect(48*time.Hour, "binh:digest")
-	c.expect(24*time.Hour, "an:late binh:digest")
+	wantWords(t, c.expect(24*time.Hour, "an:late binh:digest")[1], "1 overdue", "Overdue; it was due by 17:00 Monday 9 Mar")
 	c.expect(24*time.Hour, "binh:digest")
 }
 

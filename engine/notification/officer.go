@@ -261,7 +261,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
 		}
 	}
-	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByDue})
+	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByUrgency})
 	if err != nil {
 		return nil, err
 	}

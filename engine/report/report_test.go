@@ -168,8 +168,8 @@ func TestWhoInheritsLateness(t *testing.T) {
 		day   int    // on which the case is looked at
 		want  string // the end of the message; "" if the lateness is the holder's own
 	}{
-		"assigned in a late step":        {[]step{{0, engine.Claim, "binh", ""}, {3, engine.Assign, "an", "an"}}, 3, "after it became overdue at Desk (binh)"},
-		"assigned from the pool, late":   {[]step{{3, engine.Assign, "an", "binh"}}, 3, "after it became overdue at Desk"},
+		"assigned in a late step":        {[]step{{0, engine.Claim, "binh", ""}, {3, engine.Assign, "an", "an"}}, 3, "after a delay at Desk (binh)"},
+		"assigned from the pool, late":   {[]step{{3, engine.Assign, "an", "binh"}}, 3, "after a delay at Desk"},
 		"assigned at once":               {[]step{{0, engine.Assign, "an", "binh"}}, 3, ""},
 		"claimed late":                   {[]step{{3, engine.Claim, "binh", ""}}, 3, ""},
 		"passed on just in time":         {[]step{{7, "pass", "an", ""}}, 8, "after a delay at Desk"},

@@ -83,6 +83,8 @@ type Case struct {
 	BindingDue *time.Time `json:"binding_due"`
 	// DueText is Due as the text shows it, with the title of its limit, or "".
 	DueText string `json:"-"`
+	// ResultDueText is ResultDue as the text shows it. It is "" if DueText already has that date.
+	ResultDueText string `json:"-"`
 }
 
 // Prompt is a leader's reminder, or their request for an explanation.

@@ -35,7 +35,7 @@ type WorkItem struct {
 	externallist.Owed
 	Urgency Urgency
 	// Origin says where an overdue external case became late, if that was not with its holder: "received yesterday,
-	// already late at the land office". Otherwise it is zero.
+	// already overdue at the land office". Otherwise it is zero.
 	Origin i18n.Text
 }
 
@@ -97,11 +97,11 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	case x.From.Condition != externallist.InProgress:
 		return i18n.T("%s, the due date passed while it was «%s»", received, x.From.Status)
 	case place == "" && x.WasLate:
-		return i18n.T("%s, already late", received)
+		return i18n.T("%s, already overdue", received)
 	case place == "":
 		return i18n.T("%s, when it was already due", received)
 	case x.WasLate:
-		return i18n.T("%s, already late at %s", received, place)
+		return i18n.T("%s, already overdue at %s", received, place)
 	}
 	return i18n.T("%s, still at %s just before the due date", received, place)
 }
@@ -137,7 +137,7 @@ func (m DailyReport) PlaceName() string {
 	return joinMapped(strings.Fields(strings.ToLower(place)), " ", Capitalise)
 }
 
-// When describes how late the case is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm nay",
+// When describes how late the case is or when it is due: "quá hạn 8 ngày", "quá hạn 2 giờ", "hôm nay",
 // "ngày mai", "thứ hai".
 func (r WorkItem) When(m DailyReport) i18n.Text {
 	switch {
@@ -146,12 +146,12 @@ func (r WorkItem) When(m DailyReport) i18n.Text {
 	case r.Urgency == DueTomorrow:
 		return m.NextWorkingDayName()
 	case r.Days > 0:
-		return lateBy(i18n.T("%d {day|days}", r.Days))
+		return i18n.T("daily_report::%s overdue", i18n.T("%d {day|days}", r.Days))
 	}
 	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return lateBy(i18n.T("%d {hour|hours}", hours))
+		return i18n.T("daily_report::%s overdue", i18n.T("%d {hour|hours}", hours))
 	}
-	return i18n.T("late")
+	return i18n.T("overdue")
 }
 
 // Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước
@@ -297,12 +297,12 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 // Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2
 // hạn ngày mai". The first covers late cases, and the others those due next.
 func (m DailyReport) Headline() []i18n.Text {
-	parts := []i18n.Text{i18n.T("Nothing is late")}
+	parts := []i18n.Text{i18n.T("Nothing is overdue")}
 	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.T("%s late", i18n.T("%d {case|cases}", n))
+		parts[0] = i18n.T("%s overdue", i18n.T("%d {case|cases}", n))
 	}
 	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
-		parts[0] = i18n.T("Nothing is known to be late")
+		parts[0] = i18n.T("Nothing is known to be overdue")
 	}
 	if len(m.FinishToday) > 0 {
 		parts = append(parts, m.CountToday())

@@ -36,7 +36,7 @@ func TestWhenOnTheSameDay(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	m := read(t, day, 16, "", externallist.Case{Code: "H99.31-261201-0001", Due: externallist.Moment{Date: day, Clock: 14 * 60}})
 	lists := m.Worklists()
-	if got := lists[0].Rows[0].When(m).VI; got != "trễ 2 giờ" {
+	if got := lists[0].Rows[0].When(m).VI; got != "quá hạn 2 giờ" {
 		t.Errorf("due at 14:00, at 16:00 it says %q", got)
 	}
 }
@@ -46,8 +46,10 @@ func TestTheDailyReportAndTheOverviewAgreeOnLateness(t *testing.T) {
 	for due := friday - 8; due < friday; due++ {
 		for _, clock := range []externallist.Moment{{Date: due}, {Date: due, Clock: 17 * 60}, {Date: due - 1, Clock: 15 * 60}} {
 			m := read(t, friday, 10, "", externallist.Case{Code: "H99.31-261201-0001", Due: clock})
-			listed, shown := m.Worklists()[0].Rows[0].When(m).VI, view.TimeLeft(m.Calendar, clock.Deadline(m.Calendar), m.AsOf).VI
-			if !strings.HasPrefix(shown, listed) {
+			c := view.Case{ResultDue: new(clock.Deadline(m.Calendar)), ResultOverdue: true}
+			listed := m.Worklists()[0].Rows[0].When(m).VI
+			shown := c.Standing(m.Calendar, m.AsOf).Headline.VI
+			if !strings.EqualFold(shown, listed) {
 				t.Errorf("due %v: %q in the daily report, but %q in the overview", clock, listed, shown)
 			}
 		}

@@ -54,6 +54,8 @@ type MigrationCase struct {
 	Code string `json:"code,omitempty"`
 	// Dues says in words how each running limit moves or, if none moves, what the due date remains.
 	Dues []string `json:"dues"`
+	// ResultOverdue is that of [Case].
+	ResultOverdue bool `json:"-"`
 }
 
 // VersionChange is the part of an entry that moved its case to another version of the procedure.

@@ -103,15 +103,10 @@ func workHeading(p *Printer, topic Topic, isRest bool) string {
 // summary sums up the items of one topic, for the subject.
 func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string {
 	cases := map[string]bool{}
-	late := 0
-	today := 0
+	counts := map[Urgency]int{}
 	for _, item := range items {
 		cases[item.Case.ID] = true
-		if due := item.Case.DueAt(n.Now); item.Case.IsLateAt(n.Now) {
-			late++
-		} else if !due.IsZero() && n.Calendar.DueDate(due) == n.Calendar.DateOf(n.Now) {
-			today++
-		}
+		counts[item.Case.Standing(n.Calendar, n.Now).Urgency]++
 	}
 	format := ""
 	switch items[0].Topic {
@@ -124,8 +119,10 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 	case TopicLate:
 		format = p.Say("%s to follow up in your units")
 	default:
-		format = p.Say("%s to work on") + textIf(late > 0, p.Say(", %d late", late)) +
-			textIf(today > 0, p.Say(", %d due today", today))
+		format = p.Say("%s to work on") +
+			textIf(counts[Overdue] > 0, p.Say(", %d overdue", counts[Overdue])) +
+			textIf(counts[StepLate] > 0, p.Say(", %d step late", counts[StepLate])) +
+			textIf(counts[DueToday] > 0, p.Say(", %d due today", counts[DueToday]))
 	}
 	return fmt.Sprintf(format, p.Cases(len(cases)))
 }
@@ -141,13 +138,7 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	case c.Duty != nil || c.StateTitle != "":
 		sentences = append(sentences, p.Say("to do: ")+Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
-	switch due := c.DueAt(n.Now); {
-	case due.IsZero() || c.Outcome != nil:
-	case c.IsLateAt(n.Now): // in the morning, working time would make a night's delay look like none
-		sentences = append(sentences, p.Say("overdue; it was due by ")+c.LongDue(n.Calendar, due, n.Now).In(lang))
-	default:
-		sentences = append(sentences, p.Say("due by %s, %s", c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
-	}
+	sentences = append(sentences, n.dueSentences(p, c)...)
 	if c.External != nil {
 		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+ShortDate(c.External.Listed).In(lang))
 	}
@@ -162,6 +153,29 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	if n.Site != "" {
 		p.Line("  %s/cases/%s", n.Site, url.PathEscape(c.Number))
 	}
+}
+
+// dueSentences names the deadline of a case, and the applicant's due date if that is another. It does not measure a
+// delay, because in the morning working time would make a night's delay look like none.
+func (n *WorkNotification) dueSentences(p *Printer, c *Case) []string {
+	deadline := c.Deadline(n.Now)
+	if deadline.IsZero() {
+		return nil
+	}
+	date := c.LongDue(n.Calendar, deadline, n.Now).In(p.Lang)
+	var sentence string
+	switch c.Standing(n.Calendar, n.Now).Urgency {
+	case Overdue:
+		sentence = p.Say("overdue; it was due by ") + date
+	case StepLate:
+		sentence = p.Say("step late; it was due by %s", date)
+	default:
+		sentence = p.Say("due by %s, %s", date, TimeLeft(n.Calendar, deadline, n.Now).In(p.Lang))
+	}
+	if c.ResultDue == nil || c.ResultDue.Equal(deadline) {
+		return []string{sentence}
+	}
+	return []string{sentence, p.Say("result due %s", c.LongDue(n.Calendar, *c.ResultDue, n.Now).In(p.Lang))}
 }
 
 // Notification returns the subject and the text that tell the applicant of a topic of theirs. The progress must

@@ -59,6 +59,8 @@ type DistrictRank struct {
 	Title    string           `json:"title"`        // its name, in the reader's language
 	First    finding.Outcomes `json:"by_first_due"` // the cases that applicants filed, by their status against the original due date
 	Late     int              `json:"late"`         // the number of open cases in which an office is late now, whatever the period
+	// ResultOverdue is how many of Late have missed the applicant's due date. The others are late only in a step.
+	ResultOverdue int `json:"result_overdue"`
 	Score
 }
 
@@ -71,7 +73,7 @@ type DistrictReport struct {
 	Indicators *string    `json:"indicators"` // the version of the set of indicators used; null if the district has none
 	Calendar   string     `json:"calendar"`   // the version of the calendar in force
 
-	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most late cases first
+	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most overdue cases first
 	Vacant   []Vacancy         `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
 	Findings []CaseFinding     `json:"findings"` // the findings about single cases, by family, indicator and time
 	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
@@ -153,6 +155,8 @@ type Backlog struct {
 	Cases          int       `json:"cases"`           // the number of such cases
 	Late           int       `json:"late"`            // how many of them are late, in this step or as a whole
 	Since          time.Time `json:"since"`           // when the oldest of the cases arrived
+	// ResultOverdue is how many of Late have missed the applicant's due date. The others are late only in a step.
+	ResultOverdue int `json:"result_overdue"`
 	// Inherited is how many of Late became late before they came to their present holder.
 	Inherited int `json:"inherited"`
 	// InheritedFrom are the names of the units in which those became late.

@@ -125,31 +125,18 @@ func (c *Case) Summary() view.Case {
 	} else {
 		doc.StepTarget = timeOrNull(f.Visit.Target)
 	}
-	if k := ResultClock(f); k != nil {
+	if k := f.ResultTimer(); k != nil {
 		doc.ResultDue = timeOrNull(k.Due)
 		doc.ResultOverdue = k.Expired
+		if !k.Due.IsZero() && !k.Due.Equal(status.Limit) {
+			doc.ResultDueText = c.formatDue(k.Due)
+		}
 	}
 	doc.Overdue = f.IsOverdue(c.Machine)
 	if doc.Overdue && c.History != nil {
 		doc.Inherited = c.Inherited(c.History)
 	}
 	return doc
-}
-
-// ResultClock returns the running clock that sets the applicant's due date, or nil. Of several it is the one that
-// started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
-func ResultClock(f *casefile.Case) *casefile.Timer {
-	var result *casefile.Timer
-	for i := range f.Clocks {
-		k := &f.Clocks[i]
-		if !k.Active {
-			continue
-		}
-		if result == nil || cmp.Or(k.FirstStarted.Compare(result.FirstStarted), CompareTimes(result.Due, k.Due)) < 0 {
-			result = k
-		}
-	}
-	return result
 }
 
 // Base returns the base of a command that is prepared from the case as it was read.
@@ -189,12 +176,12 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Due.Equal(x.Due) && e.Before.Holder.Unit != x.From.Unit
 	})
-	if x.Received.Before(x.Due) || ranOutElsewhere {
+	if x.Received.Before(x.Due) || ranOutElsewhere || !h.Case.IsResultOverdue() {
 		how = d.say(", after a delay at ")
 	}
 	doc.Message = d.say("handed over ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
 	if x.IsHolderLate {
-		doc.Message += d.say("; this step is overdue too")
+		doc.Message += d.say("; this step is late too")
 	}
 	return doc
 }

@@ -188,7 +188,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		doc.Dues = append(doc.Dues, view.MovedDue{Clock: is.Name, Old: timeOrNull(was.Due), New: timeOrNull(is.Due)})
 		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
 		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
-		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", already overdue")))
+		say(c.limitTitle(is.Name), text+textIf(isLate, c.missedNote(!p.After.IsStepTimer(is.Name))))
 	}
 	version := c.versionEffect(o)
 	if !version.IsZero() {
@@ -292,7 +292,7 @@ func (c *Case) reopening(preview *casefile.Preview) string {
 	status := casefile.StatusOf(c.Machine, after)
 	text += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
 	if !status.Limit.IsZero() {
-		text += c.say(", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", already overdue"))
+		text += c.say(", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.missedNote(!after.IsStepTimer(status.LimitTimer)))
 	}
 	if p := c.File.Pending; p != nil && p.Child != "" {
 		return text + c.say("; the moves and slips since it left the wait are cancelled") +
@@ -314,4 +314,12 @@ func (c *Case) previewRelatives(after *casefile.Case, say func(title, text strin
 			say(c.say("Child case ")+c.Child(i).Number, c.say("Reopened too; its time limits stay"))
 		}
 	}
+}
+
+// missedNote returns the suffix for a due date that has passed, which is either that of a clock or that of a step.
+func (c *Case) missedNote(isClock bool) string {
+	if isClock {
+		return c.say(", already overdue")
+	}
+	return c.say(", step already late")
 }

@@ -194,6 +194,9 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 		limit := view.Uncapitalise(c.limitTitle(d.Timer))
 		switch e.Kind {
 		case casefile.Expired:
+			if c.File.IsStepTimer(d.Timer) {
+				return c.say("step late"), ""
+			}
 			return c.say("overdue: ") + limit, ""
 		case casefile.Warned:
 			return c.say("due soon: ") + limit + ", " + c.formatDue(d.Due), ""

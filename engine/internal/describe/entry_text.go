@@ -257,15 +257,21 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	what := c.limitTitle(e.Deadline.Timer)
 	due := c.formatDue(e.Deadline.Due)
 	holder := c.holderTitle(e)
+	isStep := c.File.IsStepTimer(e.Deadline.Timer)
+	isReminder := e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder
 	switch {
 	case e.Kind == casefile.TargetMissed:
 		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
-	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
+	case isReminder && isStep:
+		return c.say("step still late") + ", " + due + ": " + holder
+	case isReminder:
 		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
 		return c.say("entry_text::due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
 		return c.say("waiting period ended, ") + due
+	case isStep:
+		return c.say("STEP LATE") + ", " + due + ": " + holder
 	}
 	return c.say("OVERDUE ") + what + ", " + due + ": " + holder
 }

@@ -31,7 +31,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 	s := c.Summary()
 	x := view.MigrationCase{
 		ID: s.ID, Number: s.Number, District: s.District, State: s.State, StateTitle: s.StateTitle, Holder: s.Holder, Overdue: s.Overdue,
-		Migrated: r.Refusal == nil, DueBefore: s.BindingDue, DueAfter: s.BindingDue,
+		ResultOverdue: s.ResultOverdue, Migrated: r.Refusal == nil, DueBefore: s.BindingDue, DueAfter: s.BindingDue,
 	}
 	if x.Migrated {
 		if doc.Migrated++; r.Entry.AllowsMoreTime() {

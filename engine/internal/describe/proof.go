@@ -82,6 +82,11 @@ func (c *Case) provedSummary() view.Case {
 	}
 	doc.DueText = c.say("none for this step")
 	doc.Overdue = f.Visit.Expired && f.Wait == ""
+	if f.IsResultOverdue() {
+		doc.Overdue = true
+		doc.ResultOverdue = true
+		doc.ResultDueText = c.formatDue(f.ResultTimer().Due)
+	}
 	if !f.Visit.Due.IsZero() {
 		doc.DueText = c.formatDue(f.Visit.Due) + c.say(" (this step)")
 	}

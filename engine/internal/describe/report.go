@@ -76,6 +76,7 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	for unit, n := range s.Sum.Overdue {
 		if s.Query.Unit == "" || s.Query.Unit == unit {
 			place.Late += n
+			place.ResultOverdue += s.Sum.ResultOverdue[unit]
 		}
 	}
 	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(*finding.CaseFinding) bool { return true })
@@ -211,7 +212,7 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 		}
 		doc.Backlogs = append(doc.Backlogs, view.Backlog{
 			Unit: x.Unit, UnitTitle: s.UnitTitle(x.Unit), Procedure: x.Procedure, ProcedureTitle: x.Title.In(s.Lang),
-			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, Since: x.Since,
+			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, ResultOverdue: x.Overdue, Since: x.Since,
 			Inherited: len(x.LateFrom), InheritedFrom: nonNil(mapSlice(slices.Compact(slices.Sorted(slices.Values(x.LateFrom))), s.UnitTitle)),
 		})
 		if u := s.District.Unit(x.Unit); s.Query.To != "" || u == nil || len(u.OfficersInRole(x.Role)) > 0 {
@@ -223,7 +224,9 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 		}
 		doc.Vacant[i].Cases += x.Cases
 	}
-	slices.SortStableFunc(doc.Backlogs, func(a, b view.Backlog) int { return cmp.Or(cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since)) })
+	slices.SortStableFunc(doc.Backlogs, func(a, b view.Backlog) int {
+		return cmp.Or(cmp.Compare(b.ResultOverdue, a.ResultOverdue), cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since))
+	})
 }
 
 // addOffices adds the findings about how offices work.

@@ -38,7 +38,7 @@ type ListParams struct {
 	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
 	Open         bool     `query:"open" doc:"Only open cases"`
 	Ended        bool     `query:"ended" doc:"Only ended cases"`
-	Overdue      bool     `query:"overdue" doc:"Only cases in which an office is late"`
+	Overdue      bool     `query:"overdue" doc:"Only cases that are overdue or late in a step"`
 	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
 	Circulating  bool     `query:"circulating" doc:"Only open cases that are in a loop"`
 	Settled      string   `query:"settled" maxLength:"7" doc:"Only cases settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
@@ -52,7 +52,7 @@ type ListParams struct {
 	OpenedUntil  string   `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
 	ChangedFrom  string   `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
 	ChangedUntil string   `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
-	Order        string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"The time to sort by; a leading - puts the latest first"`
+	Order        string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed,urgency" doc:"The time to sort by; a leading - puts the latest first. With urgency, overdue cases come first, and the others follow by their earliest deadline"`
 	Limit        int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
 	After        string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
 }

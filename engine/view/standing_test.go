@@ -1,0 +1,62 @@
+package view_test
+
+import (
+	"cmp"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+func TestStandingAndOrderOfCases(t *testing.T) {
+	cal, err := procedures.Calendar("vietnam")
+	if err != nil {
+		t.Fatal(err)
+	}
+	march := func(day, hour int) *time.Time { return new(time.Date(2026, 3, day, hour-7, 0, 0, 0, time.UTC)) }
+	friday := *march(13, 9)
+	mostUrgentFirst := []struct {
+		view.Case
+		urgency     view.Urgency
+		en, vi, due string
+	}{
+		{
+			view.Case{Suspended: true, ResultDue: march(11, 17), Overdue: true, ResultOverdue: true},
+			view.Overdue, "Overdue by 2 days", "Quá hạn 2 ngày", "Result due 11/03",
+		},
+		{
+			view.Case{Due: march(5, 17), ResultDue: march(13, 8), Overdue: true, ResultOverdue: true},
+			view.Overdue, "Overdue by 1 hour", "Quá hạn 1 giờ", "Result due today, 13/03",
+		},
+		{
+			view.Case{Due: march(4, 17), ResultDue: march(16, 24), Overdue: true},
+			view.StepLate, "Step late by 7 days", "Chậm bước 7 ngày", "Result due 16/03",
+		},
+		{
+			view.Case{Due: march(12, 17), WaitsFor: new("applicant")},
+			view.DueToday, "Time is up", "Hết thời gian chờ", "",
+		},
+		{
+			view.Case{Due: march(13, 11), ResultDue: march(20, 17)},
+			view.DueToday, "2 hours left", "Còn 2 giờ", "Result due 20/03",
+		},
+		{
+			view.Case{Due: march(2, 17), DueIsTarget: true, BindingDue: march(17, 17), ResultDue: march(17, 17)},
+			view.OnTime, "2 days left", "Còn 2 ngày", "Result due 17/03",
+		},
+		{view.Case{WaitsFor: new("agency")}, view.NoDeadline, "Waiting", "Đang chờ", ""},
+	}
+	for i, c := range mostUrgentFirst {
+		s := c.Standing(cal, friday)
+		if s.Urgency != c.urgency || s.Headline.In(i18n.EN) != c.en || s.Headline.In(i18n.VI) != c.vi || s.Due.In(i18n.EN) != c.due {
+			t.Errorf("got %+v, want %d, %q, %q and %q", s, c.urgency, c.en, c.vi, c.due)
+		}
+		for j, other := range mostUrgentFirst {
+			if got := view.CompareUrgency(&c.Case, &other.Case, friday); got != cmp.Compare(i, j) {
+				t.Errorf("%q compared with %q gives %d", c.en, other.en, got)
+			}
+		}
+	}
+}
