@@ -124,7 +124,7 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 	if err != nil {
 		return err
 	}
-	if req.dropSelfLinks(&page.layout); page.Wall {
+	if req.dropLanguageLink(&page.layout); page.Wall {
 		req.w.Header().Set("Refresh", "120")
 	}
 	return req.render(status, name, page)

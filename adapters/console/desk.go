@@ -225,7 +225,6 @@ func (p *deskPage) count(req *request, w *deskWork) {
 	if p.Total = len(toDo) + len(w.confirms) + len(w.asked); p.Total > 0 {
 		total := "(" + strconv.Itoa(p.Total) + ")"
 		p.Title = total + " " + p.Title
-		p.Tabs[0].Title += " " + total
 	}
 }
 

@@ -204,7 +204,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
 		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(engine.OpProcedurePublish, ""),
 	}
-	req.dropSelfLinks(&p.layout)
+	req.dropLanguageLink(&p.layout)
 	if draft := doc.Files[0].Compiled; draft != nil {
 		p.Diagram = new(req.describeSteps(draft))
 		if p.Since, err = req.compareWithLast(f, draft); err != nil {
@@ -276,11 +276,11 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	return since, nil
 }
 
-// dropSelfLinks removes the language and help links from a page rendered for a POST,
-// because following them would lose the edits.
-func (req *request) dropSelfLinks(l *layout) {
+// dropLanguageLink removes the language link from a page rendered for a POST,
+// because following it would lose the edits.
+func (req *request) dropLanguageLink(l *layout) {
 	if req.r.Method == http.MethodPost {
-		l.OtherLanguageURL, l.HelpURL = "", ""
+		l.OtherLanguageURL = ""
 	}
 }
 

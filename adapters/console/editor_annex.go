@@ -56,9 +56,8 @@ func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), engine.OpProcedureLint, ""); err != nil {
 		return err
 	}
-	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/procedures"), CanPublish: req.can(engine.OpProcedurePublish, "")}
-	p.Help, p.HelpURL = "", ""
-	req.dropSelfLinks(&p.layout)
+	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/editor/annex"), CanPublish: req.can(engine.OpProcedurePublish, "")}
+	req.dropLanguageLink(&p.layout)
 	form := inputs{language: req.lang}
 	var err error
 	if req.r.Method == http.MethodPost {

@@ -73,10 +73,10 @@ func (req *request) runTrial() error {
 	if err != nil {
 		return err
 	}
-	p.layout = req.newLayout(req.say("Trial run"), "/editor/walk")
+	p.layout = req.newLayout(req.say("Trial run"), "/editor")
 	p.editorState = req.newEditorState(f)
 	p.Steps = t.steps // only those that could still be replayed
-	req.dropSelfLinks(&p.layout)
+	req.dropLanguageLink(&p.layout)
 	return req.render(http.StatusOK, "editor_trial.html", p)
 }
 

@@ -4,34 +4,30 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// layout is the model of the header and footer. Every signed-in page model embeds it.
+// layout is the model of the header. Every signed-in page model embeds it.
 type layout struct {
 	Title            string
 	District         string
 	User, Unit       string
-	Tabs             []navTab
+	Tabs             []navTab // the main bar
+	SubTabs          []navTab // the pages of Procedures, on one of them
+	Menu             []navTab // the user's menu
+	HasSearch        bool     // false at the counter, which has its own
 	Day, Clock       string
 	SearchText       string // the content of the search box
-	Help             string // explains the page on the first visit
-	HelpURL          string // shows Help again; "" if the page has none
 	OtherLanguageURL string // this page in the other language
 	Hold             string // says that the clock is in doubt
 	MayConfirmClock  bool
 	Epoch            string    // says that work was lost lately, or that the district has moved away
 	AwaitsApproval   bool      // the user's district sends nothing until an administrator approves it
 	Missing          string    // names the districts that the page lacks
-	HasRegister      bool      // the district receives cases of its own
-	Demo             bool      // users have no passwords
 	ClockBar         *clockBar // nil outside a demo
 }
 
@@ -41,54 +37,60 @@ type navTab struct {
 	Current    bool
 }
 
-// tabs lists the pages of the navigation bar with their help texts. A page without a
-// title has no tab of its own and belongs to the one before it.
-var tabs = []struct {
-	address     string
-	title, help i18n.Text
-}{
-	{"/", i18n.T("My work"), i18n.T("Cases are sorted by time left, most urgent first. The button in each row makes the next move; you do not need to claim the case first.")},
-	{"/reception", i18n.T("Reception"), i18n.T("Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
-	{"/city", i18n.T("Overview"), i18n.T("Shows the results of a period, including external cases, and which units need follow-up or did well. Click a figure to see its cases.")},
-	{"/procedures", i18n.T("Procedures"), i18n.T("Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
-	{"/coverage", i18n.Text{}, i18n.T("All districts should run the same procedures in the same versions. Differences come first; open cases keep their version.")},
-	{"/editor", i18n.Text{}, i18n.T("Edit the procedure as a table or as a file. The page draws its route and points out errors as you type. A draft has no effect until it is published.")},
-	{"/editor/walk", i18n.Text{}, i18n.T("Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
-	{"/audit", i18n.T("Audit"), i18n.T("Check whether the journal follows the rules; this page changes nothing.")},
-	{"/admin", i18n.T("Admin"), i18n.T("Each change is previewed with the cases that it affects, and recorded only when you confirm it.")},
+// addNavigation fills in the main bar, the tabs below it and the user's menu. current is the
+// address of the entry to mark.
+func (req *request) addNavigation(l *layout, current string) {
+	link := func(address, title string) navTab {
+		return navTab{URL: address, Title: title, Current: address == current}
+	}
+	procedures := link("/procedures", req.say("Procedures"))
+	subTabs := []navTab{
+		link("/procedures", req.say("Catalogue")),
+		link("/coverage", req.say("By district")),
+		link("/editor/annex", req.say("Import an annex")),
+		link("/editor", req.say("Editor")),
+	}
+	if slices.ContainsFunc(subTabs, func(t navTab) bool { return t.Current }) {
+		procedures.Current = true
+		l.SubTabs = subTabs
+	}
+	if req.canReceive() {
+		l.Tabs = append(l.Tabs, link("/reception", req.say("Counter")))
+	}
+	l.Tabs = append(l.Tabs, link("/", req.say("My work")), link("/city", req.say("Overview")), procedures)
+
+	district := req.user.District
+	audit := link("/audit", req.say("Audit"))
+	switch {
+	case req.can(engine.OpDistrictLoad, district):
+		l.Tabs = append(l.Tabs, link("/admin", req.say("Admin")))
+	case req.can(engine.OpAuditExport, district):
+		l.Tabs = append(l.Tabs, audit)
+	}
+
+	if len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, district) {
+		l.Menu = append(l.Menu, link("/register", req.say("Case register")))
+	}
+	if req.can(engine.OpAudit, district) && !slices.Contains(l.Tabs, audit) {
+		l.Menu = append(l.Menu, audit)
+	}
+	l.Menu = append(l.Menu, link("/history", req.say("History of changes")))
+	if !req.Demo { // the users of a demo have no addresses and no passwords
+		l.Menu = append(l.Menu, link("/notifications", req.say("Notifications")), link("/password", req.say("Change your password")))
+	}
+	l.Menu = append(l.Menu, link("/guide", req.say("Guide")))
 }
 
-// helpCookie holds the indexes of the tabs whose help the user has seen.
-const helpCookie = "helped"
-
-// helpText returns the help of a tab on the first visit or if the URL has ?help, and ""
-// otherwise.
-func (req *request) helpText(tab int, help i18n.Text) string {
-	seen := ""
-	if c, err := req.r.Cookie(helpCookie); err == nil {
-		seen = c.Value
-	}
-	mark := strconv.FormatInt(int64(tab), 36) // one character
-	if !strings.Contains(seen, mark) {
-		setCookie(req.w, helpCookie, seen+mark, "/", aboutAYear)
-	} else if !req.r.URL.Query().Has("help") {
-		return ""
-	}
-	return help.In(req.lang)
-}
-
-// newLayout returns the layout of a page. tab is the address of its entry in tabs, or
-// "".
+// newLayout returns the layout of a page. tab is the address of its entry in the navigation, or "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
-		Title: title, Demo: req.Demo, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
+		Title: title, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {
 		l.Hold = render.Text(*req.hold, req.lang)
 		l.MayConfirmClock = req.can(engine.OpClockConfirm, "")
 	}
-	l.HasRegister = len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, req.user.District)
 	l.Epoch = req.epochNotice()
 	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
 	if req.cal != nil { // else this is the error page of load
@@ -104,25 +106,8 @@ func (req *request) newLayout(title, tab string) layout {
 	if req.r.Method == "GET" {
 		q = req.r.URL.Query()
 	}
-	for i, t := range tabs {
-		current := t.address == tab
-		if current {
-			q.Set("help", "")
-			l.HelpURL = buildURL(req.r.URL.Path, q)
-			q.Del("help")
-			l.Help = req.helpText(i, t.help)
-		}
-		switch {
-		case t.address == "/reception" && !req.canReceive(): // hidden
-		case t.address == "/audit" && !req.can(engine.OpAudit, req.user.District): // hidden
-		case t.address == "/admin" && !req.can(engine.OpDistrictLoad, req.user.District): // hidden
-		case t.title.IsZero():
-			last := &l.Tabs[len(l.Tabs)-1]
-			last.Current = last.Current || current
-		default:
-			l.Tabs = append(l.Tabs, navTab{t.address, t.title.In(req.lang), current})
-		}
-	}
+	req.addNavigation(&l, tab)
+	l.HasSearch = tab != "/reception"
 	l.OtherLanguageURL = req.otherLanguageURL(q)
 	return l
 }

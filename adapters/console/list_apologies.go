@@ -57,7 +57,6 @@ func (req *request) showApologies() error {
 		externalCases.refuse("%d are printed at a time; print the others afterwards.", maxApologies)
 	}
 	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/city"), Latest: req.cal.Zone().FormatDate(m.Days[len(m.Days)-1]), Inputs: form.all}
-	p.Help, p.HelpURL = "", ""
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record

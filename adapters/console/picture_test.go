@@ -241,7 +241,6 @@ func TestPictureOfTheReadme(t *testing.T) {
 	}})
 	p.check(err)
 	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.AddCookie(&http.Cookie{Name: "helped", Value: "0123"})
 		r.Header.Set("Accept-Language", "en")
 		pages.ServeHTTP(w, r)
 	})

@@ -76,8 +76,7 @@ func (req *request) adopt() error {
 	if err != nil {
 		return err
 	}
-	p.Help, p.HelpURL = "", ""
-	req.dropSelfLinks(&p.layout)
+	req.dropLanguageLink(&p.layout)
 	err = req.askAndRollOut(&p, &form)
 	status := http.StatusOK
 	p.Notice = p.Stale

@@ -683,24 +683,6 @@ func TestWhoIsLetIn(t *testing.T) {
 	p.expect(p.get("an", "/nowhere"), http.StatusNotFound, "Không có trang này.")
 }
 
-// A page shows its help on the first visit, and again on request.
-func TestPagesExplainThemselves(t *testing.T) {
-	p := newFixture(t)
-	const says = "việc gấp ở trên"
-	first := p.get("an", "/")
-	p.expect(first, 200, says)
-	for address, want := range map[string]bool{"/": false, "/?help": true} {
-		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "an"), http.MethodGet, address, nil)
-		for _, c := range first.Result().Cookies() {
-			r.AddCookie(c)
-		}
-		w := httptest.NewRecorder()
-		if p.ServeHTTP(w, r); strings.Contains(w.Body.String(), says) != want {
-			t.Errorf("%s explains itself a second time: %v", address, !want)
-		}
-	}
-}
-
 func TestPagesSpeakTheChosenLanguage(t *testing.T) {
 	p := newFixture(t)
 	got := p.get("an", "/?lang=en&held=0")

@@ -11,12 +11,14 @@ package browsertest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -24,6 +26,7 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 )
 
 // Browser is one tab, 1366 pixels wide, that asks for Vietnamese. It is not safe for concurrent use.
@@ -173,7 +176,7 @@ func (b *Browser) find(kind, name string) chromedp.JSPath {
 	b.t.Helper()
 	path := fmt.Sprintf(`((name) => {
 		const all = [...document.querySelectorAll(%q)].filter((e) => e.checkVisibility())
-		const nameOf = (e) => (e.ariaLabel ?? (e.labels?.[0] ?? e).innerText).trim().replace(/\s+/g, " ")
+		const nameOf = (e) => (e.ariaLabel ?? (e.labels?.[0] ?? e).innerText ?? e.textContent).trim().replace(/\s+/g, " ")
 		return all.find((e) => nameOf(e) === name) ?? all.find((e) => nameOf(e).startsWith(name))
 	})(%q)`, kind, name)
 	if b.Eval(path) == "undefined" {
@@ -193,10 +196,62 @@ func (b *Browser) Submit(name string) {
 	b.t.Helper()
 	element := b.find(clickable, name)
 	b.Eval(string(element) + `.closest("[target]")?.removeAttribute("target")`)
+	b.navigate(chromedp.Click(element))
+}
+
+// navigate runs an action and waits for the page that it opens.
+func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
+	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
-	_, err := chromedp.RunResponse(ctx, chromedp.Click(element))
+	_, err := chromedp.RunResponse(ctx, action)
 	b.check(err)
+}
+
+// namedKeys are the keys that [Browser.Press] knows by name.
+var namedKeys = map[string]string{
+	"Enter": kb.Enter, "Tab": kb.Tab, "Space": " ", "Escape": kb.Escape, "ArrowUp": kb.ArrowUp, "ArrowDown": kb.ArrowDown,
+}
+
+// Press presses Enter, Tab, Space, Escape, ArrowUp or ArrowDown, or types any other text. After
+// Enter it waits for the next page, unless the focused element is one that opens none.
+func (b *Browser) Press(key string) {
+	b.t.Helper()
+	press := chromedp.KeyEvent(cmp.Or(namedKeys[key], key))
+	if key == "Enter" && b.Eval(`document.activeElement.matches("summary, textarea, [type=button], [type=reset]")`) == "false" {
+		b.navigate(press)
+		return
+	}
+	run(b, press)
+}
+
+// TabTo presses Tab until the control with this name has the focus.
+func (b *Browser) TabTo(name string) {
+	b.t.Helper()
+	const maxPresses = 300
+	element := b.find(clickable+", "+fillable, name)
+	for range maxPresses {
+		if b.Eval(string(element)+" === document.activeElement") == "true" {
+			return
+		}
+		b.Press("Tab")
+	}
+	b.t.Fatalf("the Tab key does not reach %q", name)
+}
+
+// Resize sets the size of the window, in pixels. [Browser.Inspect] sets it back to 1366 by 900.
+func (b *Browser) Resize(width, height int) {
+	b.t.Helper()
+	run(b, chromedp.EmulateViewport(int64(width), int64(height)))
+}
+
+// Controls counts the visible links, buttons and inputs of the page, apart from those in an SVG.
+func (b *Browser) Controls() int {
+	b.t.Helper()
+	const script = `[...document.querySelectorAll(%q)].filter((e) => e.checkVisibility() && !e.closest("svg")).length`
+	count, err := strconv.Atoi(b.Eval(fmt.Sprintf(script, clickable+", "+fillable)))
+	b.check(err)
+	return count
 }
 
 // Type replaces the content of the input with this label, as if the text were pasted. For a
@@ -228,8 +283,8 @@ func (b *Browser) Inspect(name string) {
 // desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there.
 func (b *Browser) Faults(name string) (faults []string) {
 	b.t.Helper()
-	for _, width := range []int64{390, 1366} {
-		run(b, chromedp.EmulateViewport(width, 900))
+	for _, width := range []int{390, 1366} {
+		b.Resize(width, 900)
 		if over := b.Eval("document.documentElement.scrollWidth - document.documentElement.clientWidth"); over != "0" {
 			faults = append(faults, fmt.Sprintf("on a screen of %d it is too wide by %s", width, over))
 		}

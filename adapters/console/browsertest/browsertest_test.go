@@ -35,3 +35,23 @@ func TestAFormIsSentAndPlantedFaultsAreFound(t *testing.T) {
 		t.Errorf("the faults are:\n%s", got)
 	}
 }
+
+func TestAFormIsSentByKeyboard(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `<!doctype html><p>Sent: %s %s</p><svg><a href="/"><text y="20">Bar</text></a></svg>
+			<form><label>Name <input name="a"></label><label><input type="checkbox" name="b"> Sure</label>
+			<details><summary>More</summary><button>Send</button></details></form>`, r.FormValue("a"), r.FormValue("b"))
+	}))
+	defer s.Close()
+	b := Start(t)
+	b.Scripts(false)
+	b.Open(s.URL)
+	if got := b.Controls(); got != 3 {
+		t.Errorf("counted %d controls, want the two inputs and the summary", got)
+	}
+	for _, step := range [][2]string{{"Name", "Lan"}, {"Sure", "Space"}, {"More", "Enter"}, {"Send", "Enter"}} {
+		b.TabTo(step[0])
+		b.Press(step[1])
+	}
+	b.Expect("Sent: Lan on")
+}
