@@ -31,7 +31,7 @@ var (
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
 		"/procedures/{name}/adopt", "/decision", "/procedures/{name}/migrate",
 		"/editor", "POST /editor/check", "POST /editor/publish", "POST /editor/file", "/editor/annex", "/editor/walk",
-		"POST /demo/clock",
+		"GET /demo", "POST /demo/clock",
 		"GET /history", "GET /admin", "GET /admin/district.yaml", "GET /admin/{change}", "POST /admin/{change}", "POST /admin/cancellation",
 		"POST /admin/approval", "GET /admin/invitation", "POST /admin/invitation", "GET /admin/tokens", "POST /admin/tokens",
 		"GET /admin/webhooks", "POST /admin/webhooks",

@@ -47,6 +47,9 @@ type Config struct {
 	Docs fs.FS
 	// Demo says that users have no passwords.
 	Demo bool
+	// DemoStory, if set, chooses the case on the first screen of a demo, or returns nil. It is given the operator's
+	// client, and anybody can read the case that it returns.
+	DemoStory func(context.Context, *engine.Client) (*view.Story, error)
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
 	DemoClock DemoClock
 	// Log receives a record for each page that fails, without personal data. If it is nil,
@@ -128,6 +131,9 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		mux.Handle("GET /docs", s.handlePublic((*request).showDocs))
 		mux.Handle("GET /docs/{name...}", s.handlePublic((*request).showDocs))
 	}
+	if c.DemoStory != nil {
+		mux.Handle("GET /demo", s.handlePublic((*request).showDemo)) // demo.go
+	}
 	if c.DemoClock != nil {
 		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go
 	}
@@ -146,7 +152,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 		req := s.newRequest(w, r)
 		var signedIn bool
 		if req.user, signedIn = s.Caller(r.Context()); !signedIn {
-			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(s.held.hold(w, r)), http.StatusSeeOther)
+			http.Redirect(w, r, s.entranceURL(w, r), http.StatusSeeOther)
 			return
 		}
 		s.held.markOwner(w, r, req.user)
@@ -158,6 +164,15 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 			req.renderError(err)
 		}
 	}
+}
+
+// entranceURL returns where to send a visitor who is not signed in. The first screen of a demo has an address of its
+// own, so that the browser can go back to it after signing in.
+func (s *server) entranceURL(w http.ResponseWriter, r *http.Request) string {
+	if s.DemoStory != nil && r.URL.Path == "/" {
+		return "/demo"
+	}
+	return "/sign-in?next=" + url.QueryEscape(s.held.hold(w, r))
 }
 
 // handlePublic adapts the handler of a page that needs no sign-in.

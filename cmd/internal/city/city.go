@@ -59,6 +59,9 @@ type Config struct {
 	// sending cases back and forth, and an official system exports a list every morning. Only the visitors change the
 	// districts, and no change of theirs stops the city.
 	Live bool
+	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
+	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
+	StoryAt time.Time
 	// Progress, if set, is called with the number of days that have passed.
 	Progress func(day int)
 	// Pace, if set, is called before each event and may block to slow the simulation down. Its error ends the run.
@@ -187,6 +190,9 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	}
 	for day := range 7 * c.Weeks {
 		c.scheduleSweeps(day)
+	}
+	if !c.StoryAt.IsZero() {
+		c.scheduleStory()
 	}
 	for c.err == nil && c.queue.Len() > 0 {
 		next := heap.Pop(&c.queue).(event)

@@ -21,8 +21,12 @@ const (
 	demoSession = demoWeeks * 7 * 24 * time.Hour
 )
 
+// demoMorning is when the warm-up ends, and visitors first see the city.
+var demoMorning = city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
+
 // StartDemo builds a sample city in an empty store with a virtual clock, and returns after the warm-up, whose days it
 // reports to progress. The city then runs in the background, at the pace of clock, until stop is called.
+// The clock starts paused, so that the first screen stays true while it is read.
 func StartDemo(
 	ctx context.Context, st store.Store, attachments store.Attachments, clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
@@ -32,6 +36,7 @@ func StartDemo(
 	}
 	town, err := city.New(ctx, city.Config{
 		Store: st, Attachments: attachments, Seed: 1, Weeks: demoWeeks, Rate: city.DemoRate, Daily: demoDaily, Live: true,
+		StoryAt: demoMorning,
 	}, files)
 	if err != nil {
 		return nil, nil, err
@@ -40,6 +45,7 @@ func StartDemo(
 	if err != nil {
 		return nil, nil, err
 	}
+	clock.SetPaused(true)
 	warm := make(chan struct{})
 	town.Pace = demoPace(town.Engine, clock, cal, progress, warm)
 	ctx, cancel := context.WithCancel(ctx)
@@ -62,15 +68,17 @@ func StartDemo(
 
 // demoPace runs the warm-up days at full speed, writes their summaries and closes warm. From then on it follows clock.
 func demoPace(eng *engine.Engine, clock *DemoClock, cal *calendar.Calendar, progress func(day int), warm chan<- struct{}) func(context.Context, time.Time) error {
-	morning := city.Start.AddDate(0, 0, DemoWarmUpDays).Add(9 * time.Hour)
 	var last time.Time
 	return func(ctx context.Context, at time.Time) error {
-		if at.Before(morning) {
+		if at.Before(demoMorning) {
 			progress(int(at.Sub(city.Start) / (24 * time.Hour)))
 			return ctx.Err()
 		}
-		from := calendar.Later(last, morning)
+		from := calendar.Later(last, demoMorning)
 		if last.IsZero() {
+			if err := eng.Advance(ctx, demoMorning); err != nil {
+				return err
+			}
 			if err := eng.RunOnce(ctx); err != nil {
 				return err
 			}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
@@ -93,14 +94,15 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		root = settings.https.root
 		s.watch(certificateFailure, settings.https.alerts)
 	}
-	var clock console.DemoClock
-	if b.DemoClock != nil {
-		clock = b.DemoClock
-	}
-	pages, err := console.New(b.Engine, console.Config{
+	site := console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
-		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Docs: b.Docs, Log: log,
-	})
+		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, Alerts: s.Alerts, Docs: b.Docs, Log: log,
+	}
+	if b.DemoClock != nil {
+		site.DemoClock = b.DemoClock
+		site.DemoStory = city.ChooseStory
+	}
+	pages, err := console.New(b.Engine, site)
 	if err != nil {
 		return nil, err
 	}

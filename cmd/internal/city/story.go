@@ -1,0 +1,157 @@
+package city
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// ChooseStory returns the case with which a demo opens: of the open cases that are overdue and in a loop, the one with
+// the most returns. If there is none, it takes the longest overdue case, and then the oldest open one. It skips child
+// cases and confidential ones, and returns nil if no other case is open.
+func ChooseStory(ctx context.Context, client *engine.Client) (*view.Story, error) {
+	looping, err := overdueStories(ctx, client, engine.Query{Own: true, Circulating: true})
+	if err != nil {
+		return nil, err
+	}
+	if len(looping) > 0 {
+		return slices.MaxFunc(looping, func(a, b *view.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
+	}
+	overdue, err := overdueStories(ctx, client, engine.Query{Own: true, Overdue: true})
+	if err != nil {
+		return nil, err
+	}
+	if len(overdue) > 0 {
+		return overdue[0], nil
+	}
+	open, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Order: engine.ByOpening})
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range open.Cases {
+		story, err := readStory(ctx, client, c.ID)
+		if story != nil || err != nil {
+			return story, err
+		}
+	}
+	return nil, nil
+}
+
+// overdueStories returns the stories of the overdue cases that match a query, the longest overdue first.
+func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) ([]*view.Story, error) {
+	list, err := client.Cases(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	var stories []*view.Story
+	for _, c := range list.Cases {
+		if !c.ResultOverdue {
+			continue
+		}
+		story, err := readStory(ctx, client, c.ID)
+		if err != nil {
+			return nil, err
+		}
+		if story != nil {
+			stories = append(stories, story)
+		}
+	}
+	slices.SortStableFunc(stories, func(a, b *view.Story) int { return view.CompareUrgency(&a.Case, &b.Case, list.AsOf.At) })
+	return stories, nil
+}
+
+// readStory returns nil for a child case, a confidential case, or one that has ended since it was listed.
+func readStory(ctx context.Context, client *engine.Client, id string) (*view.Story, error) {
+	c, err := client.Case(ctx, id)
+	if err != nil || c.Parent != nil || len(c.Readers) > 0 || c.Holder == nil {
+		return nil, err
+	}
+	return &view.Story{CaseDetail: c}, nil
+}
+
+// storyMove is one move of the scripted case.
+type storyMove struct {
+	daysBefore   int // working days before Config.StoryAt
+	hour, minute int
+	event        string
+	values       map[string]string
+}
+
+// In the scripted case, a woman applies for a permit to build a house, which is due in seven working days. The
+// specialists are quick, but the signer sends the draft back three times, with one new wish each time.
+//
+//i18n:keep sample
+var (
+	storyOpening = storyMove{9, 8, 20, "", map[string]string{"owner_name": "Trần Thị Mai", "floors": "7"}}
+	storyOpinion = storyMove{7, 11, 0, "agree", nil} // of the fire police
+	storyMoves   = []storyMove{
+		{9, 11, 20, "accept", nil},
+		{8, 10, 5, "checked", map[string]string{"near_infrastructure": "false"}},
+		{8, 16, 10, "inspected", nil},
+		{7, 15, 0, "submit", nil},
+		{6, 10, 30, "send_back", map[string]string{engine.Reason: "Làm rõ chỉ giới xây dựng phía mặt ngõ"}},
+		{6, 15, 15, "submit", nil},
+		{2, 10, 10, "send_back", map[string]string{engine.Reason: "Đối chiếu lại chiều cao công trình với quy hoạch"}},
+		{2, 14, 40, "submit", nil},
+		{1, 13, 30, "send_back", map[string]string{engine.Reason: "Ghi thêm mật độ xây dựng vào dự thảo giấy phép"}},
+	}
+)
+
+// scheduleStory schedules the scripted case in the first district, unless the simulation starts too late for it.
+func (c *City) scheduleStory() {
+	at := site{c.districts[0], c.models["house-construction-permit"]}
+	opening := storyOpening.timeIn(at.district)
+	if at.model == nil || opening.Before(Start) {
+		return
+	}
+	c.rng = newRand(c.Seed, math.MaxUint64) // a stream of its own, so that the other cases stay as they are
+	c.schedule(opening, func() {
+		clerks := at.receptionists()
+		if len(clerks) == 0 {
+			return
+		}
+		filed := application{applicant: storyOpening.values["owner_name"], values: storyOpening.values}
+		c.openCase(at, clerks[len(clerks)-1], filed, func(p *process) { p.tryScript(playStory) })
+	})
+}
+
+// playStory makes the scripted moves, and then leaves the case alone until visitors have seen it.
+func playStory(p *process) {
+	p.childScript = storyOpinion.play
+	for _, m := range storyMoves {
+		m.play(p)
+	}
+	p.waitUntil(p.city.StoryAt.Add(2 * time.Hour))
+}
+
+// timeIn returns when the move is made, by the calendar of a district.
+func (m storyMove) timeIn(d *district) time.Time {
+	day := d.addWorkingDays(d.cal.DateOf(d.city.StoryAt), -m.daysBefore)
+	return d.cal.Midnight(day).Add(time.Duration(60*m.hour+m.minute) * time.Minute)
+}
+
+// play has an officer claim the case, and make the move at its time.
+func (m storyMove) play(p *process) {
+	p.wait(15)
+	p.claimIfUnclaimed()
+	p.waitUntil(m.timeIn(p.district))
+	p.claimIfUnclaimed() // the case may have moved on by itself
+	isMove := func(_ site, _ *procedure.State, mv *procedure.Move) bool { return mv.Event == m.event }
+	p.mustMake(isMove, p.omitOptional, func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) })
+}
+
+// claimIfUnclaimed gives an unclaimed case to the last available officer of its role. Units list their heads first.
+func (p *process) claimIfUnclaimed() {
+	holder := p.latest.Holder
+	officers := p.availableOfficers(holder.Unit, holder.Role)
+	if holder.Officer == "" && len(officers) > 0 {
+		p.do(p.command(engine.Claim, officers[len(officers)-1]))
+	}
+}

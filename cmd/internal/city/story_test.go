@@ -1,0 +1,87 @@
+package city_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func newSmallCity(t *testing.T, config city.Config) *city.City {
+	t.Helper()
+	files, err := city.SampleDistricts(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.Store = memory.New(memory.Config{Virtual: true})
+	town, err := city.New(t.Context(), config, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return town
+}
+
+func runAndChoose(t *testing.T, town *city.City) *view.Story {
+	t.Helper()
+	if _, err := town.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	story, err := city.ChooseStory(t.Context(), town.Engine.Operator())
+	if err != nil || story == nil {
+		t.Fatalf("no story: %v", err)
+	}
+	return story
+}
+
+// The fifth week ends on New Year's Day, and the twelfth follows Tết.
+func TestTheScriptedCaseIsOverdueAndInALoopOnAnyDate(t *testing.T) {
+	for _, weeks := range []int{2, 3, 5, 6, 12} {
+		t.Run(fmt.Sprint(weeks, " weeks"), func(t *testing.T) {
+			town := newSmallCity(t, city.Config{Seed: uint64(weeks), Weeks: weeks, Daily: 1})
+			town.StoryAt = town.End()
+			story := runAndChoose(t, town)
+			isInLoop := slices.ContainsFunc(story.Findings, func(f view.Finding) bool { return finding.IsLoop(f.Indicator) })
+			if story.Applicant != "Trần Thị Mai" || !story.ResultOverdue || !isInLoop || story.Returns() != 3 || story.Holder.Unit != "do-thi" {
+				t.Errorf("%s In a loop: %t. Held by %s.", story.Headline("en"), isInLoop, story.Holder.Label())
+			}
+		})
+	}
+}
+
+func TestWithoutALoopTheStoryIsTheLongestOverdueOrOldestCase(t *testing.T) {
+	for name, config := range map[string]city.Config{
+		"overdue": {Seed: 1, Weeks: 3, Rate: 50, Only: "idle"},
+		"oldest":  {Seed: 1, Weeks: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			town := newSmallCity(t, config)
+			story := runAndChoose(t, town)
+			open, err := town.Engine.Operator().Cases(t.Context(), engine.Query{Open: true})
+			if err != nil || story.ResultOverdue != (name == "overdue") {
+				t.Fatalf("%s %v", story.Headline("en"), err)
+			}
+			for _, c := range open.Cases {
+				comesFirst := c.ResultOverdue || c.Opened.Before(story.Opened)
+				if story.ResultOverdue {
+					comesFirst = c.ResultOverdue && c.ResultDue.Before(*story.ResultDue)
+				}
+				if comesFirst && c.Parent == nil && c.Procedure != "denunciation" {
+					t.Errorf("%s was chosen instead of %s", story.Number, c.Number)
+				}
+			}
+		})
+	}
+}
+
+func TestACityWithoutCasesHasNoStory(t *testing.T) {
+	town := newSmallCity(t, city.Config{Weeks: 1})
+	story, err := city.ChooseStory(t.Context(), town.Engine.Operator())
+	if story != nil || err != nil {
+		t.Errorf("got %v, %v", story, err)
+	}
+}

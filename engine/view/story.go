@@ -1,0 +1,85 @@
+package view
+
+import (
+	"cmp"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Story is the open case with which a demo begins, in the browser and in the terminal.
+type Story struct {
+	CaseDetail
+}
+
+// StoryFact answers one question about a Story.
+type StoryFact struct {
+	Question, Answer, Detail string
+	IsOverdue                bool // the answer says that the case is overdue
+}
+
+// Handovers returns the entries by which the case went to another unit, except those that were undone.
+func (s *Story) Handovers() []Entry {
+	undone := map[int64]bool{}
+	for _, e := range s.Journal {
+		undone[e.TakesBack] = true
+	}
+	var handovers []Entry
+	for _, e := range s.Journal {
+		if e.Handover != nil && e.Kind != casefile.RefusedByPolicy && e.TakesBack == 0 && !undone[e.Seq] {
+			handovers = append(handovers, e)
+		}
+	}
+	return handovers
+}
+
+// Returns counts how often one unit sent the case back to another.
+func (s *Story) Returns() int {
+	returns := 0
+	for _, e := range s.Handovers() {
+		if e.Handover.Return > 0 {
+			returns++
+		}
+	}
+	return returns
+}
+
+// Headline tells the story in one sentence.
+func (s *Story) Headline(lang i18n.Lang) string {
+	subject := i18n.T("Case %s", s.Number)
+	if s.Applicant != "" {
+		subject = i18n.T("%s’s application", s.Applicant)
+	}
+	switch returns := s.Returns(); {
+	case !s.ResultOverdue:
+		return i18n.T("%s is still open.", subject).In(lang)
+	case returns == 0:
+		return i18n.T("%s is overdue.", subject).In(lang)
+	default:
+		return i18n.T("%s was sent back %s and is overdue.", subject, i18n.T("%d {time|times}", returns)).In(lang)
+	}
+}
+
+// Facts says who holds the case, when the applicant was to get the result, and where the time was lost.
+func (s *Story) Facts(lang i18n.Lang) []StoryFact {
+	p := Printer{Lang: lang}
+	holder := StoryFact{
+		Question: p.Say("Who holds it now"),
+		Answer:   cmp.Or(s.Holder.OfficerLabel(), p.Say("Not claimed")),
+		Detail:   s.Holder.UnitTitle,
+	}
+	due := StoryFact{Question: p.Say("The applicant’s due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
+	if s.ResultDue != nil {
+		due.Answer = Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
+	}
+	if s.ResultOverdue {
+		due.Detail = due.Answer
+		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
+	}
+	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
+	if cause := s.Timeline.Cause; cause != nil {
+		lost.Answer = cause.Summary
+		lost.Detail = cause.Detail
+	}
+	return []StoryFact{holder, due, lost}
+}
