@@ -31,7 +31,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // without any entry for it
 		t.Fatal(n, err)
 	}
-	p.expect(p.get("an", "/audit?now"), 200, `<b class="late">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
+	p.expect(p.get("an", "/audit?now"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 }
 
 // Every page names the lost hours for a week, and the audit page for good.

@@ -65,7 +65,7 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 		page = p.submit("an", "/editor", form)
 		p.expect(page, 200, words...)
 	}
-	p.expect(page, 200, `cộng lại <b class="late">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
+	p.expect(page, 200, `cộng lại <b class="danger">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
 	before := sent(page, "text").Get("text")
 	if press("", "", nil); sent(page, "text").Get("text") != before {
 		t.Errorf("an untouched table has changed the file:\n%s", page.text)

@@ -217,7 +217,7 @@ func TestEditorLooksBack(t *testing.T) {
 	p.move(p.fileCase("Lê Văn Tám"), "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	draft := url.Values{"look": {"1"}, "text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
-	p.expect(p.submit(jurist, "/editor", draft), 200, "So với bản 1", `<b class="late">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
+	p.expect(p.submit(jurist, "/editor", draft), 200, "So với bản 1", `<b class="danger">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
 	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
 }
 

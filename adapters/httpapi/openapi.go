@@ -199,7 +199,8 @@ var (
 	//go:embed docs.html
 	docsTemplate string
 	//go:embed docs.css
-	docsStyle string
+	docsRules string
+	docsStyle = web.Style + docsRules
 )
 
 // operationDoc is an operation on the reference page.

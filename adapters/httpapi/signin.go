@@ -24,7 +24,8 @@ var (
 	//go:embed signin.html
 	signInTemplate string
 	//go:embed signin.css
-	signInStyle string
+	signInRules string
+	signInStyle = web.Style + signInRules
 )
 
 // signInPolicy allows the page's inline style.
