@@ -2,14 +2,11 @@ package console
 
 import (
 	"cmp"
-	"html/template"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -18,56 +15,50 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casePage shows a case: its status in one sentence, the possible moves, what it contains,
-// and then its history.
+// casePage shows who holds a case, what they must do and by when. The next action, the picture, the findings, the
+// details and the latest actions follow.
 type casePage struct {
 	layout
-	Notice                     *banner
-	Name, Number               string
-	Applicant, Phone           string
-	Key, Received              string
-	DecidedIn, TakenInBy       string // their titles, if another district's desk received the case
-	Told                       string // whether the applicant was sent the latest news
-	PartAwaitsApplicant        bool   // a descendant cannot go on without the applicant
-	Holder, Officer, Duty      string
-	WaitsFor                   string // applicant, office, date or suspended; "" if the holder has to act
-	Due, Left, Wait            string
-	DueEndsWait                bool // Due is the date that the case waits for, and not a time limit
-	Late                       bool
-	Inherited                  string // where the case became late, if not with its holder
-	Doubt                      string
-	Result, Ended              string // the final state, and when it was reached
-	Ready, Margin              string // since when the result can be collected, and how early or late that was
-	IsRefused                  bool   // that result is a refusal
-	WasCollected               bool   // the case ended with the hand-over of a result that was ready earlier
-	LastReason                 string // why the case has come to this step
-	Vacant, LacksReader        bool
-	Readers                    []view.Person // of a confidential case
-	Trial                      bool          // the case belongs to a trial run
-	Moves, MoreMoves           []moveButton  // those in the row of buttons, and those folded away
-	NotYet                     []view.Option // the moves towards the result that a time limit does not allow yet
-	Form                       *moveForm
-	Extras                     *moveForm // the optional inputs of the first move, which stand beside its button
-	ItemNote                   *findingNote
-	Documents, ResultDocuments []documentRow
-	WideThread, NarrowThread   template.HTML
-	Rows                       []journalRow
-	Dues                       []dueDetail
-	Holders                    []holderTime
-	Relatives                  []relatedCase
-	CanAudit                   bool // the user is offered the replay
-	ControlSheetURL            string
+	Notice *banner
+	Replay *replayNote // nil unless the case is shown as it was
+	Trial  bool        // the case belongs to a trial run
+
+	Name, Number string
+	Applicant    string
+	Received     string
+	AskingOffice string // set for a request from another office
+	Parent       *relatedCase
+	Facts        []caseFact
+	Warnings     []string
+
+	Moves, MoreMoves []moveButton // those that have a button, and those under "Other actions"
+	Extras           *moveForm    // the optional inputs of the first move
+	Form             *moveForm
+	LastReason       string        // why the case has come to this step
+	NotYet           []view.Option // the moves towards the result that a time limit does not allow yet
+	Pending          *pendingNote
+	Reviews          []reviewNote
+	Question         *promptNote // what a leader has asked the user to explain
+
+	Picture  *picture
+	Findings []findingLine
+	Prompts  []promptNote
+
 	Values, ResultValues       []valueRow
-	IsPartial                  bool // personal values, reasons and files are hidden from the user
-	Pending                    *pendingNote
-	Prompts                    []promptNote
-	Reviews                    []reviewNote
-	Reminders                  []reminderRow
-	AwaitsAnswer               bool   // a note has a form for the user's explanation
-	explained                  string // what the user last told a leader, unless it was returned
-	ApologyURL                 string // set for a watched dossier whose due runs
-	System, SystemURL          string // set for a watched dossier
-	Snapshots                  []snapshotRow
+	Documents, ResultDocuments []documentRow
+	Relatives                  []relatedCase
+	Readers                    []view.Person // of a confidential case
+	Remarks                    []string
+	CorrectURL                 string
+
+	Latest              []journalRow
+	Journal             *caseJournal // nil unless the full journal is shown
+	CaseURL, JournalURL string
+
+	// These are set for an external case.
+	System, SystemURL string
+	ApologyURL        string
+	Snapshots         []snapshotRow
 }
 
 // documentRow is a paper of the case, with links to its files or a note on why it has none.
@@ -75,15 +66,6 @@ type documentRow struct {
 	name        string
 	Title, Note string
 	Files       []documentLink
-	CorrectURL  string // "" unless the user can replace it
-}
-
-// holderTime is the working time for which a unit held the case, broken down by officer.
-// Time spent waiting for others is listed separately.
-type holderTime struct {
-	Unit, Worked   string
-	Officers       []string
-	worked, waited time.Duration
 }
 
 // relatedCase is a parent, child, predecessor or follower of the case.
@@ -98,6 +80,9 @@ func (req *request) showCase() error {
 	if (q.Has("entry") || q.Has("at")) && c.External == nil {
 		return req.showReplay(&c, q)
 	}
+	if q.Has("journal") && c.External == nil {
+		return req.renderJournal(req.newCasePage(&c), &c)
+	}
 	var form *moveForm
 	if option := findOption(c.Next, q.Get("do")); option != nil && option.Possible {
 		given, err := req.savedDraft(c.ID, option.Event)
@@ -108,6 +93,9 @@ func (req *request) showCase() error {
 			given = q
 		}
 		form = &moveForm{moveButton: newMoveButton(&c.Case, option)}
+		if option.Event == engine.AnswerFinding {
+			form.Reason = req.lastExplanation(&c)
+		}
 		req.addFields(form, option, given)
 	}
 	return req.renderCase(http.StatusOK, &c, req.doneBanner(&c), form)
@@ -116,116 +104,90 @@ func (req *request) showCase() error {
 // renderCase renders the page of a case. The notice and the open form may be nil.
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
 	p := req.newCasePage(c)
-	notice = cmp.Or(notice, p.Notice)
 	p.layout = req.newLayout(p.Name+" "+p.Number, "")
-	p.Notice = notice
+	p.Notice = cmp.Or(notice, p.Notice)
 	p.Form = open
-	req.drawThread(&p, &c.Timeline, c.Calendar)
+	p.Picture = req.newPicture(c)
 	p.Pending = req.newPendingNote(c)
-	p.Doubt = c.Doubt
-	p.IsPartial = !c.IsReadable
-	p.CanAudit = req.can(engine.OpAudit, c.District)
 	req.addSupervision(&p, c)
-	req.addMoves(&p, &c.Case, c.Next)
-	if len(p.Moves) > 0 && p.Moves[0].Primary && open == nil {
-		p.Extras = req.extrasOf(&p.Moves[0], findOption(c.Next, p.Moves[0].Event))
-	}
-	if undo := req.undoHandOver(c); undo != nil {
-		p.Moves = append(p.Moves, *undo)
+	req.addMoves(&p, c)
+	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c, k.event) }) {
+		p.CorrectURL = correctURL(c.Number, "")
 	}
 	return req.render(status, "case.html", p)
 }
 
-// newCasePage returns the text of a case's page. The caller adds the layout, the thread and
-// the moves.
+// newCasePage returns the text of a case's page. The caller adds the layout, the picture and the moves.
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
-	cal := c.Calendar
-	now := c.AsOf.At
-	holder := deref(c.Holder)
 	p := casePage{
-		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Phone: c.Phone, Received: formatReceived(&c.Case, cal),
-		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
-		LacksReader: holder.LacksReader, Readers: c.Readers,
-		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
-		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
+		Name:         c.Heading(),
+		Number:       externallist.Number(c.Number),
+		Applicant:    c.Applicant,
+		Received:     formatReceived(&c.Case, c.Calendar),
+		AskingOffice: c.AskingOffice,
+		Facts:        req.caseFacts(c),
+		Warnings:     req.caseWarnings(c),
+		Findings:     req.findingLines(c),
+		Values:       req.valueRows(c),
+		Readers:      c.Readers,
+		CaseURL:      caseURL(c.Number),
 	}
-	if due := c.DueAt(now); !due.IsZero() {
-		p.Due = c.LongDue(cal, due, now).In(req.lang)
-		p.Left = view.TimeLeft(cal, due, now).In(req.lang)
-		p.Late = c.IsLateAt(now)
-	}
-	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
-	case c.Suspended:
-		p.WaitsFor = "suspended"
-	case c.HasReachedDate(now): // the holder can go on
-	case waitsFor == procedure.WaitsForApplicant, waitsFor == procedure.WaitsForDate, waitsFor == procedure.WaitsForProgram:
-		p.WaitsFor = string(waitsFor)
-	case waitsFor != "":
-		p.WaitsFor = "office"
-	}
-	p.DueEndsWait = p.WaitsFor == string(procedure.WaitsForDate) && deref(c.DueOf) == procedure.VisitClock
-	if c.TakenInBy != "" {
-		p.DecidedIn = c.DistrictTitle
-		p.TakenInBy = c.TakenInByTitle
-	}
-	p.Told = c.DeliveryText().In(req.lang)
-	p.ItemNote = itemNote(c)
 	if c.External != nil {
 		req.addExternal(&p, c)
 		return p
 	}
-	if c.Ended != nil {
-		p.Result = c.StateTitle
-		p.Ended = view.LongTime(cal, *c.Ended).In(req.lang)
-	}
-	if c.Settled != nil && !c.Settled.Equal(deref(c.Ended)) {
-		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
-		p.WasCollected = c.HandedOver != nil
-	}
-	p.addJournal(c, req.lang)
+	p.JournalURL = p.CaseURL + "?journal"
+	p.Latest = req.latestActions(c)
 	p.Documents = req.documentRows(c)
 	p.LastReason = lastReason(c)
-	req.addResult(&p, c)
-	p.Dues = req.dueDetails(c)
-	p.Holders = req.holderTimes(c.Holders)
+	p.Remarks = req.caseRemarks(c)
+	p.Parent = parentOf(c)
 	p.Relatives = req.relatives(c)
-	p.PartAwaitsApplicant = slices.ContainsFunc(c.Children, func(child view.Child) bool { return child.AwaitsApplicant })
+	req.addResult(&p, c)
 	return p
 }
 
-// holderTimes sums the holding times by unit, in the order in which the units first held
-// the case.
-func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
-	for i := range all {
-		h := &all[i]
-		at := slices.IndexFunc(list, func(unit holderTime) bool { return unit.Unit == h.UnitTitle })
-		if at < 0 {
-			at = len(list)
-			list = append(list, holderTime{Unit: h.UnitTitle})
-		}
-		unit, who := &list[at], req.say("not claimed")
-		if h.Officer != nil {
-			who = cmp.Or(h.OfficerName, *h.Officer)
-		}
-		if micros(h.Worked) >= time.Minute {
-			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(micros(h.Worked)))
-		}
-		unit.worked += micros(h.Worked)
-		unit.waited += micros(h.Waited)
-		unit.Worked = render.FormatHours(unit.worked)
+// caseWarnings returns what keeps a case from going on, or puts it in doubt.
+func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
+	switch holder := deref(c.Holder); {
+	case holder.LacksReader:
+		warnings = append(warnings, req.say("No reader there can claim it; admit another reader."))
+	case holder.Vacant:
+		warnings = append(warnings, req.say("Nobody there has this role; an administrator must add an officer or give the role to a substitute."))
 	}
-	for i := range list {
-		if unit := &list[i]; unit.waited >= time.Minute {
-			unit.Officers = append(unit.Officers, req.say("waited %s", render.FormatHours(unit.waited)))
-		}
+	if c.Doubt != "" {
+		warnings = append(warnings, sentence(c.Doubt))
 	}
-	return list
+	if slices.ContainsFunc(c.Children, func(child view.Child) bool { return child.AwaitsApplicant }) {
+		warnings = append(warnings, req.say("A part of this case is waiting for the applicant's documents or answer; see the related cases."))
+	}
+	return warnings
+}
+
+// caseRemarks returns the sentences that follow the details of a case.
+func (req *request) caseRemarks(c *view.CaseDetail) (remarks []string) {
+	if c.Phone != "" && c.Values[procedure.Phone] == "" { // a child case has it from its parent
+		remarks = append(remarks, req.say("Telephone: %s.", c.Phone))
+	}
+	if c.Key != "" {
+		remarks = append(remarks, req.say("Key: %s.", c.Key))
+	}
+	if c.TakenInBy != "" {
+		remarks = append(remarks, req.say("The desk of %s received it for %s.", c.TakenInByTitle, c.DistrictTitle))
+	}
+	if told := c.DeliveryText(); !told.IsZero() {
+		remarks = append(remarks, sentence(told.In(req.lang)))
+	}
+	if !c.IsReadable {
+		remarks = append(remarks, req.say("Personal values, reasons and files are hidden, because you are not involved in this case."))
+	}
+	return remarks
 }
 
 // documentRows returns the papers that the case has now, each with its files by name.
 func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 	for _, d := range c.Documents {
-		row := documentRow{name: d.Name, Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
+		row := documentRow{name: d.Name, Title: d.Title}
 		switch {
 		case d.Erased:
 			row.Note = req.say("Erased")
@@ -243,61 +205,75 @@ func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 	return rows
 }
 
-// maxButtons is the most moves that stand in the row of buttons.
-const maxButtons = 4
-
-// everydayEvents are the built-in events that may stand in that row.
-var everydayEvents = []string{engine.Claim, engine.Assign, engine.Resume, engine.TakeBack, engine.Remind, engine.AskExplanation}
-
 // noteEvents have their buttons in the notes that they answer.
 var noteEvents = []string{engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer}
 
-// addMoves adds the possible moves. The usual ones get buttons. The others are folded away,
+// isPossible reports whether the user can send an event to a case.
+func isPossible(c *view.CaseDetail, event string) bool {
+	return deref(findOption(c.Next, event)).Possible
+}
+
+// nextEvent returns the event of the user's next action, or "". That is the holder's usual move or else, for a leader,
+// a reminder.
+func nextEvent(c *view.CaseDetail) string {
+	for i := range c.Next {
+		if option := &c.Next[i]; option.Possible && option.Onward {
+			return option.Event
+		}
+	}
+	if deref(c.Holder).LacksReader && isPossible(c, engine.Admit) {
+		return engine.Admit
+	}
+	for _, event := range []string{engine.Resume, engine.Remind, engine.Claim} {
+		if isPossible(c, event) {
+			return event
+		}
+	}
+	return ""
+}
+
+// addMoves adds the possible moves. Only the next action and an undo get buttons. The others are folded away,
 // and those that end the case or erase something come last.
-func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
+func (req *request) addMoves(p *casePage, c *view.CaseDetail) {
+	holder := deref(c.Holder)
+	next := nextEvent(c)
 	var grave []moveButton
-	for i := range options {
-		option := &options[i]
+	for i := range c.Next {
+		option := &c.Next[i]
 		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
 			p.NotYet = append(p.NotYet, *option)
 		}
 		if !option.Possible || casefile.IsCorrection(option.Event) || slices.Contains(noteEvents, option.Event) {
 			continue
 		}
-		m := newMoveButton(c, option)
-		// A leader's question comes first. Until it is answered, the answer to a finding is folded away.
-		if option.Event == engine.AnswerFinding && p.ItemNote != nil && !p.AwaitsAnswer {
-			m.Reason = p.explained
-			p.ItemNote.Answer = &m
-			p.AwaitsAnswer = true
-			continue
-		}
-		if option.Event == engine.Assign && p.Officer != "" {
+		m := newMoveButton(&c.Case, option)
+		if option.Event == engine.Assign && holder.Officer != nil {
 			m.Title = req.say("Give it to somebody else")
 		}
 		if len(option.Fields) > 0 || len(option.Ends) > 0 {
 			m.FormURL = formURL(c.Number, option.Event)
 		}
-		isUsual := casefile.BuiltinTitle(option.Event).IsZero() || slices.Contains(everydayEvents, option.Event) || option.Event == engine.Admit && p.LacksReader
 		switch {
+		case option.Event == next:
+			m.Primary = !p.hasDecision()
+			p.Moves = slices.Insert(p.Moves, 0, m)
+			if m.Primary && len(option.Ends) == 0 {
+				p.Extras = req.extrasOf(&m, option)
+			}
+		case option.Event == engine.TakeBack:
+			p.Moves = append(p.Moves, m)
 		case len(option.Ends) > 0 || option.Event == engine.Erase:
 			grave = append(grave, m)
-		case isUsual && len(p.Moves) < maxButtons:
-			m.Primary = len(p.Moves) == 0 && option.Onward && !p.hasDecision()
-			p.Moves = append(p.Moves, m)
 		default:
 			p.MoreMoves = append(p.MoreMoves, m)
 		}
 	}
-	if i := slices.IndexFunc(p.Moves, func(m moveButton) bool { return m.Event == engine.Remind }); i >= 0 && !p.Moves[0].Primary && !p.hasDecision() {
-		p.Moves[0], p.Moves[i] = p.Moves[i], p.Moves[0]
-		p.Moves[0].Primary = true // a leader who has no move of their own
+	if undo := req.undoHandOver(c); undo != nil {
+		p.Moves = append(p.Moves, *undo)
 	}
-	if holder := deref(c.Holder); holder.Officer != nil && !p.Trial && deref(findOption(options, engine.Assign)).Possible {
-		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Reassign all cases of %s", p.Officer), FormURL: reassignURL(*holder.Officer)})
-	}
-	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return deref(findOption(options, k.event)).Possible }) {
-		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Correct a mistake"), FormURL: correctURL(c.Number, "")})
+	if holder.Officer != nil && isPossible(c, engine.Assign) {
+		title := req.say("Reassign all cases of %s", holder.OfficerLabel())
+		p.MoreMoves = append(p.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
 	}
 	p.MoreMoves = append(p.MoreMoves, grave...)
 }
@@ -312,20 +288,20 @@ func (req *request) extrasOf(m *moveButton, option *view.Option) *moveForm {
 	return form
 }
 
-// drawThread draws the thread of a case twice, for wide screens and for phones.
-func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Calendar) {
-	switch {
-	case p.System == "":
-		t.Label = req.say("Timeline of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes))
-	case len(t.Segments) == 0:
-		return
-	default:
-		t.Label = req.say("Timeline of case %s, inferred from daily lists", p.Number)
+// parentOf returns the case that opened c, or nil.
+func parentOf(c *view.CaseDetail) *relatedCase {
+	at := strings.LastIndexByte(c.Number, '.')
+	if c.Parent == nil || at < 0 {
+		return nil
 	}
-	p.WideThread = template.HTML(render.Timeline(t, cal, render.WideTimeline, req.lang)) // package render escapes its text
-	p.NarrowThread = template.HTML(render.Timeline(t, cal, render.PhoneTimeline, req.lang))
+	parent := &relatedCase{Number: externallist.Number(c.Number[:at])}
+	if c.IsParentVisible {
+		parent.Case = c.Number[:at]
+	}
+	return parent
 }
 
+// relatives returns the children, the predecessor and the followers of a case.
 func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 	add := func(relation, number, state string, isVisible bool) {
 		r := relatedCase{Relation: relation, Number: externallist.Number(number), State: state}
@@ -333,9 +309,6 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 			r.Case = number
 		}
 		list = append(list, r)
-	}
-	if at := strings.LastIndexByte(c.Number, '.'); c.Parent != nil && at > 0 {
-		add(req.say("case::Parent case"), c.Number[:at], "", c.IsParentVisible)
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
@@ -387,11 +360,9 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 // addExternal fills the case page for a dossier of an official system from its lists.
 func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
-	p.Duty = view.Uncapitalise(c.StateTitle)
 	p.Applicant = c.External.Applicant
-	p.Phone = c.External.Phone
-	if p.Holder+p.Officer == "" { // the status is the whole headline
-		p.Duty = cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))
+	if c.External.Phone != "" {
+		p.Remarks = []string{req.say("Telephone: %s.", c.External.Phone)}
 	}
 	if c.Due != nil {
 		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})

@@ -227,24 +227,14 @@ type valueRow struct {
 	name         string
 	Title, Value string
 	Corrected    string
-	CorrectURL   string // "" unless the user can correct it
 }
 
 // valueRows returns the values of a case.
 func (req *request) valueRows(c *view.CaseDetail) (rows []valueRow) {
 	for _, v := range c.Fields {
-		rows = append(rows, valueRow{v.Name, v.Title, v.Value, req.lastCorrection(c, v.Name), correctURLIfAllowed(c, v.Name)})
+		rows = append(rows, valueRow{v.Name, v.Title, v.Value, req.lastCorrection(c, v.Name)})
 	}
 	return rows
-}
-
-// correctURLIfAllowed returns the address at which the user can replace a value or paper, or "".
-func correctURLIfAllowed(c *view.CaseDetail, name string) string {
-	option := findOption(c.Next, engine.Correct)
-	if option == nil || !option.Possible || !slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Name == name }) {
-		return ""
-	}
-	return correctURL(c.Number, name)
 }
 
 // lastCorrection says who last corrected a value or paper, and what it was before, or returns "".

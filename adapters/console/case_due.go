@@ -16,7 +16,8 @@ type dueDetail struct {
 	Title, Limit string
 	From, Due    string
 	Left         string
-	Late, Paused bool
+	Tone         string // the class that colours Left
+	Paused       bool
 	Explanation  string            // why there is no due date, or which field supplies it
 	Published    string            // the published time beside the allowed one
 	Weeks        [][7]calendarCell // the counted days as a calendar
@@ -43,7 +44,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 	cal := c.Calendar
 	for i := range c.Dues {
 		d := &c.Dues[i]
-		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis}
+		due := dueDetail{Title: d.Title, Paused: d.Paused, Basis: d.Basis}
 		if d.Name == procedure.VisitClock {
 			due.Title = req.say("This step")
 		}
@@ -59,8 +60,16 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 				due.Left = view.TimeLeft(cal, *d.Due, c.AsOf.At).In(req.lang)
 			}
 		}
+		switch {
+		case !d.Overdue || due.Left == "":
+		case d.Name != procedure.VisitClock && c.ResultOverdue:
+			due.Tone = "danger"
+		default:
+			due.Tone = "warning"
+			due.Left = req.say("step late")
+		}
 		if d.Name == procedure.VisitClock && c.HasReachedDate(c.AsOf.At) {
-			due.Late = false
+			due.Tone = ""
 			due.Left = view.Uncapitalise(req.say("Waiting period ended"))
 		}
 		if d.Proof != nil {

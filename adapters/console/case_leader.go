@@ -47,14 +47,18 @@ func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
 	return rows
 }
 
-// addSupervision adds what leaders have asked, and the answers that the user can review.
-func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
-	p.Reminders = req.pastReminders(c)
-	for i := range c.Journal {
-		if e := &c.Journal[i]; e.Event == engine.Explain && e.Actor == req.user.Officer && (e.Review == nil || e.Review.Accepted) {
-			p.explained = e.ReasonText
+// lastExplanation returns what the user last told a leader, unless it was returned.
+func (req *request) lastExplanation(c *view.CaseDetail) string {
+	for _, e := range slices.Backward(c.Journal) {
+		if e.Event == engine.Explain && e.Actor == req.user.Officer && (e.Review == nil || e.Review.Accepted) {
+			return e.ReasonText
 		}
 	}
+	return ""
+}
+
+// addSupervision adds what leaders have asked, and the answers that the user can review.
+func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 	explain := findOption(c.Next, engine.Explain)
 	for _, x := range c.Prompts {
 		note := promptNote{Title: view.Capitalise(x.Message), When: c.Calendar.Local(x.At).Format("15:04")}
@@ -64,8 +68,9 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 		}
 		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
 			note.Answer = new(newMoveButton(&c.Case, explain))
-			p.AwaitsAnswer = true
+			p.Question = &note
 			explain = nil // one explanation answers all who ask
+			continue
 		}
 		p.Prompts = append(p.Prompts, note)
 	}
@@ -88,15 +93,16 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 			note.Moves = append(note.Moves, no)
 		}
 		p.Reviews = append(p.Reviews, note)
-		if p.ItemNote != nil { // it is shown once, where it is reviewed
-			p.ItemNote.Answers = slices.DeleteFunc(p.ItemNote.Answers, func(a view.Entry) bool { return a.Seq == seq })
+		for i := range p.Findings { // it is shown once, where it is reviewed
+			line := &p.Findings[i]
+			line.Answers = slices.DeleteFunc(line.Answers, func(a view.Entry) bool { return a.Seq == seq })
 		}
 	}
 }
 
-// hasDecision reports whether a note asks the user to decide. Its button is then the filled one.
+// hasDecision reports whether a form or a note asks the user to decide. Its button is then the filled one.
 func (p *casePage) hasDecision() bool {
-	return len(p.Reviews) > 0 || p.Pending != nil && len(p.Pending.Moves) > 0 && p.Pending.Moves[0].Primary
+	return p.Form != nil || len(p.Reviews) > 0 || p.Pending != nil && len(p.Pending.Moves) > 0 && p.Pending.Moves[0].Primary
 }
 
 // questionOf returns what an answer is about: a finding, or the last question to its author.

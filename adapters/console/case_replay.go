@@ -2,12 +2,9 @@ package console
 
 import (
 	"errors"
-	"html/template"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -15,36 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// replayPage shows a case as it was after an entry or at an instant: its holder, duty
-// and state. The whole thread is drawn, with the later part faded.
-type replayPage struct {
-	casePage
-	Entry, Last          int64
-	When                 string // when the entry was made
-	At                   string // the requested instant; "" if an entry was requested
-	PreviousURL, NextURL string // the neighbouring entries; "" at either end
-	CaseURL              string // the case as it is now
-	Row                  journalRow
-	Findings             []findingNote // the findings that this entry completed
-	States               []replayState
+// replayNote is the banner of a case that is shown as it was after an entry or at a time.
+type replayNote struct {
+	Row                  journalRow // the last entry until then
+	Entries              int64      // how many the case has now
+	When                 string
+	PreviousURL, NextURL string       // the neighbouring entries; "" at either end
 	Audit                *auditResult // of the whole journal as it is now; nil unless the user may audit
-	Chain                []chainLink
-}
-
-// replayState is a state in the diagram of the procedure.
-type replayState struct {
-	Title            string
-	Diagram          template.HTML
-	Visited, Current bool
-}
-
-// chainLink is an entry in the hash chain of the journal.
-type chainLink struct {
-	Seq     int64
-	Hash    string
-	URL     string
-	Current bool // the entry being shown
-	Later   bool // it comes after the entry being shown
+	Hash                 string       // of the entry; "" unless the user may audit
 }
 
 // showReplay renders a read-only view of a case in the past, with the officers and due
@@ -58,35 +33,46 @@ func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
 	if err != nil {
 		return err
 	}
-	p := replayPage{
-		casePage: req.newCasePage(&past), Entry: past.Seq, Last: max(c.Seq, past.Seq), CaseURL: caseURL(c.Number),
-		When: view.LongTime(c.Calendar, past.At).In(req.lang),
+	past.Next = nil
+	p := req.newCasePage(&past)
+	p.JournalURL += "&" + url.Values{"entry": q["entry"], "at": q["at"]}.Encode()
+	p.Replay = req.newReplayNote(c, &past)
+	if q.Get("at") != "" { // a date means its last tick; show it as the end of that day
+		p.Replay.When = view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
+	}
+	if err := req.addAudit(p.Replay, c.ID); err != nil {
+		return err
+	}
+	if q.Has("journal") {
+		return req.renderJournal(p, &past)
 	}
 	p.layout = req.newLayout(p.Name+" "+p.Number, "")
-	p.Row = p.Rows[0]
-	p.Row.Title = view.Uncapitalise(p.Row.Title)
-	if q.Get("at") != "" {
-		p.At = view.Capitalise(view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
-	}
-	if p.Entry > 1 {
-		p.PreviousURL = p.entryURL(p.Entry - 1)
-	}
-	if p.Entry < p.Last {
-		p.NextURL = p.entryURL(p.Entry + 1)
-	}
-	req.addFullThread(&p, c, &past)
-	if err := req.addStates(&p, &past); err != nil {
-		return err
-	}
-	if err := req.addChain(&p, c.ID); err != nil {
-		return err
-	}
-	return req.render(http.StatusOK, "case_replay.html", p)
+
+	// The picture runs up to the present, so that its axis is the same for every entry.
+	whole := *c
+	whole.Timeline.ViewedAt = past.AsOf.At
+	p.Picture = req.newPicture(&whole)
+	return req.render(http.StatusOK, "case.html", p)
 }
 
-// entryURL returns the URL of the replay after an entry.
-func (p *replayPage) entryURL(entry int64) string {
-	return p.CaseURL + "?entry=" + strconv.FormatInt(entry, 10)
+func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
+	note := &replayNote{
+		Row:     req.newJournalRow(past, &past.Journal[len(past.Journal)-1]),
+		Entries: max(present.Seq, past.Seq),
+		When:    view.LongTime(present.Calendar, past.At).In(req.lang),
+	}
+	if past.Seq > 1 {
+		note.PreviousURL = replayURL(present.Number, past.Seq-1)
+	}
+	if past.Seq < note.Entries {
+		note.NextURL = replayURL(present.Number, past.Seq+1)
+	}
+	return note
+}
+
+// replayURL returns the address of a case as it was after an entry.
+func replayURL(number string, seq int64) string {
+	return caseURL(number) + "?entry=" + strconv.FormatInt(seq, 10)
 }
 
 // clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.
@@ -102,52 +88,18 @@ func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client
 	return req.client.AtEntry(c.ID, min(max(n, 1), c.Seq)), nil
 }
 
-// addFullThread draws the thread up to the present, so that the axis is the same for
-// every entry, and marks only the findings known at the time. It omits the time limits,
-// which the page gives as text.
-func (req *request) addFullThread(p *replayPage, present, past *view.CaseDetail) {
-	t := present.Timeline
-	t.Findings = past.Timeline.Findings
-	t.ViewedAt = past.AsOf.At
-	t.Limits, t.Result = nil, time.Time{}
-	req.drawThread(&p.casePage, &t, present.Calendar)
-	for i := range past.Findings {
-		if f := &past.Findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {
-			p.Findings = append(p.Findings, newFindingNote(i, f))
-		}
-	}
-}
-
-// addStates adds the diagram of the procedure and marks the states visited so far.
-func (req *request) addStates(p *replayPage, c *view.CaseDetail) error {
-	doc, err := req.client.Procedure(req.ctx(), c.Procedure, c.Version)
-	if err != nil {
-		return err
-	}
-	g := newDiagram(doc.Machine, doc.Definition).withGeometry(replayGeometry)
-	for i := range g.rows {
-		s := g.state(i)
-		visited := slices.ContainsFunc(c.Stages, func(stage view.Stage) bool { return stage.State == s.Name })
-		p.States = append(p.States, replayState{Diagram: g.drawRow(i), Title: s.Duty.In(req.lang), Visited: visited, Current: c.State == s.Name})
-	}
-	end := replayState{Title: g.result.Title.In(req.lang), Diagram: g.drawEnd(), Current: c.Outcome != nil}
-	if end.Current {
-		end.Title = c.StateTitle
-	}
-	p.States = append(p.States, end)
-	return nil
-}
-
-// addChain adds the audit of a case and the hashes of its entries, if the user may audit.
-func (req *request) addChain(p *replayPage, id string) error {
+// addAudit adds the audit of a case and the hash of the entry shown, if the user may audit.
+func (req *request) addAudit(note *replayNote, id string) error {
 	doc, err := audit.For(req.client).Audit(req.ctx(), id)
 	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) { // no audit finds a case that was received for another district
 		return nil
 	}
-	p.Audit = req.newAuditResult(&doc.Audit)
-	for i, hash := range doc.Hashes {
-		seq := int64(i) + 1
-		p.Chain = append(p.Chain, chainLink{seq, hash[:5], p.entryURL(seq), seq == p.Entry, seq > p.Entry})
+	if err != nil {
+		return err
 	}
-	return err
+	note.Audit = req.newAuditResult(&doc.Audit)
+	if note.Row.Seq <= int64(len(doc.Hashes)) {
+		note.Hash = doc.Hashes[note.Row.Seq-1]
+	}
+	return nil
 }

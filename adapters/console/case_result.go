@@ -36,12 +36,11 @@ func (req *request) addResult(p *casePage, c *view.CaseDetail) {
 		}
 	}
 	p.Values = slices.DeleteFunc(p.Values, func(v valueRow) bool { return v.name == procedure.IsPart || slices.Contains(resultFields, v.name) })
-	p.IsRefused = c.Ending.IsRefusal
 }
 
 // undoHandOver returns the button that asks to reopen a case whose result was handed over, or nil.
 func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
-	if c.HandedOver == nil || !deref(findOption(c.Next, engine.Reopen)).Possible {
+	if c.HandedOver == nil || !isPossible(c, engine.Reopen) {
 		return nil
 	}
 	return &moveButton{Title: req.say("Undo the hand-over"), FormURL: correctURL(c.Number, "") + "?do=" + engine.Reopen}

@@ -116,54 +116,6 @@ document.querySelector("#faults")?.addEventListener("click", (e) => {
   file.setSelectionRange(at, at + file.value.slice(at).match(/^[^\s:]*/)[0].length);
 });
 
-// The replay slider snaps to the entries of the thread above it. Without it, links do the same.
-const slider = document.querySelector("[data-replay]");
-if (slider) {
-  const links = () => [...document.querySelectorAll("#chain a")];
-  const positionOf = (n) => { // the position of entry n, in thousandths of the slider
-    const box = (e) => e.getBoundingClientRect();
-    const entry = [...document.querySelectorAll(".thread .entry")].filter((e) => box(e).width)[n];
-    const point = box(entry), thread = box(entry.ownerSVGElement), row = box(slider.closest(".scrub")), track = box(slider.parentNode);
-    const share = (point.left + point.width / 2 - thread.left) / thread.width; // the thread may be wider than its container
-    return (1000 * (row.left + share * row.width - track.left)) / track.width;
-  };
-  let at;
-  const snap = () => {
-    at = links().findIndex((a) => a.ariaCurrent);
-    slider.value = positionOf(at);
-    slider.ariaValueText = document.querySelector("#then h2").textContent;
-  };
-  const go = async (n) => {
-    const link = links()[n], focusedRel = document.activeElement.rel;
-    if (!link || n === at) return;
-    at = n;
-    history.replaceState(null, "", link.href);
-    if (!(await refresh(link.href))) return;
-    snap();
-    if (focusedRel) document.querySelector(`#walk [rel=${focusedRel}]`).focus();
-  };
-  const steps = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -5, PageUp: 5, Home: -1e4, End: 1e4 };
-  slider.addEventListener("keydown", (e) => {
-    if (!steps[e.key]) return;
-    e.preventDefault();
-    go(Math.min(Math.max(at + steps[e.key], 0), links().length - 1));
-  });
-  slider.addEventListener("input", () => {
-    const distances = links().map((_, n) => Math.abs(positionOf(n) - slider.value));
-    go(distances.lastIndexOf(Math.min(...distances))); // of simultaneous entries, take the last
-  });
-  slider.addEventListener("change", snap);
-  addEventListener("resize", snap);
-  addEventListener("click", (e) => {
-    const link = e.target.closest("#walk a, #chain a");
-    if (!link?.href || e.ctrlKey || e.metaKey || e.shiftKey) return;
-    e.preventDefault();
-    go(links().findIndex((a) => a.href === link.href));
-  });
-  slider.hidden = false;
-  snap();
-}
-
 // Disable the buttons of a submitted form, so that it is sent only once.
 const enable = (form, enabled) => [...form.elements].forEach((e) => e.matches("button") && (e.disabled = !enabled));
 addEventListener("submit", (e) => {

@@ -316,18 +316,20 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 func (t *trialRun) addCase(p *trialPage) error {
 	p.casePage = t.newCasePage(&t.current)
 	p.Trial = true
-	for _, row := range p.Rows {
+	p.JournalURL = ""
+	p.Journal = t.newJournal(&t.current)
+	for i := range p.Findings {
+		p.Findings[i].Step = nil
+	}
+	for _, row := range p.Journal.Rows {
 		for i := range row.Documents {
 			row.Documents[i].URL = "" // the cases of a trial have no addresses
 		}
 	}
 	for i := range p.Documents {
-		p.Documents[i].Files, p.Documents[i].CorrectURL = nil, ""
+		p.Documents[i].Files = nil
 	}
-	for i := range p.Values {
-		p.Values[i].CorrectURL = ""
-	}
-	t.drawThread(&p.casePage, &t.current.Timeline, t.current.Calendar)
+	p.Picture = t.newPicture(&t.current)
 	options, err := t.optionsOf(t.user.Officer)
 	for i := range options {
 		if option := &options[i]; option.Possible {

@@ -177,9 +177,8 @@ type geometry struct {
 }
 
 var (
-	wideGeometry   = geometry{width: 214, mainX: 104, sideX: 146, leftLaneX: 50, rightLaneX: 164, laneGap: 16, radius: 8, bend: 8, nodeY: 18, headHeight: 36}
-	replayGeometry = geometry{width: 96, mainX: 44, sideX: 64, leftLaneX: 28, rightLaneX: 78, laneGap: 8, radius: 6, bend: 8, nodeY: 15, headHeight: 30}
-	phoneGeometry  = geometry{width: 72, mainX: 28, sideX: 41, leftLaneX: 18, rightLaneX: 52, laneGap: 8, radius: 5, bend: 4, nodeY: 18, headHeight: 36}
+	wideGeometry  = geometry{width: 214, mainX: 104, sideX: 146, leftLaneX: 50, rightLaneX: 164, laneGap: 16, radius: 8, bend: 8, nodeY: 18, headHeight: 36}
+	phoneGeometry = geometry{width: 72, mainX: 28, sideX: 41, leftLaneX: 18, rightLaneX: 52, laneGap: 8, radius: 5, bend: 4, nodeY: 18, headHeight: 36}
 )
 
 // withGeometry returns a copy of the diagram with other dimensions.

@@ -85,6 +85,8 @@ type CaseDetail struct {
 	// Settled is when the offices' work ended, because the result was ready or the case ended. It is null before that, and
 	// for an applicant.
 	Settled *time.Time `json:"settled"`
+	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
+	AskingOffice string `json:"-"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the way of the case, with its limits and findings.

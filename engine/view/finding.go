@@ -35,6 +35,8 @@ type Finding struct {
 	IsAnswered     bool              `json:"answered"`        // whether it has an answer that was given under its present indicator
 	// Respondents is Asked as people read it: a unit is followed by the head who answers for it now.
 	Respondents []string `json:"respondents,omitempty"`
+	// RespondentIDs are the ids of the officers and heads whom Respondents names.
+	RespondentIDs []string `json:"-"`
 }
 
 // Item groups all findings of a case into one item for review under the most serious finding. One

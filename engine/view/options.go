@@ -52,6 +52,8 @@ type Option struct {
 	AskedBefore int64 `json:"asked_before,omitempty"`
 	// IsSpent reports that nobody can make the move any more. It is listed to say why.
 	IsSpent bool `json:"spent,omitempty"`
+	// IsApology reports that the move issues an apology with a new date.
+	IsApology bool `json:"-"`
 }
 
 // FormField is one input of a form.

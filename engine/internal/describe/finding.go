@@ -106,6 +106,11 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Message = f.Explain(ind, namer, d.Lang)
 	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	doc.Respondents = mapSlice(f.Answerable(), namer.respondent)
+	for _, p := range f.Answerable() {
+		if id := d.respondentID(p); id != "" {
+			doc.RespondentIDs = append(doc.RespondentIDs, id)
+		}
+	}
 	return doc
 }
 
@@ -150,12 +155,21 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 func (n findingNamer) respondent(p finding.Party) string {
 	d := n.district
 	name := n.Party(p).In(d.Lang)
-	org := d.Organisation()
-	unit := org.Unit(org.CurrentUnit(p.Unit))
-	if p.Officer != "" || unit == nil || unit.Head == "" {
+	id := d.respondentID(p)
+	if id == p.Officer {
 		return name
 	}
-	return d.say("%s (head: %s)", name, d.officer(unit.Head))
+	return d.say("%s (head: %s)", name, d.officer(id))
+}
+
+// respondentID returns the officer who answers for a party now, or "" for a unit without a head.
+func (d *District) respondentID(p finding.Party) string {
+	org := d.Organisation()
+	unit := org.Unit(org.CurrentUnit(p.Unit))
+	if p.Officer != "" || unit == nil {
+		return p.Officer
+	}
+	return unit.Head
 }
 
 // Timer returns the title of a clock or of the step's limit.

@@ -110,8 +110,9 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 	return doc
 }
 
-// classify sets Onward, Ends and AskedBefore.
+// classify sets Onward, Ends, AskedBefore and IsApology.
 func (c *Case) classify(doc *view.Option, mv *procedure.Move) {
+	doc.IsApology = slices.Contains(mv.Issues, procedure.Apology)
 	asksForDocuments := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
 	if asksForDocuments && c.History != nil {
 		if i := slices.IndexFunc(c.History.Entries, func(e history.Entry) bool { return len(e.Lacks) > 0 && e.Kind != casefile.Erased }); i >= 0 {
