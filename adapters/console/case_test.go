@@ -299,7 +299,7 @@ func TestReplayIsAuditedForAuditorsOnly(t *testing.T) {
 		t.Error("an officer who may not audit is shown the audit")
 	}
 	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3))) // only the clock: nothing is settled
-	p.expect(p.get("binh", address+"99"), http.StatusOK, "quá hạn của bước")
+	p.expect(p.get("binh", address+"99"), http.StatusOK, "chậm bước")
 }
 
 // BenchmarkCase is the page of an open case that was sent back four times.

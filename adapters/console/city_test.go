@@ -159,7 +159,7 @@ func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.listBeside()
 	p.expect(p.get("an", "/city"), 200, "<b>5 hồ sơ</b>", "<b>3 đúng hạn</b>", "2 hồ sơ đang trễ", "Danh sách chính thức (iGate, ngày 04/12)",
-		"2 đã xong nhưng trễ", "2 hồ sơ trễ", overdue+" (", "H9.1-261101-0006 (")
+		"2 đã xong nhưng quá hạn", "2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
 	p.followFigures("an", "/city", 14)
 
 	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)

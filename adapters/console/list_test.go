@@ -74,9 +74,9 @@ func newListed(t *testing.T) *fixture {
 func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act := newListed(t)
 	dailyReport := act.get("chi", "/city")
-	act.expect(dailyReport, http.StatusOK, "2 hồ sơ đang trễ", "đã trễ từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`, "- Mai Đức Tâm: H9.1-261102-0002", "2 đang trễ: mất 10,0 điểm")
+	act.expect(dailyReport, http.StatusOK, "2 hồ sơ đang trễ", "đã quá hạn từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`, "- Mai Đức Tâm: H9.1-261102-0002", "2 đang quá hạn: mất 10,0 điểm")
 	act.expectNone(dailyReport, "Võ Văn Tư", `type="file"`)
-	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã trễ từ khi ở Đất đai", "<b>2 hồ sơ</b> phải xử lý", "Chờ bổ sung: 1")
+	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã quá hạn từ khi ở Đất đai", "<b>2 hồ sơ</b> phải xử lý", "Chờ bổ sung: 1")
 
 	letters := act.get("binh", "/lists/apologies")
 	act.expect(letters, http.StatusOK, "2 phiếu xin lỗi", "Kính gửi: Trần Thị Nở", "hẹn trả vào thứ tư ngày 11/11/2026", "Ủy ban nhân dân Xã A xin lỗi")
@@ -86,7 +86,7 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/lists/apologies?due=2026-11-21"), http.StatusOK, "Hãy chọn một ngày làm việc")
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
-	act.expect(act.get("chi", "/city"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ đang trễ", "3 đang trễ: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
+	act.expect(act.get("chi", "/city"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ đang trễ", "3 đang quá hạn: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
@@ -140,7 +140,7 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 		"cùng ngày ghi khác về 1 hồ sơ":      {"a.csv", changed},
 		"ghi tổng số 9 hồ sơ":                {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
 		"Danh sách không có hồ sơ nào":       {"ds.csv", listHeadings},
-		"không biết được hồ sơ nào trễ":      {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
+		"không biết được hồ sơ nào quá hạn":      {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
 	} {
 		if got := act.drop("khoa", parts...); !strings.Contains(got.text, want) || history() != before {
 			t.Fatalf("no %q, or something is stored:\n%s", want, got.text)

@@ -81,7 +81,7 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 		}
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	p.expect(p.get("", at(other, lettersOfOther)), http.StatusOK, "đã quá hẹn")
+	p.expect(p.get("", at(other, lettersOfOther)), http.StatusOK, "đã quá hạn")
 
 	wrong := p.get("", at(number, lettersOfOther))
 	p.expect(wrong, http.StatusNotFound, "Không có hồ sơ nào khớp với mã hồ sơ và mã tra cứu ấy")

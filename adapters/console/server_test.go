@@ -460,7 +460,7 @@ func TestPagesPutLatenessWhereItArose(t *testing.T) {
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
 	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
-		p.expect(p.get(path[0], path[1]), 200, "hận 20/11/2026 09:00, khi đã trễ tại Một cửa")
+		p.expect(p.get(path[0], path[1]), 200, "hận 20/11/2026 09:00, sau khi đã chậm tại Một cửa")
 	}
 	if page := p.get("an", "/"); strings.Contains(page.text, ">1 trễ<") {
 		t.Errorf("the head counts it against the new holder:\n%s", page.text)

@@ -54,7 +54,7 @@ type Item struct {
 	Further []string `json:"further"`
 	Asked   []string `json:"asked"`   // the names of the parties that have yet to answer; empty once all have
 	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first
-	// Respondents is Asked as in [Finding].
+	// Respondents is Asked as people read it, as in each finding.
 	Respondents []string `json:"respondents,omitempty"`
 }
 
