@@ -93,7 +93,7 @@ func TestEndedCaseIsReopened(t *testing.T) {
 	p.move(number, "binh", "withdraw")
 	p.correct("binh", p.get("binh", "/cases/"+number+"/correct"), number, engine.Reopen, url.Values{"value.reason": {"Rút nhầm hồ sơ"}})
 	p.check(p.RunOnce(t.Context()))
-	p.expect(p.get("an", "/"), http.StatusOK, "Có <b>1 hồ sơ</b> phải xử lý", ">Xem đề nghị</a>")
+	p.expect(p.get("an", "/"), http.StatusOK, "1 việc đang chờ", ">Xem đề nghị</a>")
 	p.expect(p.press("an", p.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "phải <b>kiểm tra")
 }
 

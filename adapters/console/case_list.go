@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -39,7 +40,10 @@ func (req *request) search() error {
 		if err != nil {
 			return err
 		}
-		if page = req.newListPage(district, &found); len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
+		// Pages begin with the latest openings, so that the first one has the open cases.
+		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
+		page = req.newListPage(district, &found)
+		if len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
 			return req.redirect(page.Rows[0].URL)
 		}
 	}
@@ -48,9 +52,19 @@ func (req *request) search() error {
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
-// showCaseList lists the cases behind a figure on the overview or the desk.
+// redirectSearch keeps the former address of the search working.
+func (req *request) redirectSearch() error {
+	params := req.r.URL.Query()
+	params.Set("q", params.Get("q"))
+	return req.redirect(buildURL("/cases", params))
+}
+
+// showCaseList lists the results of a search, or the cases behind a figure on the overview or the desk.
 func (req *request) showCaseList() error {
 	params := req.r.URL.Query()
+	if params.Has("q") {
+		return req.search()
+	}
 	if officer := params.Get("officer"); officer != "" {
 		return req.showCasesOf(officer)
 	}
@@ -92,9 +106,9 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	}
 	switch {
 	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true}, req.say("Cases in a loop"), total.Circulating
+		return engine.Query{Circulating: true, Own: true, Order: engine.ByUrgency}, req.say("Cases in a loop"), total.Circulating
 	case params.Get("between") != "":
-		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true}
+		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true, Order: engine.ByUrgency}
 		if l := doc.Loop; l != nil && l.Units == q.Between {
 			return q, req.say("In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
 		}
@@ -102,7 +116,7 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	case !params.Has("settled"):
 		q.Open = true
 		q.Overdue = true
-		q.Order = engine.ByDue
+		q.Order = engine.ByUrgency
 		return q, req.say("Late cases") + source, n.Overdue
 	}
 	q.Settled = doc.Period
@@ -127,7 +141,7 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 
 // showCasesOf lists the open cases of an officer of the user's district.
 func (req *request) showCasesOf(officer string) error {
-	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer})
+	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer, Order: engine.ByUrgency})
 	if err != nil {
 		return err
 	}
@@ -142,7 +156,7 @@ func (req *request) showCasesOf(officer string) error {
 
 // showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come first.
 func (req *request) showFollowUps() error {
-	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: engine.ByDue, Applicants: true})
+	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: engine.ByUrgency, Applicants: true})
 	if err != nil {
 		return err
 	}

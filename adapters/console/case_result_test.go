@@ -130,13 +130,13 @@ func TestOnlyAnAdministratorFillsAVacantUnit(t *testing.T) {
 	act.load(strings.Replace(licenceWard, "officers: {binh:", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}, binh:", 1))
 	_, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
 	act.check(err)
-	bulk := act.get("ha", "/?many=1")
+	bulk := act.get("ha", "/")
 	act.expect(bulk, http.StatusOK, `<option value="binh"`)
 	act.expectNone(bulk, `<option value="ha"`)
 	act.load(strings.Replace(licenceWard, "officers: {binh: {name: Lê Thị Bình, roles: [officer]}", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}", 1))
-	act.expectNone(act.get("ha", "/?many=1"), `name="officer"`)
+	act.expectNone(act.get("ha", "/"), `name="officer"`)
 	act.expect(act.get("ha", "/cases/"+number), http.StatusOK, "quản trị viên phải thêm cán bộ")
-	act.pictures("ha", "/?many=1")
+	act.pictures("ha", "/")
 }
 
 func TestADepartureNamesTheRankByItsTitle(t *testing.T) {

@@ -44,8 +44,8 @@ type rowTag struct{ Text, Tone string }
 
 // rowCheckbox selects a case for a bulk action.
 type rowCheckbox struct {
-	Value     string // the case's number and base
-	Offers    string // what the bar may offer for the case, separated by spaces
+	Value     string // a selectedCase
+	Offers    string // for the script: a JSON object of the case's actions, with the titles that its procedure gives them
 	IsChecked bool
 }
 
@@ -75,9 +75,15 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	if c.Settled != nil && c.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*c.Settled, "{date}"))
 	}
+	if n := deref(c.Latest.Handover).Return; n > 0 {
+		row.Tags = append(row.Tags, rowTag{req.say("row::Sent back %d {time|times}", n), "warning"})
+	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
 	if c.Inherited != nil {
 		row.Cause = req.say("Time lost at %s", c.Inherited.UnitTitle)
+		if c.Inherited.Unit == deref(c.Holder).Unit {
+			row.Cause = req.say("Time lost earlier, at %s", c.Inherited.UnitTitle)
+		}
 	}
 	if external := c.External; external != nil {
 		row.System = external.System
@@ -109,7 +115,7 @@ func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
 		return h.OfficerLabel(), req.say("%s, returned to them", unit)
 	case h.OfficerLabel() != "":
 		return h.OfficerLabel(), unit
-	case h.IsUnnamed || c.External != nil || c.WaitsFor != nil:
+	case h.IsUnnamed || c.WaitsFor != nil:
 		return unit, ""
 	}
 	return unit, req.say("row::not claimed")

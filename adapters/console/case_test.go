@@ -242,7 +242,7 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 		desk = response{ResponseRecorder: httptest.NewRecorder()}
 		p.ServeHTTP(desk, r)
 		desk.text = desk.Body.String()
-		p.expect(desk, http.StatusOK, "<title>(1) ", ">Việc của tôi (1)</a>", "Có <b>1 hồ sơ</b> phải xử lý", `class="act">Ký<`, `class="act quiet">Nhận xử lý<`)
+		p.expect(desk, http.StatusOK, "<title>(1) ", ">Cần làm 1</a>", "1 việc đang chờ", `class="act quiet">Ký<`, `class="act quiet">Nhận xử lý<`)
 		if strings.Contains(desk.text, "<mark>Mới</mark> Nguyễn Văn An: trình ký") != isNew {
 			t.Errorf("the case is marked as new: %t", !isNew)
 		}
@@ -340,7 +340,7 @@ func TestACaseIsFoundByItsKey(t *testing.T) {
 	})
 	p.check(err)
 	p.expect(p.get("an", "/cases/26%2F001%2FFUL"), http.StatusOK, "26/001/FUL", "Lê An")
-	for from, want := range map[string]string{"/find?q=26/001/FUL": "/cases/" + opened.Number, "/cases/26%2F001%2FFUL?lang=en": "/cases/26%2F001%2FFUL"} {
+	for from, want := range map[string]string{"/cases?q=26/001/FUL": "/cases/" + opened.Number, "/cases/26%2F001%2FFUL?lang=en": "/cases/26%2F001%2FFUL"} {
 		if to := p.get("an", from).Header().Get("Location"); to != want {
 			t.Errorf("%s leads to %q", from, to)
 		}

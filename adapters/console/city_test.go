@@ -224,9 +224,9 @@ func TestCityOfManyDistricts(t *testing.T) {
 	}
 	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ đang trễ", "Cần đôn đốc hôm nay")
 	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
-	p.expect(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
-	p.expect(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
-	for _, address := range []string{"/find?q=van+tam&", "/audit?now=&", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
+	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?now=&", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
 		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
 	}
 

@@ -13,14 +13,14 @@ for (const button of document.querySelectorAll("[data-copy]")) {
 // Keyboard shortcuts for the desk. Without them, Tab and Enter do the same.
 document.addEventListener("keydown", (e) => {
   if (e.target.matches("input, textarea, select") || e.ctrlKey || e.metaKey || e.altKey) return;
-  const rows = [...document.querySelectorAll(".work li")];
-  const row = document.activeElement.closest(".work li") ?? document.querySelector(".work li:target"), at = rows.indexOf(row);
+  const rows = [...document.querySelectorAll(".work li[id]")];
+  const row = document.activeElement.closest(".work li[id]") ?? document.querySelector(".work li:target"), at = rows.indexOf(row);
   const keys = {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
     ArrowUp: () => rows[Math.max(at - 1, 0)]?.focus(),
-    Enter: () => row?.querySelector(".what a").click(),
-    1: () => row?.querySelector(".acts > .act, .acts > form .act")?.click(),
-    n: () => (row?.closest("#pool") ? row.querySelector(".minor .act") : document.querySelector("[data-next]"))?.click(),
+    Enter: () => row?.querySelector(".row-case a").click(),
+    1: () => row?.querySelector(".row-action > .act, .row-action > form .act")?.click(),
+    n: () => (row?.querySelector(".row-minor .act") ?? document.querySelector("[data-next]"))?.click(),
     "/": () => document.querySelector("[type=search]")?.focus(),
   };
   const act = keys[e.key.toLowerCase()] ?? keys[e.key];
@@ -35,14 +35,56 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.focus();
 }
 
-// The desk updates itself, and the count in its tab. Without this, the user reloads it. The rows stay
-// as they are while a form is open, and while the user may be about to press a button in one.
+// The bar under the work list offers what all selected cases allow. Without this, the confirmation page does.
+const caseBoxes = () => [...document.querySelectorAll(".work [data-offers]")];
+const updateBar = () => {
+  const bar = document.querySelector("[data-bar]");
+  if (!bar) return;
+  const offers = caseBoxes().filter((box) => box.checked).map((box) => JSON.parse(box.dataset.offers));
+  const isCommon = (action) => offers.every((offer) => Object.hasOwn(offer, action));
+
+  const all = document.querySelector("[data-all]");
+  all.removeAttribute("name"); // the rows send their own values
+  all.checked = offers.length === caseBoxes().length;
+  all.indeterminate = offers.length > 0 && !all.checked;
+
+  for (const button of bar.querySelectorAll("[data-offer]")) {
+    button.hidden = !isCommon(button.value);
+    button.textContent = offers[0]?.[button.value] || button.textContent;
+  }
+  const assign = bar.querySelector("[data-assign]");
+  if (assign) {
+    const select = assign.querySelector("select");
+    for (const option of select.options) option.disabled = !isCommon(`assign:${option.value}`);
+    const first = select.querySelector("option:enabled");
+    assign.hidden = !first;
+    if (first && select.selectedOptions[0].disabled) first.selected = true;
+  }
+  const shown = [...bar.querySelectorAll("[name=do]")].filter((button) => !button.closest("[hidden]"));
+  shown.forEach((button, i) => button.classList.toggle("quiet", i > 0));
+  bar.querySelector("[data-count]").textContent = offers.length;
+  bar.querySelector("[data-none]").hidden = shown.length > 0;
+  bar.querySelector("[data-continue]").hidden = true;
+  bar.querySelector("[data-clear]").hidden = false;
+};
+addEventListener("click", (e) => {
+  if (e.target.matches("[data-all], [data-clear]")) {
+    for (const box of caseBoxes()) box.checked = !!e.target.checked;
+    document.querySelector("[data-all]").focus({ preventScroll: true });
+  }
+  if (e.target.matches("[data-all], [data-clear], [data-offers]")) updateBar();
+});
+addEventListener("pageshow", () => caseBoxes().some((box) => box.checked) && updateBar());
+
+// The desk updates itself, and the count in its title. Without this, the user reloads it. The rows stay as they are
+// while a form is open or a case is selected, and while the user may be about to press a button.
 const desk = document.querySelector("[data-since]");
 if (desk) {
   let activeAt = 0;
   for (const type of ["pointermove", "pointerdown", "keydown"]) addEventListener(type, () => (activeAt = Date.now()));
   const update = async () => {
-    const hasForm = () => desk.querySelector("form.do, form.many"), home = document.querySelector(".top nav a");
+    const hasForm = () => desk.querySelector("form.do, .row-pick :checked");
+    const home = desk.querySelector(".tabs [aria-current]") ?? document.querySelector(".top nav [aria-current]");
     const address = hasForm() || location.pathname !== home.pathname ? home.href : location.href;
     const response = await fetch(address, { headers: { "Motcua-Unattended": desk.dataset.since } }).catch(() => {});
     if (response?.redirected && !hasForm()) return location.assign(address); // the session has ended
@@ -50,11 +92,9 @@ if (desk) {
     const now = page.querySelector("[data-since]");
     if (!now) return;
     document.title = page.title;
-    home.textContent = page.querySelector(".top nav a").textContent;
     if (hasForm() || Date.now() - activeAt < 3000 || !getSelection().isCollapsed) return;
-    now.querySelector("details")?.toggleAttribute("open", !!desk.querySelector("details[open]"));
     const parts = (main) => [...main.querySelectorAll(":scope > :not(.notice)")], old = parts(desk), fresh = parts(now);
-    const focused = document.activeElement, row = focused.closest(".work li")?.id;
+    const focused = document.activeElement, row = focused.closest(".work li[id]")?.id;
     fresh.forEach((part, i) => old[i]?.isEqualNode(part) || (old[i] ? old[i].replaceWith(part) : desk.append(part)));
     old.slice(fresh.length).forEach((part) => part.remove());
     if (!focused.isConnected) document.getElementById(row)?.focus({ preventScroll: true });

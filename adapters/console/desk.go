@@ -17,49 +17,40 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Row limits for the lists of the desk. The most urgent cases come first.
-const (
-	listRows    = 10
-	bulkRows    = 40 // while cases are being selected
-	waitingRows = 60
-)
+// deskRows is the most rows on a page of the work list.
+const deskRows = 20
 
-// deskPage is the user's work, ordered by the time left.
+// deskPage is the user's work list, the most urgent case first.
 type deskPage struct {
 	layout
-	Notice     *banner
-	HasNoWork  bool // the user's post has no work list
-	CanReceive bool // the user can open cases
-	// Total counts the cases that need the user, claimed or not. The others count parts of it.
-	Total, Late, Today, Unclaimed int
-	PoolUnits                     string // where the unclaimed cases are
-	Calls                         int    // cases that wait for the applicant
-	FollowUp                      int    // cases with an unanswered finding that goes to the user, as a head
+	Notice    *banner
+	HasNoWork bool // the user's post has no work list
+	Headline  string
+	Counts    []rowTag // how many of the cases are urgent
+	FollowUp  int      // cases with an unanswered finding that goes to the user, as a head
+	Since     string   // what happened after this instant is new
 
-	Since      string // what happened after this instant is new
-	Lists      []deskList
-	Waiting    int
-	WaitGroups []waitGroup
-	CanSelect  bool        // there are enough cases for a bulk action
-	Bulk       *bulkForm   // if set, rows have checkboxes instead of buttons
-	Team       []colleague // the officers of the units that the user heads
-}
-
-// deskList is one page of a list on the desk.
-type deskList struct {
-	Name, Title          string
+	ListTabs             []navTab
 	Rows                 []caseRow
 	PreviousURL, NextURL string
-	Remaining            int                // the number of cases after this page
-	cases                []*view.ListedCase // those of Rows
+	Remaining            int    // the number of cases after this page
+	SelectAll            string // the value of the check box that selects all rows; "" if no row has one
+	Bulk                 bulkForm
+	Team                 []colleague // the officers of the units that the user heads, in the tab unitTab
 }
 
-// waitGroup holds the cases that wait for the same thing.
-type waitGroup struct {
-	For   string
-	Rows  []caseRow
-	More  int                // cases beyond waitingRows
-	cases []*view.ListedCase // those of Rows
+// The tabs of the work list, as the parameter "tab" names them.
+const (
+	toDoTab    = "to-do"
+	unitTab    = "unit"
+	waitingTab = "waiting"
+	explainTab = "explain"
+)
+
+// deskTab is a tab of the work list with all its cases.
+type deskTab struct {
+	name, title string
+	cases       []*view.ListedCase
 }
 
 func (req *request) showDesk() error {
@@ -110,122 +101,185 @@ func (req *request) deskBanner() (*banner, error) {
 // renderDesk renders the desk. If open is not nil, that form is shown instead of the one
 // that the URL names.
 func (req *request) renderDesk(status int, notice *banner, open *moveForm) error {
-	work, err := req.client.Cases(req.ctx(), engine.Query{Mine: req.user.Officer})
+	b := &deskBuilder{request: req, open: open}
+	return b.renderPage(status, notice)
+}
+
+// deskBuilder builds a deskPage.
+type deskBuilder struct {
+	*request
+	open      *moveForm
+	selected  map[string]string // the numbers of the cases that stay selected, each with the reason for its refusal or ""
+	lastVisit time.Time
+}
+
+func (b *deskBuilder) renderPage(status int, notice *banner) error {
+	work, err := b.client.Cases(b.ctx(), engine.Query{Mine: b.user.Officer})
 	hasNoWork := errors.Is(err, engine.ErrDenied) // their post, such as an administrator's, has no work list
 	if err != nil && !hasNoWork {
 		return err
 	}
-	q, w := req.r.URL.Query(), req.sortWork(work.Cases)
-	page := deskPage{
-		layout: req.newLayout(req.say("My work"), "/"), Notice: notice, HasNoWork: hasNoWork, CanReceive: req.canReceive(),
-		Unclaimed: len(w.pool), PoolUnits: unitTitles(w.pool), Calls: len(w.calls), Waiting: len(w.waiting),
-		CanSelect: len(w.held)+len(w.pool)+len(w.unstaffed) > 1,
-	}
-	page.count(req, &w)
-	followUp, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true})
+	followUp, err := b.client.Within(b.home.District).Cases(b.ctx(), engine.Query{FollowUp: true})
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
 		return err
 	}
-	page.FollowUp = len(followUp.Cases)
-	b := &deskBuilder{request: req, open: open, lastVisit: req.noteVisit(), pageSize: listRows, hasPrimary: page.CanReceive || open != nil || q.Has("do")}
-	page.Since = b.lastVisit.UTC().Format(time.RFC3339Nano)
-	isBulk := page.CanSelect && q.Has("many") || req.r.URL.Path == "/many"
-	if isBulk {
-		b.pageSize = bulkRows
-	}
-	page.Lists = slices.DeleteFunc([]deskList{
-		b.pageOf("confirms", req.say("Corrections to confirm"), w.confirms),
-		b.pageOf("held", req.say("In hand"), w.held),
-		b.pageOf("pool", req.say("Not claimed at %s", page.PoolUnits), w.pool),
-		b.pageOf("unstaffed", req.say("To assign"), w.unstaffed),
-		b.pageOf("returned", req.say("With colleagues; you may take them over"), w.returned),
-		b.pageOf("asked", req.say("To explain"), w.asked),
-		b.pageOf("calls", req.say("To call or hand over"), w.calls),
-		b.pageOf("answers", req.say("Awaiting another agency's answer"), w.answers),
-	}, func(l deskList) bool { return len(l.cases) == 0 })
-	var shown, shownWaiting []*view.ListedCase
-	for _, l := range page.Lists {
-		shown = append(shown, l.cases...)
-	}
-	page.WaitGroups, shownWaiting = b.groupWaiting(w.waiting)
-	if err := errors.Join(req.complete(shown, true), req.complete(shownWaiting, false)); err != nil {
+	team, err := b.teamWorkload()
+	if err != nil {
 		return err
 	}
-	for i := range page.Lists {
-		if err := b.addRows(&page.Lists[i]); err != nil {
+	b.lastVisit = b.noteVisit()
+	page := deskPage{
+		layout:    b.newLayout(b.say("My work"), "/"),
+		Notice:    notice,
+		HasNoWork: hasNoWork,
+		FollowUp:  len(followUp.Cases),
+		Since:     b.lastVisit.UTC().Format(time.RFC3339Nano),
+	}
+	byTab := b.sortWork(work.Cases)
+	b.addHeadline(&page, byTab[toDoTab], len(byTab[explainTab]))
+	tabs := slices.DeleteFunc([]deskTab{
+		{toDoTab, b.say("tab::To do"), byTab[toDoTab]},
+		{unitTab, b.say("tab::My unit"), byTab[unitTab]},
+		{waitingTab, b.say("tab::Waiting elsewhere"), byTab[waitingTab]},
+		{explainTab, b.say("tab::To explain"), byTab[explainTab]},
+	}, func(tab deskTab) bool { return len(tab.cases) == 0 && (tab.name != unitTab || team == nil) })
+	if len(tabs) > 0 {
+		if err := b.addList(&page, tabs, team); err != nil {
 			return err
 		}
 	}
-	b.addWaitingRows(page.WaitGroups)
-	if page.Team, err = req.teamWorkload(); err != nil {
-		return err
-	}
-	if isBulk {
-		page.Bulk = req.newBulkForm(page.Team, shown)
-	}
-	return req.render(status, "desk.html", page)
+	return b.render(status, "desk.html", page)
 }
 
-// deskWork is the user's work, sorted into the lists of the desk. Each case is in one of them.
-type deskWork struct {
-	held, pool []*view.ListedCase
-	confirms   []*view.ListedCase // a correction waits for the user
-	unstaffed  []*view.ListedCase // nobody can work on them until the user assigns somebody
-	returned   []*view.ListedCase // they have returned to a colleague
-	asked      []*view.ListedCase // they need only the user's answer to a finding
-	calls      []*view.ListedCase // they wait for the applicant
-	answers    []*view.ListedCase // they wait for another agency, whose answer the user records
-	waiting    []*view.ListedCase // they wait for anything else
-}
-
-// sortWork fills each list in the order of the displayed due date, then of the number.
-func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
+// sortWork returns the cases of each tab, by urgency and then by number.
+func (req *request) sortWork(work []view.ListedCase) map[string][]*view.ListedCase {
+	byTab := map[string][]*view.ListedCase{}
 	for i := range work {
-		c, list := &work[i], &w.held
-		switch why := *c.Why; {
-		case c.Confirms:
-			list = &w.confirms
-		case why == view.WhyUnclaimed:
-			list = &w.pool
-		case why == view.WhyVacant, why == view.WhyAbsent:
-			list = &w.unstaffed
-		case why == view.WhyAsked, c.Asked && (why == view.WhyWaiting || why == view.WhyReturned):
-			list = &w.asked
-		case why == view.WhyReturned:
-			list = &w.returned
-		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant):
-			list = &w.calls
-		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForAgency):
-			list = &w.answers
-		case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
-			list = &w.waiting
-		}
-		*list = append(*list, c)
+		tab := req.tabOf(&work[i])
+		byTab[tab] = append(byTab[tab], &work[i])
 	}
-	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.returned, w.asked, w.calls, w.answers} {
+	for _, cases := range byTab {
 		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
-			x, y := a.DueAt(req.now), b.DueAt(req.now)
-			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))
+			return cmp.Or(view.CompareUrgency(&a.Case, &b.Case, req.now), cmp.Compare(a.Number, b.Number))
 		})
 	}
-	return w
+	return byTab
 }
 
-// count adds the figures of the headline, and puts the total into the title and the tab.
-func (p *deskPage) count(req *request, w *deskWork) {
-	toDo := slices.Concat(w.held, w.pool, w.unstaffed)
+// tabOf returns the tab that lists a case of the user's work, or "" if the counter lists it.
+func (req *request) tabOf(c *view.ListedCase) string {
+	awaitsApplicant := !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant)
+	switch why := *c.Why; {
+	case c.Confirms:
+		return toDoTab
+	case needsOnlyAnswer(c):
+		return explainTab
+	case why == view.WhyReturned:
+		return unitTab
+	case why == view.WhyWaiting && awaitsApplicant && req.canReceive():
+		return ""
+	case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
+		return waitingTab
+	}
+	return toDoTab
+}
+
+// needsOnlyAnswer reports whether the user must answer a finding or a leader, and has no other work on the case.
+func needsOnlyAnswer(c *view.ListedCase) bool {
+	return *c.Why == view.WhyAsked || c.Asked && (*c.Why == view.WhyWaiting || *c.Why == view.WhyReturned)
+}
+
+// addHeadline says how much work there is and how urgent it is, and puts the total into the page's title.
+func (b *deskBuilder) addHeadline(p *deskPage, toDo []*view.ListedCase, toExplain int) {
+	switch {
+	case p.HasNoWork:
+		p.Headline = b.say("Your post does not handle cases")
+	case len(toDo) > 0:
+		p.Headline = b.say("%d {case|cases} to work on", len(toDo))
+	case toExplain > 0:
+		p.Headline = b.say("%d {case|cases} to explain", toExplain)
+	default:
+		p.Headline = b.say("There is nothing to do")
+	}
+	counts := map[view.Urgency]int{}
 	for _, c := range toDo {
-		switch due := c.DueAt(req.now); {
-		case c.IsLateAt(req.now):
-			p.Late++
-		case !due.IsZero() && req.cal.DueDate(due) == req.cal.DateOf(req.now):
-			p.Today++
+		counts[c.Standing(cmp.Or(c.Calendar, b.cal), b.now).Urgency]++
+	}
+	if n := counts[view.Overdue]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{b.say("desk::%d overdue", n), "danger"})
+	}
+	if n := counts[view.StepLate]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{b.say("desk::%d step late", n), "warning"})
+	}
+	if n := counts[view.DueToday]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{Text: b.say("desk::%d due today", n)})
+	}
+	if total := len(toDo) + toExplain; total > 0 {
+		p.Title = "(" + strconv.Itoa(total) + ") " + p.Title
+	}
+}
+
+// addList adds the links to the tabs, and one page of the current tab.
+func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) error {
+	current, from := b.locate(tabs)
+	for _, tab := range tabs {
+		link := navTab{URL: deskURL(tab.name, 0), Title: tab.title, Current: tab.name == current.name}
+		if len(tab.cases) > 0 {
+			link.Title += " " + strconv.Itoa(len(tab.cases))
+		}
+		p.ListTabs = append(p.ListTabs, link)
+	}
+	if current.name == unitTab {
+		p.Team = team
+	}
+	shown := firstN(current.cases[from:], deskRows)
+	p.Remaining = len(current.cases) - from - len(shown)
+	if from > 0 {
+		p.PreviousURL = deskURL(current.name, from-deskRows)
+	}
+	if p.Remaining > 0 {
+		p.NextURL = deskURL(current.name, from+deskRows)
+	}
+	if err := b.complete(shown, true); err != nil {
+		return err
+	}
+	p.Bulk = b.newBulkForm(anyOffer(shown), team)
+	return b.addRows(p, shown)
+}
+
+// locate returns the tab to show and the index of its first row. The page of a case with an open form prevails over
+// the position in the URL. An unknown tab means the first one.
+func (b *deskBuilder) locate(tabs []deskTab) (current deskTab, from int) {
+	q := b.r.URL.Query()
+	number := cmp.Or(deref(b.open).Case, q.Get("case"))
+	current = tabs[0]
+	for _, tab := range tabs {
+		if i := slices.IndexFunc(tab.cases, func(c *view.ListedCase) bool { return c.Number == number }); i >= 0 {
+			return tab, i - i%deskRows
+		}
+		if tab.name == q.Get("tab") {
+			current = tab
 		}
 	}
-	if p.Total = len(toDo) + len(w.confirms) + len(w.asked); p.Total > 0 {
-		total := "(" + strconv.Itoa(p.Total) + ")"
-		p.Title = total + " " + p.Title
+	from, _ = strconv.Atoi(q.Get("from")) // an invalid offset means the first page
+	from = max(0, min(from, len(current.cases)-1))
+	return current, from - from%deskRows
+}
+
+// deskURL returns the address of the page of a tab that begins with a given row.
+func deskURL(tab string, from int) string {
+	q := url.Values{"tab": {tab}}
+	if from > 0 {
+		q.Set("from", strconv.Itoa(from))
 	}
+	return buildURL("/", q)
+}
+
+// deskPosition returns the parameters of the request that name a tab and a page of the work list.
+func (req *request) deskPosition() url.Values {
+	q := req.r.URL.Query()
+	maps.DeleteFunc(q, func(name string, _ []string) bool { return name != "tab" && name != "from" })
+	return q
 }
 
 // visitCookie holds when the desk was last shown in this browser, and to whom.
@@ -270,23 +324,14 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	return err
 }
 
-// unitTitles lists the units that hold the cases.
-func unitTitles(cases []*view.ListedCase) string {
-	var units []string
-	for _, c := range cases {
-		if !slices.Contains(units, c.Holder.UnitTitle) {
-			units = append(units, c.Holder.UnitTitle)
-		}
-	}
-	return strings.Join(units, ", ")
-}
-
 // colleague is the workload of an officer in a unit that the user heads.
 type colleague struct {
-	ID, Name    string
-	Unit        string // set only if the user heads several units
-	Cases, Late int
-	Away        string // says until when they are on leave
+	ID, Name string
+	Unit     string // set only if the user heads several units
+	Cases    int
+	Away     string // says until when they are on leave
+	// Overdue and StepLate omit the cases whose time was lost before the officer got them.
+	Overdue, StepLate int
 }
 
 // teamWorkload returns the officers of the units that the user heads, the least loaded first.
@@ -309,7 +354,8 @@ func (req *request) teamWorkload() (team []colleague, err error) {
 			for i := range held.Cases {
 				if c := &held.Cases[i]; c.WaitsFor == nil {
 					member.Cases++
-					member.Late += btoi(c.IsHolderLate())
+					member.Overdue += btoi(c.IsHolderLate() && c.ResultOverdue)
+					member.StepLate += btoi(c.IsHolderLate() && c.IsStepLate())
 				}
 			}
 			team = append(team, member)

@@ -1,6 +1,9 @@
 package console
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -8,129 +11,223 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// bulkForm is the form that applies one action to several cases of the desk.
+// selectedCase is a case that the user has ticked.
+type selectedCase struct {
+	number    string
+	base      string // as it was listed, so that nobody acts on a case that has changed since
+	principal string // the officer for whom the user stands in, or ""
+}
+
+// String returns the value of the case's check box.
+func (s selectedCase) String() string {
+	return strings.TrimSpace(s.number + " " + s.base + " " + s.principal)
+}
+
+// readSelection returns the cases that a form selects, each once. The check box "all" has the values of all rows,
+// separated by commas, so that it works without a script.
+func readSelection(form url.Values) (selection []selectedCase) {
+	seen := map[string]bool{}
+	for _, value := range slices.Concat(strings.Split(form.Get("all"), ","), form["case"]) {
+		number, rest, _ := strings.Cut(value, " ")
+		base, principal, _ := strings.Cut(rest, " ")
+		if number != "" && !seen[number] {
+			seen[number] = true
+			selection = append(selection, selectedCase{number, base, principal})
+		}
+	}
+	return selection
+}
+
+// bulkForm is the form that applies one action to several cases.
 type bulkForm struct {
-	Officers []view.Choice // to whom a head can assign cases
-	Units    []view.Choice // to which cases can be forwarded
-	// Officer, Unit, Reason and picked are the input of a form that is shown again.
-	Officer, Unit, Reason string
-	picked                []string
+	bulkOffer
+	URL                   string
+	Officer, Unit, Reason string // the input of a form that is shown again
 }
 
-// IsPicked reports whether a case is selected.
-func (f *bulkForm) IsPicked(number string) bool {
-	return slices.ContainsFunc(f.picked, func(picked string) bool { return strings.HasPrefix(picked, number+" ") })
-}
-
-// newBulkForm offers the team members to whom at least one of the cases can be assigned, and
-// every unit to which at least one can be forwarded.
-func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bulkForm {
+// newBulkForm returns the form for an offer. The officers of the user's team come first, with their load.
+func (req *request) newBulkForm(offer bulkOffer, team []colleague) bulkForm {
+	var members []view.Choice
+	for _, member := range team {
+		if hasChoice(offer.Officers, member.ID) && !hasChoice(members, member.ID) {
+			members = append(members, view.Choice{Value: member.ID, Title: req.say("%s, holds %d", member.Name, member.Cases)})
+		}
+	}
+	offer.Officers = uniteChoices(members, offer.Officers)
 	given := req.r.PostForm
-	form := &bulkForm{Officer: given.Get("officer"), Unit: given.Get("unit"), Reason: given.Get(valuePrefix + engine.Reason), picked: given["case"]}
-	for _, x := range team {
-		if slices.ContainsFunc(cases, func(c *view.ListedCase) bool { return canAssign(c, x.ID) }) {
-			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, holds %d", x.Name, x.Cases)})
-		}
+	return bulkForm{
+		bulkOffer: offer,
+		URL:       buildURL("/many", req.deskPosition()),
+		Officer:   given.Get("officer"),
+		Unit:      given.Get("unit"),
+		Reason:    given.Get(valuePrefix + engine.Reason),
 	}
-	for _, c := range cases {
-		forward := findOption(c.Next, engine.Forward)
-		if forward == nil || !forward.Possible {
-			continue
-		}
-		for _, f := range forward.Fields {
-			for _, unit := range f.Choices {
-				if f.Kind == casefile.UnitField && !slices.Contains(form.Units, unit) {
-					form.Units = append(form.Units, unit)
-				}
-			}
-		}
-	}
-	return form
 }
 
-// canAssign reports whether the user can assign a case to an officer.
-func canAssign(c *view.ListedCase, officer string) bool {
-	assign := deref(findOption(c.Next, engine.Assign))
-	return assign.Possible && slices.ContainsFunc(assign.Fields, func(f view.FormField) bool {
-		return f.Kind == casefile.OfficerField && slices.ContainsFunc(f.Choices, func(x view.Choice) bool { return x.Value == officer })
-	})
-}
-
-// postBulk applies one action to several cases. Each case is decided separately:
-// refusals are listed with their reasons and do not undo the rest. The status is that of the
-// last refusal.
+// postBulk handles a selection. Claims and assignments are recorded at once, and anything else after a confirmation.
 func (req *request) postBulk() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	if req.withheld != nil {
-		status, notice := req.rejection(req.withheld)
-		return req.renderDesk(status, notice, nil)
-	}
 	form := req.r.PostForm
-	done := 0
-	status := 0
-	notice := &banner{IsError: true}
-	var all []string
-	for _, picked := range form["case"] {
-		if !slices.Contains(all, picked) { // a batch names each case once
-			all = append(all, picked)
+	selection := readSelection(form)
+	event := form.Get("do")
+	switch {
+	case req.withheld != nil:
+		status, notice := req.rejection(req.withheld)
+		b := &deskBuilder{request: req, selected: map[string]string{}}
+		for _, s := range selection {
+			b.selected[s.number] = ""
 		}
-	}
-	if len(all) == 0 {
+		return b.renderPage(status, notice)
+	case len(selection) == 0:
 		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("No case is selected."), IsError: true}, nil)
+	case event == engine.Claim, event == engine.Assign, event != "" && form.Has("confirmed"):
+		return req.recordBulk(selection)
 	}
-	form.Del("case") // only the refused ones stay selected
-	batch := newBatch(form, all)
-	results, failure := req.doEachOnce(batch)
-	for i, picked := range all {
-		err := failure // of the cases that the batch has not reached
-		if i < len(results) {
-			err = results[i].Err
-		}
-		switch {
-		case isRefusal(err):
-			_, status = web.Classify(err)
-			notice.Lines = append(notice.Lines, externallist.Number(batch.Cases[i].Ref)+": "+view.Uncapitalise(req.explain(err)))
-			form.Add("case", picked)
-		case err != nil:
-			return err
-		default:
-			done++
-		}
-	}
-	if len(notice.Lines) == 0 {
-		return req.redirect("/?" + url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode())
-	}
-	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", done, len(notice.Lines))
-	return req.renderDesk(status, notice, nil)
+	return req.confirmBulk(selection, event)
 }
 
-// newBatch returns the batch that a form asks for. Each picked case is its number and the base with which it was
-// listed, so that nobody acts on a case that has changed since. The same form always gets the same id.
-func newBatch(form url.Values, picked []string) engine.Batch {
-	cmd := engine.Command{Event: form.Get("do")}
-	cmd.ID = strings.Join(picked, ",") + "/" + cmd.Event
-	switch cmd.Event {
-	case engine.Assign:
-		cmd.Officer = form.Get("officer")
-	case engine.Forward:
-		cmd.Unit = form.Get("unit")
-		if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
-			cmd.Values = map[string]string{engine.Reason: reason}
+// bulkPage lists the selected cases with their drafts, and asks for a confirmation.
+type bulkPage struct {
+	layout
+	Notice  *banner
+	Rows    []caseRow
+	Changed []selectedCase // they are sent with the rest, so that the engine says why it refuses them
+	Bulk    bulkForm
+	BackURL string
+}
+
+// confirmBulk asks to confirm an event. If event is "", it offers everything that the selected cases have in common.
+func (req *request) confirmBulk(selection []selectedCase, event string) error {
+	cases, changed, err := req.loadSelection(selection)
+	if err != nil {
+		return err
+	}
+	team, err := req.teamWorkload()
+	if err != nil {
+		return err
+	}
+	offer := commonOffer(cases)
+	title := req.say("%d selected {case|cases}", len(cases))
+	if event != "" {
+		offer = offer.only(event)
+		if len(offer.Events) > 0 {
+			title = offer.Events[0].Title + ": " + title
 		}
 	}
-	batch := engine.Batch{Command: cmd}
-	for _, one := range picked {
-		number, base, _ := strings.Cut(one, " ")
-		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: number, Base: base})
+	page := bulkPage{
+		layout:  req.newLayout(title, "/"),
+		Changed: changed,
+		Bulk:    req.newBulkForm(offer, team),
+		BackURL: buildURL("/", req.deskPosition()),
 	}
-	return batch
+	for _, c := range cases {
+		row := req.newCaseRow(c)
+		row.Checkbox = newRowCheckbox(c, true)
+		row.Draft = req.draftLinks(c)
+		row.Remark = quoteReason(&c.Latest)
+		page.Rows = append(page.Rows, row)
+	}
+	if len(changed) > 0 {
+		page.Notice = &banner{Text: req.say("These cases have changed since they were listed, so nothing will be recorded for them:"), IsError: true}
+		for _, s := range changed {
+			page.Notice.Lines = append(page.Notice.Lines, externallist.Number(s.number))
+		}
+	}
+	return req.render(http.StatusOK, "desk_bulk.html", page)
+}
+
+// loadSelection returns the selected cases that are still on the user's work list as they were listed, and the rest.
+func (req *request) loadSelection(selection []selectedCase) (cases []*view.ListedCase, changed []selectedCase, err error) {
+	work, err := req.client.Cases(req.ctx(), engine.Query{Mine: req.user.Officer})
+	if err != nil {
+		return nil, nil, err
+	}
+	var listed []*view.ListedCase
+	for i := range work.Cases {
+		c := &work.Cases[i]
+		if slices.ContainsFunc(selection, func(s selectedCase) bool { return s.number == c.Number }) {
+			listed = append(listed, c)
+		}
+	}
+	if err := req.complete(listed, true); err != nil {
+		return nil, nil, err
+	}
+	for _, s := range selection {
+		i := slices.IndexFunc(listed, func(c *view.ListedCase) bool { return c.Number == s.number && c.Base == s.base })
+		if i < 0 {
+			changed = append(changed, s)
+			continue
+		}
+		cases = append(cases, listed[i])
+	}
+	return cases, changed, nil
+}
+
+// recordBulk applies the posted action to each case separately. Refused cases stay selected, with their reasons, and do
+// not undo the rest. The status is that of the last refusal.
+func (req *request) recordBulk(selection []selectedCase) error {
+	status := 0
+	notice := &banner{IsError: true}
+	refused := map[string]string{}
+	for _, batch := range newBatches(req.r.PostForm, selection) {
+		results, failure := req.doEachOnce(batch)
+		for i, c := range batch.Cases {
+			err := failure // of the cases that the batch has not reached
+			if i < len(results) {
+				err = results[i].Err
+			}
+			if err == nil {
+				continue
+			}
+			if !isRefusal(err) {
+				return err
+			}
+			_, status = web.Classify(err)
+			refused[c.Ref] = req.explain(err)
+			notice.Lines = append(notice.Lines, externallist.Number(c.Ref)+": "+view.Uncapitalise(refused[c.Ref]))
+		}
+	}
+	if len(refused) == 0 {
+		q := req.deskPosition()
+		q.Set("recorded", strconv.Itoa(len(selection)))
+		return req.redirect(buildURL("/", q))
+	}
+	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", len(selection)-len(refused), len(refused))
+	b := &deskBuilder{request: req, selected: refused}
+	return b.renderPage(status, notice)
+}
+
+// newBatches returns the batches that a form asks for: one for each officer for whom the user acts. The same form always
+// gets the same id.
+func newBatches(form url.Values, selection []selectedCase) (batches []engine.Batch) {
+	cmd := engine.Command{Event: form.Get("do")}
+	cmd.ID = fmt.Sprintf("%x/%s", sha256.Sum256(fmt.Append(nil, selection)), cmd.Event)
+	for _, s := range selection {
+		switch cmd.Event {
+		case engine.Assign:
+			cmd.Officer = form.Get("officer")
+		case engine.Forward:
+			cmd.Unit = form.Get("unit")
+			if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
+				cmd.Values = map[string]string{engine.Reason: reason}
+			}
+		default:
+			cmd.For = s.principal
+		}
+		i := slices.IndexFunc(batches, func(b engine.Batch) bool { return b.Command.For == cmd.For })
+		if i < 0 {
+			i = len(batches)
+			batches = append(batches, engine.Batch{Command: cmd})
+		}
+		batches[i].Cases = append(batches[i].Cases, engine.BatchCase{Ref: s.number, Base: s.base})
+	}
+	return batches
 }
 
 // doEachOnce is doOnce for a batch.

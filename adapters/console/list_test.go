@@ -76,7 +76,7 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	dailyReport := act.get("chi", "/city")
 	act.expect(dailyReport, http.StatusOK, "2 hồ sơ đang trễ", "đã quá hạn từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`, "- Mai Đức Tâm: H9.1-261102-0002", "2 đang quá hạn: mất 10,0 điểm")
 	act.expectNone(dailyReport, "Võ Văn Tư", `type="file"`)
-	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã quá hạn từ khi ở Đất đai", "<b>2 hồ sơ</b> phải xử lý", "Chờ bổ sung: 1")
+	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã quá hạn từ khi ở Đất đai", "2 việc đang chờ", "Chờ nơi khác 1")
 
 	letters := act.get("binh", "/lists/apologies")
 	act.expect(letters, http.StatusOK, "2 phiếu xin lỗi", "Kính gửi: Trần Thị Nở", "hẹn trả vào thứ tư ngày 11/11/2026", "Ủy ban nhân dân Xã A xin lỗi")
@@ -90,7 +90,7 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
-	act.expect(act.get("chi", "/"), http.StatusOK, "Chưa phân công tại Lãnh đạo", "261102-0003")
+	act.expect(act.get("chi", "/"), http.StatusOK, "chưa ai nhận", "Lãnh đạo", "261102-0003")
 	act.expectNone(act.get("an", "/"), "261102-0003")
 }
 
@@ -156,7 +156,7 @@ func TestAnAbbreviatedUnitIsTheListedOne(t *testing.T) {
 	act.load(strings.Replace(act.districtFile(), "title: Một cửa", "title: TT PVHCC", 1))
 	list := listHeadings + "H9.1-261102-0001;Cấp đổi sổ;Trần Thị Nở;Trung tâm Phục vụ hành chính công;;Đang xử lý;11/11/2026\n"
 	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
-	act.expect(act.get("binh", "/"), http.StatusOK, "Chưa phân công tại TT PVHCC", "261102-0001")
+	act.expect(act.get("binh", "/"), http.StatusOK, "chưa ai nhận", "TT PVHCC", "261102-0001")
 }
 
 func TestAListedCaseSaysWhyItIsNotCounted(t *testing.T) {

@@ -104,11 +104,11 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 		if title := b.Eval(update); !strings.HasPrefix(title, "(2) ") {
 			t.Errorf("the tab says %q", title)
 		}
-		b.Expect("Có 2 hồ sơ", "Đỗ Minh", "Mới")
+		b.Expect("2 việc đang chờ", "Đỗ Minh", "Mới")
 	}
-	b.Open(s.URL + "/?many=1")
+	b.Eval(`document.querySelector("[data-all]").click()`) // a real click would delay the update by itself
 	p.fileCase("Lý Thu")
 	if title := b.Eval(update); !strings.HasPrefix(title, "(3) ") || strings.Contains(b.Text(), "Lý Thu") {
-		t.Errorf("under an open form: %q\n%s", title, b.Text())
+		t.Errorf("with a selection: %q\n%s", title, b.Text())
 	}
 }

@@ -191,7 +191,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 
 func TestTheDeskOfASampleWard(t *testing.T) {
 	p := newSampleWard(t)
-	p.expect(p.get("em", "/"), 200, "Có <b>11 hồ sơ</b> phải xử lý", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
+	p.expect(p.get("em", "/"), 200, "11 việc đang chờ", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "chưa ai nhận")
 	p.pictures("em", "/", "/reception", "/city")
 }
 

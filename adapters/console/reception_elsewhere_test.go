@@ -20,12 +20,12 @@ var (
 	// routesForTakenIn show the cases that the desk took in for another district.
 	routesForTakenIn = []string{
 		"GET /cases/{case}", "POST /cases/{case}", "GET /cases/{case}/{slip}", "GET /cases/{case}/correct", "POST /cases/{case}/correct",
-		"GET /{$}", "GET /find", "POST /many",
+		"GET /{$}", "GET /cases", "POST /many",
 	}
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
-		"GET /reassign", "POST /reassign", "GET /reception", "POST /reception", "GET /resume/{token}", "GET /cases", "GET /register",
+		"GET /reassign", "POST /reassign", "GET /reception", "POST /reception", "GET /resume/{token}", "GET /find", "GET /register",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications", "GET /reading",
 		"GET /city", "GET /city/excel", "GET /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",

@@ -269,15 +269,15 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "<title>(1) Việc của tôi", "Có <b>1 hồ sơ</b> phải xử lý: <b>1 chưa phân công</b> tại Một cửa.", "<b>Trần Thị Nở</b>", "cấp giấy phép", "còn 2 ngày")
+	p.expect(desk, 200, "<title>(1) Việc của tôi", "<h1>1 việc đang chờ</h1>", "chưa ai nhận", ">Trần Thị Nở</a>", "Cấp giấy phép", "Còn 2 ngày")
 
 	desk = p.press("an", desk, number, "claim", nil)
-	p.expect(desk, 200, "Có <b>1 hồ sơ</b> phải xử lý.", "Đã ghi “Nhận xử lý”", ">Trình ký</button>")
+	p.expect(desk, 200, "1 việc đang chờ", "Đã ghi “Nhận xử lý”", ">Trình ký</button>")
 	if strings.Contains(desk.text, ">Yêu cầu bổ sung<") {
 		t.Error("a row has more than the move that leads on")
 	}
 	desk = p.press("an", desk, number, "release", nil)
-	p.expect(desk, 200, "<h2>Chưa phân công tại Một cửa</h2>")
+	p.expect(desk, 200, "chưa ai nhận")
 	desk = p.press("an", desk, number, "claim", nil)
 
 	form := p.get("an", "/?case="+number+"&do=ask")
@@ -287,9 +287,9 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	again := p.press("an", bare, number, "ask", url.Values{"value.reason": {"Thiếu <bản vẽ>"}})
 	p.expect(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
 	asked := p.press("an", again, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
-	p.expect(asked, 200, "Có <b>1 hồ sơ</b> đang chờ người nộp.")
+	p.expectRows(asked) // the counter lists it now
 	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
-	p.expect(p.press("an", asked, number, "take_back", nil), 200, "<h2>Tôi đang xử lý</h2>", "Đã ghi “Lấy lại bước vừa làm”")
+	p.expect(p.press("an", asked, number, "take_back", nil), 200, " Tôi\n", "Đã ghi “Lấy lại bước vừa làm”")
 
 	p.expect(p.press("an", desk, number, "submit", nil), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
@@ -389,13 +389,13 @@ func TestCaseTellsItsStory(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number), 200, "<b>Đã cấp</b> lúc 09:00 thứ hai 16/11")
 	p.expect(p.get("an", "/cases/9"), http.StatusNotFound, "9")
 
-	p.expect(p.get("an", "/find?q=nguyen"), 200, "Không tìm thấy hồ sơ nào")
-	if got := p.get("an", "/find?q=tran+thi+no"); got.Code != http.StatusSeeOther || !strings.HasSuffix(got.Header().Get("Location"), "-0001") {
+	p.expect(p.get("an", "/cases?q=nguyen"), 200, "Không tìm thấy hồ sơ nào")
+	if got := p.get("an", "/cases?q=tran+thi+no"); got.Code != http.StatusSeeOther || !strings.HasSuffix(got.Header().Get("Location"), "-0001") {
 		t.Errorf("the one case that is found gets %d, %s", got.Code, got.Header().Get("Location"))
 	}
 	p.fileCase("Trần Thị Nở")
-	p.expect(p.get("an", "/find?q=tran+thi+no"), 200, "2 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép")
-	p.expect(p.get("chi", "/find?q=tran+thi+no"), 200, "Không tìm thấy hồ sơ nào") // their unit held neither case
+	p.expect(p.get("an", "/cases?q=tran+thi+no"), 200, "2 hồ sơ", ">Trần Thị Nở</a>")
+	p.expect(p.get("chi", "/cases?q=tran+thi+no"), 200, "Không tìm thấy hồ sơ nào") // their unit held neither case
 }
 
 // A move that ends a case without a result asks for confirmation. The normal last move
@@ -409,9 +409,8 @@ func TestEndWithoutAResultIsConfirmed(t *testing.T) {
 		t.Errorf("to whoever waits for others a withdrawal is shown as the next move:\n%s", page.text)
 	}
 	p.move(number, "chi", "claim")
-	for _, address := range []string{"/cases/" + number, "/"} {
-		p.expect(p.get("chi", address), 200, `class="act">Ký</button>`)
-	}
+	p.expect(p.get("chi", "/cases/"+number), 200, `class="act">Ký</button>`)
+	p.expect(p.row(p.get("chi", "/"), number), 200, ">Ký</button>")
 	form := p.get("an", "/cases/"+number+"?do=withdraw")
 	p.expect(form, 200, "Hồ sơ sẽ kết thúc (đã rút). Muốn mở lại")
 	p.expect(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b> lúc")
@@ -459,10 +458,11 @@ func TestPagesPutLatenessWhereItArose(t *testing.T) {
 	_, err := p.Operator().Do(t.Context(), number, engine.Command{Event: engine.Assign, Actor: "an", Officer: "binh"})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
-	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
-		p.expect(p.get(path[0], path[1]), 200, "hận 20/11/2026 09:00, sau khi đã chậm tại Một cửa")
+	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases"}, {"an", "/city"}} {
+		p.expect(p.get(path[0], path[1]), 200, "Chậm từ trước, tại Một cửa")
 	}
-	if page := p.get("an", "/"); strings.Contains(page.text, ">1 trễ<") {
+	p.expect(p.get("an", "/cases/"+number), 200, "hận 20/11/2026 09:00, sau khi đã chậm tại Một cửa")
+	if page := p.get("an", "/?tab=unit"); !strings.Contains(strings.Join(strings.Fields(page.text), ""), "<td>1</td><td>0</td><td>0</td>") {
 		t.Errorf("the head counts it against the new holder:\n%s", page.text)
 	}
 }
@@ -495,9 +495,10 @@ func TestProcedureIsARoad(t *testing.T) {
 func TestHeadHandsOutManyCases(t *testing.T) {
 	p := newFixture(t)
 	a, b := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở")
-	page := p.get("an", "/?many=1")
-	p.expect(page, 200, "Hồ sơ theo cán bộ", `value="`+p.selected(a)+`"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
-	if strings.Contains(page.text, "Chuyển cho") {
+	page := p.get("an", "/")
+	p.expect(p.get("an", "/?tab=unit"), 200, "Hồ sơ theo cán bộ")
+	p.expect(page, 200, `value="`+p.selected(a)+`"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
+	if strings.Contains(page.text, `value="forward"`) {
 		t.Error("a hand-over is offered to units that cannot get the cases")
 	}
 	both := []string{p.selected(a), p.selected(b)}
@@ -505,18 +506,18 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p.move(b, "an", "submit")
 	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": both})
 	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ", `value="binh" selected`)
-	p.expect(p.get("binh", "/"), 200, "<h2>Tôi đang xử lý</h2>")
+	p.expect(p.get("binh", "/"), 200, " Tôi\n")
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
 	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.selected(p.fileCase("Vũ Nam"))}})
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
-	if strings.Contains(p.get("binh", "/").text, "Hồ sơ theo cán bộ") {
+	if strings.Contains(p.get("binh", "/?tab=unit").text, "Hồ sơ theo cán bộ") {
 		t.Error("who leads nobody sees who has how much")
 	}
 	c := p.fileCase("Đỗ Minh")
 	p.load(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile))
-	p.expect(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
-	got = p.post("an", "/many", url.Values{"do": {"forward"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 1-0123456789abcdef"}})
-	p.expect(got, http.StatusPreconditionFailed, `value="`+p.selected(c)+`" checked`, `value="lanh-dao" selected`, `value="Sai nơi"`)
+	p.expect(p.post("an", "/many", url.Values{"do": {"forward"}, "case": {p.selected(c)}}), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
+	got = p.post("an", "/many", url.Values{"do": {"forward"}, "confirmed": {"1"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 1-0123456789abcdef"}})
+	p.expect(got, http.StatusPreconditionFailed, `value="`+p.selected(c)+`" checked`, `name="unit" value="lanh-dao"`, `value="Sai nơi"`)
 }
 
 // The form for several cases can be sent twice. With another officer, or after its move was taken back, it finds that
@@ -532,7 +533,7 @@ func TestAFormForManyCasesComesAgain(t *testing.T) {
 	form.Set("officer", "an")
 	p.expect(p.post("an", "/many", form), http.StatusPreconditionFailed, "Đã ghi 0 hồ sơ; 2 hồ sơ chưa ghi được:")
 
-	form = url.Values{"do": {"submit"}, "case": {p.selected(a), p.selected(b)}}
+	form = url.Values{"do": {"submit"}, "confirmed": {"1"}, "case": {p.selected(a), p.selected(b)}}
 	p.expect(p.post("binh", "/many", form), http.StatusSeeOther)
 	p.move(b, "binh", "take_back")
 	p.expect(p.post("binh", "/many", form), http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
@@ -635,16 +636,16 @@ func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
 		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: externallist.Moment{Date: today - 3}},
 	}}}))
-	p.expect(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b></a> <small>cấp bản sao")
+	p.expect(p.get("binh", "/"), http.StatusOK, ">Đỗ Minh</a>", "<small>Cấp bản sao")
 	page := p.get("binh", "/cases/H99-1")
 	if p.expect(page, http.StatusOK, "Người nộp: Đỗ Minh."); strings.Contains(page.text, "Tiếp nhận 00:00") || strings.Contains(page.text, "Tiếp nhận 16/11") {
 		t.Error("the day of the list is called that of receipt")
 	}
 	p.expect(p.get("binh", "/cases/H99-2"), http.StatusOK, "Tiếp nhận 13/11/2026.")
-	if found := p.get("binh", "/find?q=minh+do"); found.Header().Get("Location") != "/cases/H99-1" {
+	if found := p.get("binh", "/cases?q=minh+do"); found.Header().Get("Location") != "/cases/H99-1" {
 		t.Errorf("by the applicant's name is found: %d %s", found.Code, found.text)
 	}
-	p.expect(p.get("chi", "/find?q=do+minh"), http.StatusOK, "Không tìm thấy hồ sơ nào") // no list names this officer
+	p.expect(p.get("chi", "/cases?q=do+minh"), http.StatusOK, "Không tìm thấy hồ sơ nào") // no list names this officer
 	if strings.Contains(p.get("chi", "/cases/H99-1").text, "Đỗ Minh") {
 		t.Error("whoever never had it reads who applied")
 	}
@@ -665,14 +666,14 @@ func TestDeskUnderStrain(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "3001 hồ sơ", "và 2990 hồ sơ khác")
+	p.expect(desk, 200, "3001 việc", "và 2981 hồ sơ khác")
 	if n := desk.Body.Len(); n > 100_000 {
 		t.Errorf("the page has %d bytes", n)
 	}
 	if strings.Contains(desk.Body.String(), `<b>"A"`) {
 		t.Error("a name became markup")
 	}
-	p.expect(p.get("an", "/?pool=2990"), 200, "Các hồ sơ trước đó")
+	p.expect(p.get("an", "/?from=2990"), 200, "Các hồ sơ trước đó")
 }
 
 func TestWhoIsLetIn(t *testing.T) {

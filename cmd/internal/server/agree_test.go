@@ -322,7 +322,7 @@ func (w *town) pick(t *rapid.T) (path string) {
 func (w *town) compare(t *rapid.T) {
 	reader, path := rapid.SampledFrom(readers).Draw(t, "reader"), w.pick(t)
 	for _, route := range []struct{ page, api string }{
-		{path, path}, {path + "?entry=1", path + "?entry=1"}, {"/find?q=nguyen&district=xa-a", "/find?text=nguyen&district=xa-a"},
+		{path, path}, {path + "?entry=1", path + "?entry=1"}, {"/cases?q=nguyen&district=xa-a", "/find?text=nguyen&district=xa-a"},
 	} {
 		page, api := w.send(reader, route.page, nil), w.send(reader, "/api/v1"+route.api, nil)
 		if page.Code == http.StatusSeeOther { // the search found one case, and goes to its page

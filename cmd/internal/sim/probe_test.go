@@ -48,7 +48,7 @@ func searchSource(pattern string, files ...string) (found [][]string) {
 // probeQueries are the queries that routes need, or that make them show more.
 var probeQueries = map[string][]string{
 	"/api/v1/find":                     {"text=0001", "text=0002"},
-	"/find":                            {"q=0001", "q=0002"},
+	"/cases":                           {"", "q=0001", "q=0002"},
 	"/api/v1/cases":                    {"", "overdue=true", "procedure=complaint", "sample=2&seed=a"},
 	"/api/v1/reports/{district}":       {"", "procedure=complaint", "network=true&min_cases=1"},
 	"/api/v1/reports/{district}/cases": {"finding=overdue", "finding=idle"},

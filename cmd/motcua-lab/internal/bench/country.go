@@ -39,7 +39,7 @@ const (
 )
 
 // countryPaths are a clerk's requests. From /procedures on they are about all wards.
-var countryPaths = []string{"/api/v1/districts", "/sign-in", "/", "/find?q=nguyen", "/procedures", "/coverage", "/api/v1/coverage"}
+var countryPaths = []string{"/api/v1/districts", "/sign-in", "/", "/cases?q=nguyen", "/procedures", "/coverage", "/api/v1/coverage"}
 
 // measureCountry loads wards, starts the server on them, and times a clerk's first requests.
 func measureCountry(ctx context.Context, o Options, p database, steps *progress) (r CountryResult, err error) {
