@@ -17,11 +17,13 @@ type picture struct {
 // newPicture draws a case for wide screens and for phones. It returns nil if there is nothing to draw.
 func (req *request) newPicture(c *view.CaseDetail) *picture {
 	t := c.Timeline
-	if len(t.Lanes) == 0 {
+	if len(t.Segments) == 0 {
 		return nil
 	}
+	t.EntryURL = caseURL(c.Number) + "?entry="
 	return &picture{
 		Heading: t.Heading,
+		Facts:   render.TimelineFacts(&t, c.Calendar, req.lang),
 		Wide:    template.HTML(render.Timeline(&t, c.Calendar, render.WideTimeline, req.lang)), // package render escapes its text
 		Narrow:  template.HTML(render.Timeline(&t, c.Calendar, render.PhoneTimeline, req.lang)),
 	}

@@ -117,10 +117,8 @@ func TestAnIdleCaseIsMarkedWhereItLies(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 10)))
 	c, err := act.Operator().Case(t.Context(), number)
 	act.check(err)
-	if !slices.ContainsFunc(c.Timeline.Findings, func(f view.TimelineFinding) bool {
-		return c.Findings[f.Number-1].Indicator == "idle" && c.Timeline.Lanes[f.Lane].Title == "UBND"
-	}) {
-		t.Errorf("%+v in %+v", c.Timeline.Findings, c.Timeline.Lanes)
+	if cause := c.Timeline.Cause; cause == nil || cause.Unit != "UBND" {
+		t.Errorf("%+v in %+v", cause, c.Timeline.Lanes)
 	}
 	act.pictures("an", "/cases/"+number)
 }

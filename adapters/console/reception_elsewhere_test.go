@@ -26,7 +26,7 @@ var (
 	routesWithoutTakenIn = []string{
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
 		"GET /reassign", "POST /reassign", "GET /reception", "POST /reception", "GET /resume/{token}", "GET /find", "GET /register",
-		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications", "GET /reading",
+		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
 		"/procedures/{name}/adopt", "/decision", "/procedures/{name}/migrate",

@@ -105,7 +105,6 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
 	mux.Handle("GET /notifications", s.handle((*request).chooseNotifications))       // notifications.go
 	mux.Handle("POST /notifications", s.handle((*request).chooseNotifications))      // notifications.go
-	mux.Handle("GET /reading", s.handle((*request).showLegend))                      // legend.go
 	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
 	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))                 // city.go
 	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go

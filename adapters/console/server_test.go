@@ -326,31 +326,6 @@ func TestActingClaims(t *testing.T) {
 	}
 }
 
-// After each entry the thread is in the holder's lane, and its style shows how they hold
-// the case.
-func TestThreadFollowsTheHolder(t *testing.T) {
-	p := newFixture(t)
-	number := p.fileCase("Trần Thị Nở")
-	if c, err := p.As(engine.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
-		t.Errorf("whose unit never had the case reads %q, %v", c.Applicant, err)
-	}
-	for i, step := range []struct{ actor, event string }{{"an", "claim"}, {"an", "submit"}, {"chi", "send_back"}, {"an", "ask"}} {
-		p.check(p.Advance(t.Context(), monday.Add(time.Duration(i+1)*time.Hour)))
-		p.move(number, step.actor, step.event)
-	}
-	p.check(p.Advance(t.Context(), monday.Add(5*time.Hour)))
-	c, err := p.Operator().Case(t.Context(), number)
-	p.check(err)
-	way, got := c.Timeline, ""
-	for _, s := range way.Segments {
-		got += fmt.Sprintf("%d/%d/%v ", s.Lane, s.Kind, s.Returned)
-	}
-	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[2]d/true 0/%[3]d/false ", view.SegmentUnclaimed, view.SegmentClaimed, view.SegmentWaitsForApplicant)
-	if got != want || len(way.Lanes) != 2 || len(way.Entries) != 5 || !way.Now.Equal(c.AsOf.At) {
-		t.Errorf("got %s, want %s in %d lanes with %d entries", got, want, len(way.Lanes), len(way.Entries))
-	}
-}
-
 // The case page shows holder, duty and due date first, then the history.
 func TestCaseTellsItsStory(t *testing.T) {
 	p := newFixture(t)

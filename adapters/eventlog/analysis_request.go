@@ -147,7 +147,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 
 // DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.
 func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string, err error) {
-	path := p.Details[0].Thread(r.UnitRules()[0].Name, lang)
+	path := p.Details[0].Thread(r.UnitRules()[0].Name, r.Calendar, lang)
 	if len(path.Segments) == 0 {
 		return "", i18n.NewError("case %q has no event with both a time and a unit", *r.Only)
 	}

@@ -205,7 +205,7 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 
 // Thread returns the path of the case through the units of a perspective, for drawing.
 // Events without a time are left out, and the case ends with its last event.
-func (c *CaseDetail) Thread(perspective string, l i18n.Lang) view.Timeline {
+func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, l i18n.Lang) view.Timeline {
 	t := view.Timeline{}
 	lanes := map[string]int{}
 	visits := c.Visits[perspective]
@@ -226,17 +226,16 @@ func (c *CaseDetail) Thread(perspective string, l i18n.Lang) view.Timeline {
 			t.Segments = append(t.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: v.Distance > 0})
 			visits = visits[1:]
 		}
-		if n := len(t.Segments); n > 0 {
-			t.Entries = append(t.Entries, view.TimelineEntry{Lane: lane, At: at, Number: int64(e.Event)})
-			end = at
-		}
+		end = at
 	}
 	for i := range t.Segments {
 		t.Segments[i].To = end
 		if i+1 < len(t.Segments) {
 			t.Segments[i].To = t.Segments[i+1].From
 		}
+		s := t.Segments[i]
+		t.Lanes[s.Lane].Used += cal.Between(s.From, s.To)
 	}
-	t.Label = i18n.T("Timeline of case %s: %d events, %d visits, %d units", c.Case, len(t.Entries), len(t.Segments), len(t.Lanes)).In(l)
+	t.Heading = i18n.T("Timeline of case %s: %d events, %d visits, %d units", c.Case, len(c.Events), len(t.Segments), len(t.Lanes)).In(l)
 	return t
 }

@@ -2,202 +2,217 @@ package render
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// timeAxis maps times to horizontal positions. Hours in which the office is closed have no width.
+const (
+	minStretch   = 12 // pixels, so that the briefest visit can be seen
+	maxPauseDays = 2  // a longer pause is folded
+	maxAxisDays  = 15 // a longer axis shows weeks
+)
+
+// timeAxis maps working time to pixels. It is proportional, except that brief visits are widened, and that long pauses
+// and the time until a distant due date are folded.
 type timeAxis struct {
-	cal     *calendar.Calendar
-	columns []column
+	cal       *calendar.Calendar
+	day       time.Duration // the length of a working day
+	stretches []*stretch    // the whole axis, in order
+	segments  []*stretch    // by index in Timeline.Segments
+	span
 }
 
-// column is a part of an axis with its own scale: one day, a part of a day, or a fold.
-type column struct {
-	from, to   time.Time
-	x, end     px
-	first      calendar.Date
-	last       calendar.Date
-	foldedDays int   // the number of working days in a fold; 0 otherwise
-	magnified  int64 // the weight of the hours in which a one-day case was handled; 0 otherwise
+// span is an interval of pixels.
+type span struct{ start, end int }
+
+func around(middle, radius int) span { return span{middle - radius, middle + radius} }
+func between(a, b int) span          { return span{min(a, b), max(a, b)} }
+func (s span) length() int           { return s.end - s.start }
+func (s span) middle() int           { return (s.start + s.end) / 2 }
+func (s span) grow(by int) span      { return span{s.start - by, s.end + by} }
+func (s span) overlaps(o span) bool  { return s.start < o.end && o.start < s.end }
+func (s span) contains(o span) bool  { return s.start <= o.start && o.end <= s.end }
+
+// stretch is a part of the axis that has one scale.
+type stretch struct {
+	from, to      time.Time
+	actual, shown time.Duration
+	span
 }
 
-// TimelineLine draws one segment by itself, as an svg element for a legend.
-func TimelineLine(cal *calendar.Calendar, s view.TimelineSegment) string {
-	const width, height px = 1200, 240
-	var c canvas
-	a := &timeAxis{cal: cal, columns: []column{{from: s.From, to: s.To, x: 10, end: width - 10}}}
-	if c.segment(a, s, height/2, 80); isOverdue(s.Due, s.To) {
-		c.path("due late", "M%v 3v18", a.x(s.Due))
-	}
-	return c.svg("thread", width, height, "")
-}
+func (s *stretch) isFolded() bool { return s.shown < s.actual }
 
-// isOverdue reports whether due is set and lies before at.
-func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
-
-// end returns the x coordinate of the right edge.
-func (a *timeAxis) end() px {
-	if len(a.columns) == 0 {
-		return 0
-	}
-	return a.columns[len(a.columns)-1].end
-}
-
-// x returns the coordinate of t, clamped to the axis.
-func (a *timeAxis) x(t time.Time) px {
-	for _, c := range a.columns {
-		if !t.After(c.from) {
-			return c.x
-		}
-		if t.Before(c.to) {
-			done := a.cal.Between(c.from, t)
-			whole := a.cal.Between(c.from, c.to)
-			if whole == 0 { // a closed day on which something happened
-				done, whole = t.Sub(c.from), c.to.Sub(c.from)
-			}
-			return c.x + px(int64(c.end-c.x)*int64(done/time.Millisecond)/max(1, int64(whole/time.Millisecond)))
+// newTimeAxis lays out a timeline, which must have a segment.
+func newTimeAxis(t *view.Timeline, cal *calendar.Calendar, room span) *timeAxis {
+	a := &timeAxis{cal: cal, day: t.Workday(cal), span: room}
+	var work time.Duration
+	for _, s := range t.Segments {
+		if s.Kind != view.SegmentPaused {
+			work += cal.Between(s.From, s.To)
 		}
 	}
-	return a.end()
-}
-
-// isWorkingDay reports whether d is a working day. Outside the calendar's range it assumes
-// Monday to Friday.
-func isWorkingDay(cal *calendar.Calendar, d calendar.Date) bool {
-	if !cal.Covers(d) {
-		return d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
+	end := t.Segments[0].From
+	extend := func(to time.Time) *stretch {
+		s := &stretch{from: end, to: to, actual: cal.Between(end, to)}
+		s.shown = s.actual
+		a.stretches = append(a.stretches, s)
+		end = to
+		return s
 	}
-	return len(cal.Hours(d)) > 0
-}
-
-// maxQuietDays is the longest run of working days without events that is drawn in full. A
-// longer run becomes a fold.
-const maxQuietDays = 3
-
-// foldWidth is the width of a fold, unless there are too many to fit.
-const foldWidth px = 520
-
-// timelineAxis returns the axis of a whole timeline. Each day is as wide as its working time, and long
-// quiet periods are folded. If all entries are of one day, their hours are magnified.
-func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *timeAxis {
-	busy := busyDates(t, cal)
-	a := &timeAxis{cal: cal}
-	if len(busy) == 0 {
-		busy = []calendar.Date{0}
-	}
-	var run []calendar.Date // consecutive working days without events
-	add := func(first, last calendar.Date, folded int) {
-		a.columns = append(a.columns, column{
-			from: cal.Midnight(first), to: cal.Midnight(last + 1), first: first, last: last, foldedDays: folded,
-		})
-	}
-	for i, d := range busy {
-		run = run[:0]
-		for q := busy[max(0, i-1)] + 1; q < d; q++ {
-			if isWorkingDay(cal, q) {
-				run = append(run, q)
-			}
+	// Time without a bar stays to scale as long as it leaves the bars half of the room.
+	skipTo := func(to time.Time) {
+		if !to.After(end) {
+			return
 		}
-		if len(run) > maxQuietDays {
-			add(run[0], run[len(run)-1], len(run))
-			run = nil
+		if s := extend(to); s.actual > work {
+			s.shown = work / 4
 		}
-		for _, q := range run {
-			add(q, q, 0)
+	}
+	if t.IsOverdue { // a list may first show a case after its due date
+		end = calendar.Sooner(end, t.Due)
+	}
+	for _, segment := range t.Segments {
+		skipTo(segment.From)
+		s := extend(segment.To)
+		if segment.Kind == view.SegmentPaused {
+			s.shown = min(s.actual, maxPauseDays*a.day, work/3)
 		}
-		add(d, d, 0)
+		a.segments = append(a.segments, s)
 	}
-	if n := len(t.Entries); n > 0 {
-		a.magnify(t.Entries[0].At, t.Entries[n-1].At)
-	}
-	a.distribute(from, to)
+	skipTo(t.Now)
+	skipTo(t.Due)
+	a.distribute()
 	return a
 }
 
-// magnify gives two thirds of the axis to a period within one day, and drops the hours of that day before it.
-// It does nothing for any other period.
-func (a *timeAxis) magnify(from, to time.Time) {
-	i := slices.IndexFunc(a.columns, func(c column) bool { return c.first == a.cal.DateOf(from) })
-	if i < 0 || !from.Before(to) || !to.Before(a.columns[i].to) {
-		return
+// distribute gives the stretches their pixels, at the largest scale at which they fit.
+func (a *timeAxis) distribute() {
+	weight := func(s *stretch) int64 { return int64(s.shown/time.Second) + 1 }
+	var total int64
+	for _, s := range a.stretches {
+		total += weight(s)
 	}
-	period := a.columns[i]
-	period.from, period.to = from, to
-	a.columns[i].from = to
-	for _, c := range a.columns {
-		if c.foldedDays == 0 {
-			period.magnified += 2 * max(1, a.weight(c))
+	least := min(minStretch, a.length()*3/4/len(a.stretches))
+	layOut := func(scale int) (end int) {
+		end = a.start
+		for _, s := range a.stretches {
+			s.span = span{end, end + max(least, int(weight(s)*int64(scale)/total))}
+			end = s.end
 		}
+		return end
 	}
-	a.columns = slices.Insert(a.columns, i, period)
+	scale := sort.Search(2*a.length(), func(scale int) bool { return layOut(scale+1) > a.end })
+	a.end = layOut(scale)
 }
 
-// distribute divides the range among the columns. Folds take at most half, and the days share
-// the rest by working time.
-func (a *timeAxis) distribute(from, to px) {
-	var folds, whole, done int64
-	for _, c := range a.columns {
-		if c.foldedDays > 0 {
-			folds++
-		} else {
-			whole += a.weight(c)
+// position returns the pixel of a time, or the nearer end of the axis.
+func (a *timeAxis) position(at time.Time) int {
+	for _, s := range a.stretches {
+		if at.Before(s.to) {
+			return a.positionIn(s, at)
 		}
 	}
-	each := min(foldWidth, (to-from)/2/px(max(1, folds)))
-	room := int64(to - from - each*px(folds))
-	x := from
-	n := px(0)
-	for i := range a.columns {
-		c := &a.columns[i]
-		c.x = x
-		if c.foldedDays > 0 {
-			n++
-		} else {
-			done += a.weight(*c)
+	return a.end
+}
+
+func (a *timeAxis) positionIn(s *stretch, at time.Time) int {
+	part, whole := a.cal.Between(s.from, at), s.actual
+	if whole == 0 { // outside working hours
+		part, whole = max(0, at.Sub(s.from)), s.to.Sub(s.from)
+	}
+	return s.start + int(int64(s.length())*part.Milliseconds()/max(1, whole.Milliseconds()))
+}
+
+// tick is a day, or the point at which a week or a time of day begins.
+type tick struct {
+	span
+	labels []i18n.Text // alternatives, the longest first
+}
+
+// ticks divides the parts of the axis that are not folded. The caption says what the labels leave out.
+func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
+	var total time.Duration
+	var days []calendar.Date
+	for _, s := range a.stretches {
+		if s.isFolded() {
+			continue
 		}
-		x = from + each*n + px(room*done/whole)
-		c.end = x
-	}
-}
-
-// weight returns the working minutes of a column. A closed day with events, or a day outside
-// the calendar, counts as eight hours.
-func (a *timeAxis) weight(c column) int64 {
-	if c.magnified > 0 {
-		return c.magnified
-	}
-	if open := a.cal.Between(c.from, c.to); open > 0 {
-		return int64(open / time.Minute)
-	}
-	return 8 * 60
-}
-
-// busyDates returns the dates that have something to draw, in order.
-func busyDates(t *view.Timeline, cal *calendar.Calendar) []calendar.Date {
-	var dates []calendar.Date
-	at := func(instants ...time.Time) {
-		for _, i := range instants {
-			if !i.IsZero() {
-				dates = append(dates, cal.DateOf(i))
+		total += s.actual
+		for d := a.cal.DateOf(s.from); d <= a.cal.DueDate(s.to); d++ {
+			if len(a.cal.Hours(d)) > 0 && !slices.Contains(days, d) {
+				days = append(days, d)
 			}
 		}
 	}
-	at(t.Now, t.Result)
-	for _, e := range t.Entries {
-		at(e.At)
+	switch {
+	case total > maxAxisDays*a.day:
+		return a.weekTicks(days), i18n.T("timeline::Week")
+	case total > a.day:
+		return a.dayTicks(days), i18n.Text{}
 	}
-	for _, s := range t.Segments {
-		at(s.From, s.To.Add(-calendar.Tick))
+	return a.clockTicks(days, total), view.ShortDate(a.cal.DateOf(a.stretches[0].from))
+}
+
+func (a *timeAxis) dayTicks(days []calendar.Date) (ticks []tick) {
+	for _, d := range days {
+		date := view.ShortDate(d)
+		withWeekday := i18n.Join([]i18n.Text{i18n.ShortWeekday(d.Weekday()), date}, " ")
+		column := span{a.position(a.cal.Midnight(d)), a.position(a.cal.Midnight(d + 1))}
+		ticks = append(ticks, tick{column, []i18n.Text{withWeekday, date}})
 	}
-	for _, a := range t.Consultations {
-		at(a.From, a.To)
+	return ticks
+}
+
+// weekTicks marks the first working day of each week.
+func (a *timeAxis) weekTicks(days []calendar.Date) (ticks []tick) {
+	monday := func(d calendar.Date) calendar.Date { return d - calendar.Date(d.Weekday()+6)%7 }
+	for i, d := range days {
+		if i == 0 || monday(d) != monday(days[i-1]) {
+			ticks = append(ticks, a.tickAt(a.cal.Midnight(d), view.ShortDate(d)))
+		}
 	}
-	for _, l := range t.Limits {
-		at(l.At.Add(-calendar.Tick)) // midnight belongs to the day it ends
+	return ticks
+}
+
+// clockTicks marks the start and about ten round times of day. The first mark of a later day shows its date instead.
+func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick {
+	step := 60
+	for _, minutes := range []int{30, 15, 10, 5, 2, 1} {
+		if total <= 10*time.Duration(minutes)*time.Minute {
+			step = minutes
+		}
 	}
-	slices.Sort(dates)
-	return slices.Compact(dates)
+	clock := func(at time.Time) i18n.Text { return i18n.Verbatim(a.cal.Local(at).Format("15:04")) }
+	start := a.stretches[0].from
+	ticks := []tick{{around(a.start, 0), []i18n.Text{clock(start)}}}
+	named := a.cal.DateOf(start)
+	for _, d := range days {
+		for minute := 0; minute < 24*60; minute += step {
+			at := a.cal.Zone().At(d, minute)
+			if !at.After(start) || !a.isToScale(at) {
+				continue
+			}
+			label := clock(at)
+			if d != named {
+				label = view.ShortDate(d)
+				named = d
+			}
+			ticks = append(ticks, a.tickAt(at, label))
+		}
+	}
+	return ticks
+}
+
+// isToScale reports whether a working minute begins at a time, in a stretch that is not folded.
+func (a *timeAxis) isToScale(at time.Time) bool {
+	isShown := slices.ContainsFunc(a.stretches, func(s *stretch) bool { return !s.isFolded() && !at.Before(s.from) && at.Before(s.to) })
+	return isShown && a.cal.Between(at, at.Add(time.Minute)) > 0
+}
+
+func (a *timeAxis) tickAt(at time.Time, label i18n.Text) tick {
+	return tick{around(a.position(at), 0), []i18n.Text{label}}
 }

@@ -17,56 +17,73 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// anyThread generates an arbitrary thread, however implausible.
-func anyThread(t *rapid.T) *view.Timeline {
+// anyTimeline generates an arbitrary timeline, however implausible.
+func anyTimeline(t *rapid.T) *view.Timeline {
 	now := time.Date(2026, time.December, 1, 1, 0, 0, 0, time.UTC).Add(time.Duration(rapid.IntRange(0, 1e6).Draw(t, "start")) * time.Minute)
 	title := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"Tổ Một cửa", `"Phòng" <b>&amp;`, strings.Repeat("Ủy ban nhân dân ", 9)}))
-	th := &view.Timeline{Label: title.Draw(t, "label")}
+	th := &view.Timeline{EntryURL: title.Draw(t, "url"), Heading: title.Draw(t, "heading")}
 	for range rapid.IntRange(1, 14).Draw(t, "lanes") {
-		th.Lanes = append(th.Lanes, view.TimelineLane{Title: title.Draw(t, "title"), Short: title.Draw(t, "short")})
+		minutes := func(name string) time.Duration {
+			return time.Duration(rapid.IntRange(0, 1e5).Draw(t, name)) * time.Minute
+		}
+		th.Lanes = append(th.Lanes, view.TimelineLane{
+			Title: title.Draw(t, "title"), Short: title.Draw(t, "short"), IsAsked: rapid.Bool().Draw(t, "asked"),
+			Used: minutes("used"), Allowed: minutes("allowed"), Excess: minutes("excess"),
+		})
 	}
 	lane := rapid.IntRange(0, len(th.Lanes)-1)
 	pause := rapid.OneOf(rapid.Just(0), rapid.IntRange(0, 600), rapid.IntRange(0, 60*24*90))
 	later := func() time.Time { return now.Add(time.Duration(pause.Draw(t, "pause")) * time.Minute) }
 	for n := range rapid.IntRange(1, 60).Draw(t, "stretches") {
-		s := view.TimelineSegment{Lane: lane.Draw(t, "lane"), From: now, To: later(), Kind: view.SegmentKind(rapid.IntRange(0, 5).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned")}
-		if rapid.Bool().Draw(t, "limited") {
-			s.Due = later()
+		s := view.TimelineSegment{
+			Lane: lane.Draw(t, "lane"), From: now, To: later(), Title: title.Draw(t, "step"), Entry: int64(n),
+			Kind: view.SegmentKind(rapid.IntRange(0, 3).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned"),
+		}
+		if rapid.Bool().Draw(t, "over") {
+			s.OverAt = later()
 		}
 		th.Segments = append(th.Segments, s)
-		th.Entries = append(th.Entries, view.TimelineEntry{Lane: s.Lane, At: now, Number: int64(n + 1), Refused: n%9 == 8, Toward: lane.Draw(t, "toward")})
 		now = s.To
 	}
-	entry := rapid.IntRange(0, len(th.Entries)-1)
-	for range rapid.IntRange(0, 9).Draw(t, "asked") {
-		th.Consultations = append(th.Consultations, view.TimelineConsultation{Office: th.Lanes[0], By: lane.Draw(t, "by"), From: th.Entries[entry.Draw(t, "from")].At, To: now})
+	segment := rapid.SampledFrom(th.Segments)
+	for range rapid.IntRange(0, 9).Draw(t, "requests") {
+		r := view.TimelineSegment{Lane: lane.Draw(t, "office"), From: segment.Draw(t, "asking").From, To: now, Title: title.Draw(t, "status")}
+		th.Requests = append(th.Requests, r)
 	}
-	for range rapid.IntRange(0, 4).Draw(t, "limits") {
-		th.Limits = append(th.Limits, view.TimelineLimit{At: later(), Text: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
+	for first := 1; first < len(th.Segments) && rapid.Bool().Draw(t, "loop"); {
+		last := rapid.IntRange(first, len(th.Segments)-1).Draw(t, "last")
+		th.Loops = append(th.Loops, view.TimelineLoop{First: first, Last: last, Returns: last - first})
+		first = last + 1
 	}
-	for n := range rapid.IntRange(0, 12).Draw(t, "findings") {
-		th.Findings = append(th.Findings, view.TimelineFinding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}, Lane: lane.Draw(t, "marked")})
+	th.Due = later()
+	th.IsOverdue = rapid.Bool().Draw(t, "overdue")
+	if th.IsOverdue {
+		th.Due = segment.Draw(t, "due").From
 	}
 	if rapid.Bool().Draw(t, "open") {
 		th.Now = now
 	} else {
-		th.Result, th.ResultText = th.Entries[entry.Draw(t, "result")].At, title.Draw(t, "measured")
+		th.Result = segment.Draw(t, "result").To
+		th.ResultText = title.Draw(t, "measured")
 	}
 	return th
 }
 
-func TestAnyThreadIsADrawing(t *testing.T) {
+func TestAnyTimelineIsADrawing(t *testing.T) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
 		t.Fatal(err)
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		th := anyThread(t)
-		parts := len(th.Segments) + len(th.Entries) + len(th.Lanes) + len(th.Consultations) + len(th.Limits) + len(th.Findings)
+		th := anyTimeline(t)
+		parts := len(th.Segments) + len(th.Lanes) + len(th.Requests) + len(th.Loops)
 		for _, size := range []TimelineSize{WideTimeline, PhoneTimeline} {
 			svg := Timeline(th, cal, size, i18n.VI)
 			if fault := faults(svg); fault != "" {
 				t.Fatalf("%s\n%s", fault, svg)
+			}
+			if !strings.Contains(svg, `<text class="t-due"`) || len(th.Loops) > 0 && !strings.Contains(svg, `<text class="t-looped"`) {
+				t.Fatalf("the due date or the loop has no label:\n%s", svg)
 			}
 			if most := 1000*parts + 8000; len(svg) > most {
 				t.Fatalf("%d bytes for %d parts", len(svg), parts)
@@ -119,7 +136,13 @@ func faults(svg string) string {
 		switch e.Name.Local {
 		case "svg":
 			sides := strings.Fields(at["viewBox"])
-			page = box{0, 0, length(sides[2]), length(sides[3])}
+			page = box{span{0, length(sides[2])}, span{0, length(sides[3])}}
+		case "rect":
+			x, y := length(at["x"]), length(at["y"])
+			b := box{span{x, x + length(at["width"])}, span{y, y + length(at["height"])}}
+			if b.x.length() < 0 || b.y.length() < 0 || !page.contains(b) {
+				return fmt.Sprintf("%s lies outside: %v of %v", at["class"], b, page)
+			}
 		case "path":
 			if strings.Trim(at["d"], "MmLlHhVvz0123456789.- ") != "" {
 				return "nonsense: " + at["d"]
@@ -129,23 +152,19 @@ func faults(svg string) string {
 			if err := d.DecodeElement(&words, &e); err != nil {
 				return "no XML: " + err.Error()
 			}
-			size, class := textSize, " "+at["class"]+" "
-			if strings.Contains(class, " figure ") {
-				size = numberSize
+			width, x, y := textWidth(at["class"], words), length(at["x"]), length(at["y"])
+			switch at["text-anchor"] {
+			case "middle":
+				x -= width / 2
+			case "end":
+				x -= width
 			}
-			long, x, y := textWidth(words, size), length(at["x"]), length(at["y"])
-			switch {
-			case strings.Contains(class, " mid "):
-				x -= long / 2
-			case strings.Contains(class, " end "):
-				x -= long
-			}
-			w := written{box{x, y - size*7/10, x + long, y}, words}
-			if w.left < -1 || w.right > page.right+1 || w.top < 0 || w.bottom > page.bottom {
+			w := written{box{span{x, x + width}, span{y - 13, y + 4}}, words}
+			if !page.contains(w.box) {
 				return fmt.Sprintf("%q stands outside: %v of %v", words, w.box, page)
 			}
 			for _, o := range texts {
-				if w.left < o.right && o.left < w.right && w.top < o.bottom && o.top < w.bottom {
+				if w.overlaps(o.box) {
 					return fmt.Sprintf("%q stands over %q", words, o.words)
 				}
 			}
@@ -154,10 +173,10 @@ func faults(svg string) string {
 	}
 }
 
-func length(s string) px {
-	v, err := strconv.ParseFloat(s, 64)
+func length(s string) int {
+	v, err := strconv.Atoi(s)
 	if err != nil {
 		panic(err)
 	}
-	return px(v*10 + 0.5)
+	return v
 }

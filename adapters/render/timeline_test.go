@@ -3,6 +3,8 @@ package render_test
 import (
 	"flag"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -32,132 +35,176 @@ func at(day, hour, minute int) time.Time {
 	return time.Date(2026, time.December, day, hour-7, minute, 0, 0, time.UTC)
 }
 
-func lanes(titles ...string) []view.TimelineLane {
-	l := make([]view.TimelineLane, len(titles))
-	for i, t := range titles {
-		l[i].Title = t
-	}
-	return l
+// journey builds a timeline that begins on Tuesday 1 December at 08:00.
+type journey struct {
+	view.Timeline
+	cal *calendar.Calendar
 }
 
-// through moves a case from lane to lane, with an entry at each instant.
-func through(t *view.Timeline, times []time.Time, route ...int) {
-	for i, lane := range route {
-		t.Segments = append(t.Segments, view.TimelineSegment{
-			Lane: lane, From: times[i], To: times[i+1], Kind: view.SegmentKind(i % 3 / 2), Returned: i > 0 && lane < route[i-1],
-		})
-		t.Entries = append(t.Entries, view.TimelineEntry{Lane: route[max(0, i-1)], At: times[i], Number: int64(i + 1)})
+const workday = 8 * time.Hour
+
+func newJourney(cal *calendar.Calendar, units ...string) *journey {
+	j := &journey{cal: cal}
+	j.Heading = "Where the time went"
+	j.Now = at(1, 8, 0)
+	j.EntryURL = "?entry="
+	for _, title := range units {
+		j.Lanes = append(j.Lanes, view.TimelineLane{Title: title})
 	}
-	t.Entries = append(t.Entries, view.TimelineEntry{Lane: route[len(route)-1], At: times[len(route)], Number: int64(len(route) + 1)})
+	return j
 }
 
-// complaint returns a case that was sent back twice and refused a third return.
-func complaint() *view.Timeline {
-	t := &view.Timeline{
-		Lanes:  []view.TimelineLane{{Title: "Văn phòng"}, {Title: "Lãnh đạo Ủy ban nhân dân", Short: "Lãnh đạo"}, {Title: "Công chức Tư pháp - Hộ tịch", Short: "Tư pháp"}},
-		Limits: []view.TimelineLimit{{At: at(16, 0, 0), Text: "hạn bước này hết thứ ba 15/12"}, {At: at(54, 0, 0), Text: "thời hạn giải quyết hết thứ sáu 22/01"}},
-		Now:    at(10, 15, 36), Label: "Giải quyết khiếu nại 261208-0001",
+// after returns when some working time from now will have passed.
+func (j *journey) after(d time.Duration) time.Time {
+	end, _, err := j.cal.Due(calendar.Limit{N: int64(d / time.Minute), Unit: calendar.WorkingMinute}, j.Now, nil)
+	if err != nil {
+		panic(err)
 	}
-	through(t, []time.Time{at(8, 8, 7), at(8, 10, 42), at(8, 15, 9), at(9, 8, 44), at(9, 14, 41), at(9, 16, 52), at(10, 8, 57), at(10, 13, 7), at(10, 15, 36)}, 0, 1, 2, 1, 2, 1, 2, 1)
-	for i := range t.Segments {
-		t.Segments[i].Kind, t.Segments[i].Returned = view.SegmentUnclaimed, i == 4 || i == 6
-	}
-	t.Entries[8].At = at(10, 15, 30)
-	t.Entries[8].Refused, t.Entries[8].Toward = true, 2
-	t.Findings = []view.TimelineFinding{{Number: 1, Entry: 0}, {Number: 2, Entry: 8, Cites: []int{4, 6}, Lane: t.Entries[8].Lane}}
-	return t
+	return end
 }
 
-// parallel returns a case that consulted several offices at once and finished early.
-func parallel(offices int) *view.Timeline {
-	t := &view.Timeline{
-		Lanes: lanes("Trung tâm Phục vụ hành chính công", "Tổ Hộ tịch", "Lãnh đạo Ủy ban nhân dân"),
-		Segments: []view.TimelineSegment{
-			{Lane: 0, From: at(18, 10, 0), To: at(18, 10, 36)}, {Lane: 1, From: at(18, 10, 36), To: at(18, 13, 38), Kind: view.SegmentUnclaimed},
-			{Lane: 1, From: at(18, 13, 38), To: at(21, 9, 0)}, {Lane: 1, From: at(21, 9, 0), To: at(23, 11, 0), Kind: view.SegmentWaitsForOffice},
-			{Lane: 1, From: at(23, 11, 0), To: at(24, 8, 30)}, {Lane: 2, From: at(24, 8, 30), To: at(24, 14, 35)},
-			{Lane: 0, From: at(24, 14, 35), To: at(29, 9, 0), Kind: view.SegmentWaitsForApplicant},
-		},
-		Limits: []view.TimelineLimit{{At: at(25, 17, 0), Text: "thời hạn cấp giấy 17:00 thứ sáu 25/12"}},
-		Result: at(24, 14, 35), ResultText: "sớm 10 giờ", Label: "Hỏi nhiều nơi",
-	}
-	for i, s := range t.Segments {
-		t.Entries = append(t.Entries, view.TimelineEntry{Lane: t.Segments[max(0, i-1)].Lane, At: s.From, Number: int64(i + 1)})
-	}
-	t.Entries = append(t.Entries, view.TimelineEntry{Lane: 0, At: at(29, 9, 0), Number: 8})
-	for i := range offices {
-		t.Consultations = append(t.Consultations, view.TimelineConsultation{Office: view.TimelineLane{Title: fmt.Sprintf("Phường %d", i+1)}, By: 1, From: at(21, 9, 0), To: at(22+i%2, 11-i%3, 0)})
-	}
-	return t
+func (j *journey) add(kind view.SegmentKind, lane int, d time.Duration, title string) *view.TimelineSegment {
+	s := view.TimelineSegment{Lane: lane, Kind: kind, From: j.Now, To: j.after(d), Title: title, Entry: int64(len(j.Segments) + 1)}
+	j.Segments = append(j.Segments, s)
+	j.Now = s.To
+	return &j.Segments[len(j.Segments)-1]
 }
 
-// passed returns a case that many units held in turn.
-func passed(times, units int, each time.Duration) *view.Timeline {
-	cal, _ := procedures.Calendar("vietnam")
-	t := &view.Timeline{Label: "Chuyển nhiều lần"}
+func (j *journey) hold(lane int, d time.Duration, title string) *view.TimelineSegment {
+	j.Lanes[lane].Used += d
+	return j.add(view.SegmentHeld, lane, d, title)
+}
+
+func (j *journey) ask(office string, d time.Duration) {
+	j.Requests = append(j.Requests, view.TimelineSegment{Lane: len(j.Lanes), From: j.Now, To: j.after(d), Title: "Đã xong"})
+	j.Lanes = append(j.Lanes, view.TimelineLane{Title: office, IsAsked: true, Used: d, Allowed: 3 * workday})
+}
+
+// loop returns an overdue case that was sent back twice by a unit that went over its two days.
+func loop(cal *calendar.Calendar) *journey {
+	j := newJourney(cal, "Một cửa", "Tổ Hạ tầng", "Tổ Kinh tế")
+	j.hold(0, workday/2, "Tiếp nhận")
+	j.hold(1, 2*workday, "Thẩm định")
+	j.hold(2, workday/2, "Kiểm tra")
+	j.hold(1, workday, "Thẩm định").Returned = true
+	j.hold(2, 5*workday, "Kiểm tra").OverAt = at(8, 13, 0)
+	j.hold(1, workday/2, "Thẩm định").Returned = true
+	j.Lanes[1].Allowed = 4 * workday
+	j.Lanes[2].Allowed = 2 * workday
+	j.Lanes[2].Excess = 28 * time.Hour
+	j.Lanes[2].IsResponsible = true
+	j.Loops = []view.TimelineLoop{{First: 2, Last: 5, Returns: 2}}
+	j.Due = at(10, 17, 0)
+	j.IsOverdue = true
+	return j
+}
+
+// hardCases returns the timelines that are hardest to draw.
+func hardCases(cal *calendar.Calendar) map[string]*journey {
+	units := []string{
+		"Trung tâm Phục vụ hành chính công", "Phòng Kinh tế, Hạ tầng và Đô thị", "Lãnh đạo Ủy ban nhân dân", "Tổ Hộ tịch",
+		"Văn phòng Hội đồng nhân dân và Ủy ban nhân dân phường An Hòa", "Infrastructure team", "Văn thư", "Công an", "Thuế",
+	}
+	forty := newJourney(cal, units[:3]...)
+	forty.hold(0, time.Hour, "Tiếp nhận")
+	for i := range 40 {
+		forty.hold(1+i%2, time.Duration(5+i*i%7*70)*time.Minute, "Thẩm định").Returned = i > 0 && i%2 == 0
+	}
+	forty.Loops = []view.TimelineLoop{{First: 2, Last: 39, Returns: 19}}
+	forty.Due = forty.after(time.Hour)
+
+	nine := newJourney(cal, units...)
 	for i := range units {
-		t.Lanes = append(t.Lanes, view.TimelineLane{Title: fmt.Sprintf("Đơn vị thứ %d", i+1)})
+		nine.hold(i, time.Duration(1+i*5%8)*2*time.Hour, "Xem xét")
 	}
-	now, instants, way := at(1, 8, 0), []time.Time{at(1, 8, 0)}, []int{}
-	for i := range times {
-		way = append(way, [...]int{i % units, units - 1 - i%units}[i/units%2])
-		for worked := now; cal.Between(worked, now) < each; {
-			now = now.Add(10 * time.Minute)
-		}
-		instants = append(instants, now)
-	}
-	through(t, instants, way...)
-	return t
-}
+	nine.Due = nine.after(30 * workday)
+	nine.ViewedAt = at(7, 10, 0)
 
-// months returns a case without events for weeks.
-func months() *view.Timeline {
-	t := &view.Timeline{Lanes: lanes("Trung tâm Phục vụ hành chính công", "Phòng Kinh tế", "Tổ Văn thư"), Label: "Chín tháng"}
-	through(t, []time.Time{at(1, 9, 0), at(2, 14, 0), at(56, 9, 0), at(57, 11, 0), at(132, 15, 0), at(203, 9, 0), at(270, 10, 0)}, 0, 1, 2, 1, 0, 2)
-	return t
-}
+	months := loop(cal)
+	months.add(view.SegmentPaused, 1, 40*workday, "Tạm dừng")
+	months.hold(2, 80*workday, "Kiểm tra").OverAt = at(8, 13, 0)
+	months.Lanes[2].Excess += 80 * workday
 
-// crowd returns a case that passes through thirteen units, most of them briefly, and the last
-// two at the same instant.
-func crowd() *view.Timeline {
-	t := &view.Timeline{Label: "Mười ba đơn vị"}
-	var times []time.Time
-	var way []int
-	for i := range 13 {
-		t.Lanes = append(t.Lanes, view.TimelineLane{Title: fmt.Sprintf("Phòng %d có tên rất dài để xem tên dài thì bị cắt ở đâu", i+1)})
-		way, times = append(way, i), append(times, at(1+i/4, 8, 40*(i%4)))
-	}
-	times[12] = times[11]
-	through(t, append(times, at(7, 9, 0)), way...)
-	return t
-}
+	parallel := newJourney(cal, units[:2]...)
+	parallel.hold(0, time.Hour, "Tiếp nhận")
+	parallel.hold(1, workday, "Thẩm định")
+	parallel.ask("Sở Xây dựng", 2*workday)
+	parallel.ask("Công an phường", workday)
+	parallel.ask("Thuế cơ sở", 4*workday)
+	parallel.Requests[2].OverAt = parallel.after(3 * workday)
+	parallel.Lanes[4].Excess = workday
+	parallel.add(view.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
+	parallel.hold(1, workday, "Trình ký")
+	parallel.Due = parallel.after(workday)
 
-// oneDay returns a case that went through three offices in 35 minutes.
-func oneDay() *view.Timeline {
-	t := &view.Timeline{
-		Lanes:  lanes("Bộ phận Một cửa", "Lãnh đạo", "Văn thư"),
-		Limits: []view.TimelineLimit{{At: at(8, 17, 0), Text: "thời hạn chứng thực 17:00"}},
-	}
-	through(t, []time.Time{at(8, 9, 10), at(8, 9, 18), at(8, 9, 33), at(8, 9, 37), at(8, 9, 45)}, 0, 1, 2, 0)
-	return t
+	minutes := newJourney(cal, units[0], units[2], units[6])
+	minutes.hold(0, 3*time.Minute, "Tiếp nhận")
+	minutes.hold(1, 5*time.Minute, "Ký")
+	minutes.hold(2, time.Minute, "Đóng dấu")
+	minutes.Result = minutes.Now
+	minutes.ResultText = "sớm 7 giờ"
+	minutes.add(view.SegmentPaused, 0, time.Minute, "Chờ người dân")
+	minutes.Due = at(1, 17, 0)
+	minutes.Now = time.Time{}
+
+	return map[string]*journey{"loop": loop(cal), "forty": forty, "nine": nine, "months": months, "parallel": parallel, "minutes": minutes}
 }
 
 func TestDraw(t *testing.T) {
-	cal := national(t)
-	forty := passed(41, 3, 3*time.Hour)
-	for name, svg := range map[string]string{
-		"complaint":       render.Timeline(complaint(), cal, render.WideTimeline, i18n.VI),
-		"complaint-phone": render.Timeline(complaint(), cal, render.PhoneTimeline, i18n.VI),
-		"parallel":        render.Timeline(parallel(3), cal, render.WideTimeline, i18n.EN),
-		"parallel-seven":  render.Timeline(parallel(7), cal, render.WideTimeline, i18n.VI),
-		"forty":           render.Timeline(forty, cal, render.WideTimeline, i18n.VI),
-		"forty-phone":     render.Timeline(forty, cal, render.PhoneTimeline, i18n.VI),
-		"months":          render.Timeline(months(), cal, render.WideTimeline, i18n.VI),
-		"months-phone":    render.Timeline(months(), cal, render.PhoneTimeline, i18n.VI),
-		"one-day":         render.Timeline(oneDay(), cal, render.WideTimeline, i18n.VI),
-		"crowd":           render.Timeline(crowd(), cal, render.WideTimeline, i18n.VI),
-	} {
-		golden(t, name, svg)
+	for name, j := range hardCases(national(t)) {
+		golden(t, name, render.Timeline(&j.Timeline, j.cal, render.WideTimeline, i18n.VI))
+		golden(t, name+"-phone", render.Timeline(&j.Timeline, j.cal, render.PhoneTimeline, i18n.VI))
+	}
+}
+
+func TestFactsSayWhatIsDrawn(t *testing.T) {
+	j := loop(national(t))
+	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)
+	want := []string{
+		"Một cửa used 4 hours",
+		"Tổ Hạ tầng used 3.5 days, and was allowed 4 days",
+		"Tổ Kinh tế used 5.5 days, and was allowed 2 days: 3.5 days over",
+		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
+		"Result due 17:00 10 Dec",
+		"Một cửa: Tiếp nhận, 4 hours, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",
+		"Tổ Hạ tầng: Thẩm định, 2 days, from 12:00 Tuesday 1 Dec to 12:00 Thursday 3 Dec",
+		"Tổ Kinh tế: Kiểm tra, 4 hours, from 12:00 Thursday 3 Dec to 17:00 Thursday 3 Dec",
+		"Sent back to Tổ Hạ tầng: Thẩm định, 1 day, from 17:00 Thursday 3 Dec to 17:00 Friday 4 Dec",
+		"Tổ Kinh tế: Kiểm tra, 5 days, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; over its time since 13:00 Tuesday 8 Dec",
+		"Sent back to Tổ Hạ tầng: Thẩm định, 4 hours, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
+	}
+	if diff := cmp.Diff(want, facts); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// labelFaults lists the labels that overlap or leave their drawing, as the browser has set them. The box of a text
+// includes some leading, which two lines may share.
+const labelFaults = `[...document.querySelectorAll("svg")].flatMap((svg) => {
+	const page = svg.viewBox.baseVal;
+	const texts = [...svg.querySelectorAll("text")].map((e) => [e.textContent, e.getBBox()]);
+	const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y + 2 < b.y + b.height && b.y + 2 < a.y + a.height;
+	return texts.flatMap(([text, a], i) => {
+		if (a.x < 0 || a.y < 0 || a.x + a.width > page.width || a.y + a.height > page.height) return text + " is outside";
+		return texts.slice(0, i).filter(([, b]) => overlap(a, b)).map(([other]) => text + " is over " + other);
+	});
+}).join("; ")`
+
+func TestLabelsStayApartInABrowser(t *testing.T) {
+	b := browsertest.Start(t)
+	page := `<!doctype html><meta charset="utf-8"><style>` + render.TimelineStyle + `</style>`
+	for _, j := range hardCases(national(t)) {
+		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+			page += render.Timeline(&j.Timeline, j.cal, render.WideTimeline, lang)
+			page += render.Timeline(&j.Timeline, j.cal, render.PhoneTimeline, lang)
+		}
+	}
+	page += `<svg viewBox="0 0 99 99"><text y="30">a</text><text y="35">b</text><text x="98" y="70">c</text></svg>`
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, page) }))
+	defer server.Close()
+	b.Open(server.URL)
+	if got, planted := b.Eval(labelFaults), "b is over a; c is outside"; got != planted {
+		t.Errorf("faults: %s\nwant only the planted ones: %s", got, planted)
 	}
 }
 

@@ -69,7 +69,7 @@ func (s *search) stintOf(m *procedure.Machine, c *casefile.Case, seq int64, from
 		return stint{}
 	}
 	x := stint{state: c.State, visit: c.Visits, seq: seq, from: from, to: to}
-	x.limit = allowance{c.Visit.Started, calendar.Later(s.answerableFrom(m, c), s.DueOf(&c.Visit)), c.Visit.Pauses}
+	x.limit = s.visitAllowance(m, c)
 	switch {
 	case !history.AgencyOf(m, c).IsZero():
 		x.debt = owedByOutsideBody
@@ -83,6 +83,11 @@ func (s *search) stintOf(m *procedure.Machine, c *casefile.Case, seq int64, from
 		x.officer = c.Holder.Officer
 	}
 	return x
+}
+
+// visitAllowance returns the time that the current visit of a case may take.
+func (s *search) visitAllowance(m *procedure.Machine, c *casefile.Case) allowance {
+	return allowance{c.Visit.Started, calendar.Later(s.answerableFrom(m, c), s.DueOf(&c.Visit)), c.Visit.Pauses}
 }
 
 // chargeToRequest gives a wait for children the office and the limit of the request that was answered last.
@@ -104,9 +109,13 @@ func (s *search) chargeToRequest(m *procedure.Machine, x *stint) {
 			}
 		}
 	}
-	if awaited == nil {
-		return
+	if awaited != nil {
+		s.chargeToOffice(m, x, asked, awaited)
 	}
+}
+
+// chargeToOffice gives a stint the office of a request, and the request's own limit if it has one.
+func (s *search) chargeToOffice(m *procedure.Machine, x *stint, asked *history.Entry, awaited *casefile.ChildRequest) {
 	if !awaited.InOtherDistrict {
 		x.unit = awaited.Unit
 	}

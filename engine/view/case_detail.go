@@ -89,7 +89,7 @@ type CaseDetail struct {
 	AskingOffice string `json:"-"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
-	// Timeline is the way of the case, with its limits and findings.
+	// Timeline is the picture of the case: who had it, and where the time was lost.
 	Timeline Timeline `json:"-"`
 	// Stages are the states that the case has entered, in order.
 	Stages []Stage `json:"stages,omitempty"`

@@ -1,114 +1,120 @@
 package view
 
-import "time"
+import (
+	"cmp"
+	"time"
 
-// Timeline is the path of one case, ready to be drawn as a line that runs from left to right, in working
-// time, through a lane for each unit that held the case. The style of the line shows what the case was
-// doing, and its colour shows whether the case was late. Handovers are vertical lines between lanes.
-// Package render draws it as SVG. Its fields refer to lanes by index.
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Timeline is the picture of one case: a lane for each unit, with a bar for each period in which the unit had the case.
+// Package render draws it as SVG. Its parts refer to lanes and segments by index.
 type Timeline struct {
 	// Heading says where the time was lost, or that none was.
 	Heading string
-	// Cause is nil unless time was lost.
+	// Cause is nil unless a unit is responsible for lost time.
 	Cause *TimelineCause
-	// Loops are the periods in which the case was passed back and forth, the earliest first. They do not overlap.
-	Loops []TimelineLoop
-	// Lanes are the units, in the order in which the case first reached them.
+	// Lanes are in the order in which the case first reached them, followed by the offices that were asked.
 	Lanes []TimelineLane
-	// Segments form the line, the earliest first. A segment that starts where the previous one
-	// ends is joined to it, across lanes if necessary.
+	// Segments are the path of the case, the earliest first. They do not overlap.
 	Segments []TimelineSegment
-	// Consultations are requests to other offices, which may overlap.
-	Consultations []TimelineConsultation
-	// Entries are the points on the line, the earliest first.
-	Entries []TimelineEntry
-	// Limits are the due times to mark.
-	Limits []TimelineLimit
-	// Findings are marked at the entries that prove them.
-	Findings []TimelineFinding
-	// Result, if set, is when the result was ready. The drawing marks its distance from the
-	// first limit and labels it with ResultText, such as "sớm 10 giờ".
+	// Requests are the periods that other offices took to answer, the earliest first. They may overlap.
+	Requests []TimelineSegment
+	// Loops are the parts of the path in which the case was passed back and forth. They do not overlap.
+	Loops []TimelineLoop
+	// Due is the applicant's due date, or zero. IsOverdue reports that it was missed.
+	Due       time.Time
+	IsOverdue bool
+	// Result, if set, is when the result was ready. ResultText compares it with Due: "10 hours early".
 	Result     time.Time
 	ResultText string
 	// Now is the time of the drawing, or zero if the case has ended.
 	Now time.Time
 	// ViewedAt, if set, is an earlier time that the user is looking at. Everything after it is faded.
 	ViewedAt time.Time
-	// Label describes the drawing in a sentence, for screen readers.
-	Label string
-}
-
-// TimelineLane is a unit. Short is its name on a phone; if it is empty, Title is truncated.
-type TimelineLane struct{ Title, Short string }
-
-// SegmentKind is the status of the case during a segment.
-type SegmentKind uint8
-
-// Only the first three kinds can be late.
-const (
-	SegmentClaimed           SegmentKind = iota // an officer holds it: solid
-	SegmentUnclaimed                            // a unit holds it, but no officer: hollow
-	SegmentUnknown                              // the holder is unknown: thin
-	SegmentWaitsForApplicant                    // or for a date: dashed
-	SegmentWaitsForOffice                       // dotted
-	SegmentSuspended                            // charged to nobody: sparse dots
-)
-
-// TimelineSegment is a period that the case spent in one lane with one status.
-type TimelineSegment struct {
-	Lane     int
-	From, To time.Time
-	Kind     SegmentKind
-	// Due is the time after which the segment is late, or zero.
-	Due time.Time
-	// Returned reports that the case was sent back to this lane for rework.
-	Returned bool
-}
-
-// TimelineConsultation is a request from the unit in lane By to another office. To is zero until the
-// office answers.
-type TimelineConsultation struct {
-	Office   TimelineLane
-	By       int
-	From, To time.Time
-}
-
-// TimelineEntry is an entry of the journal.
-type TimelineEntry struct {
-	Lane   int
-	At     time.Time
-	Number int64 // the sequence number; 0 is not drawn
-	// Refused marks a move that was refused. Toward is the lane that it was aimed at.
-	Refused bool
-	Toward  int
-}
-
-// TimelineLimit is a due time with its caption: "hạn bước này hết thứ ba 15/12".
-type TimelineLimit struct {
-	At   time.Time
-	Text string
-	Late bool
-}
-
-// TimelineFinding marks a finding with the number that it has on the page. Entry and Cites are indexes
-// into Entries: the last entry that proves it, and the others.
-type TimelineFinding struct {
-	Number int
-	Entry  int
-	Cites  []int
-	// Lane has the mark. It is the lane of Entry, unless Entry only sent the case to the unit that the finding concerns.
-	Lane int
+	// EntryURL, if set, makes each bar a link. The number of the bar's entry is appended to it.
+	EntryURL string
 }
 
 // TimelineCause says where a case lost its time.
 type TimelineCause struct {
-	Unit    string // the title of the responsible unit; empty if no unit of the district is responsible
+	Unit    string // the title of the responsible unit
 	Summary string // "Economy team: 3.5 days over"
 	Detail  string // "Used 5.5 days, allowed 2 days"
 }
 
-// TimelineLoop is a period in which the case was passed back and forth, from the first handover to the last.
-type TimelineLoop struct {
+// TimelineLane is a unit, with the working time that it used.
+type TimelineLane struct {
+	Title string
+	Short string // the name on a phone; Title if empty
+	// Allowed is the sum of the limits of the unit's steps, or 0 if a step has none. Excess is the time by which it
+	// went over them. Time saved in one step does not make up for another.
+	Used, Allowed, Excess time.Duration
+	IsAsked               bool // the lane has requests to an office, which did not hold the case
+	IsResponsible         bool // the unit is the Cause
+}
+
+// SegmentKind is the status of the case during a segment.
+type SegmentKind uint8
+
+// The kinds of segment.
+const (
+	SegmentHeld    SegmentKind = iota // the unit owed work
+	SegmentListed                     // a daily list of another system showed the case with the unit
+	SegmentWaiting                    // the unit waited for another office or a program
+	SegmentPaused                     // the case was suspended, or waited for the applicant or a date
+)
+
+// TimelineSegment is a period that the case spent in one lane and one step.
+type TimelineSegment struct {
+	Lane     int
 	From, To time.Time
-	Returns  int
+	Kind     SegmentKind
+	Title    string    // the step, what the case waited for, or the status of a request
+	Entry    int64     // the journal entry with which it began, or 0
+	OverAt   time.Time // from when the unit was over its time, which may be before From; zero if it was not by To
+	Returned bool      // it began when the case was sent back
+}
+
+// TimelineLoop lasts from the handover that began the segment First to the one that began the segment Last.
+type TimelineLoop struct {
+	First, Last int
+	Returns     int
+}
+
+// Workday returns the length of a full working day when the case began.
+func (t *Timeline) Workday(cal *calendar.Calendar) time.Duration {
+	if len(t.Segments) == 0 {
+		return workday
+	}
+	const fortnight = 14 // longer than any holiday
+	var longest time.Duration
+	first := cal.DateOf(t.Segments[0].From)
+	for d := first; d < first+fortnight; d++ {
+		longest = max(longest, cal.Between(cal.Midnight(d), cal.Midnight(d+1)))
+	}
+	return cmp.Or(longest, workday)
+}
+
+// WorkingSpan describes working time in minutes, or to a tenth of an hour or of a working day: "3.5 days".
+func WorkingSpan(d, day time.Duration) i18n.Text {
+	if d < time.Hour {
+		return i18n.T("%d min", int((d+time.Minute-1)/time.Minute))
+	}
+	unit := day
+	if d < day {
+		unit = time.Hour
+	}
+	tenths := int((d + unit/20) / (unit / 10))
+	number := i18n.T("number::%d.%d", tenths/10, tenths%10)
+	switch {
+	case d < day && tenths%10 == 0:
+		return i18n.T("%d {hour|hours}", tenths/10)
+	case d < day:
+		return i18n.T("fraction::%s hours", number)
+	case tenths%10 == 0:
+		return i18n.T("%d {day|days}", tenths/10)
+	}
+	return i18n.T("fraction::%s days", number)
 }

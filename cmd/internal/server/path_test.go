@@ -139,7 +139,7 @@ func TestAServerUnderAPath(t *testing.T) {
 	if receipt := send(site+"/cases/"+opened.Number+"/receipt", "").Body.String(); !strings.Contains(receipt, site+"/lookup") {
 		t.Errorf("the receipt does not lead to the look-up: %.2000s", receipt)
 	}
-	if !seen["/wards/motcua/reading"] || !strings.Contains(send(site+"/api/v1/openapi.json", "").Body.String(), `"url":"/wards/motcua/api/v1"`) {
+	if !seen["/wards/motcua/guide"] || !strings.Contains(send(site+"/api/v1/openapi.json", "").Body.String(), `"url":"/wards/motcua/api/v1"`) {
 		t.Errorf("the pages were not crawled, or the API is described elsewhere: %v", seen)
 	}
 	if cookies := jar.Cookies(&url.URL{Scheme: "https", Host: "province.example", Path: "/wards/motcua-other"}); len(cookies) > 0 {

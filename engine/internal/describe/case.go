@@ -300,11 +300,10 @@ func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc.Settled = timeOrNull(c.History.Settled)
 	doc.Decided = timeOrNull(c.History.Decided())
 	doc.HandedOver = timeOrNull(c.History.HandedOver())
-	doc.Timeline = c.Timeline()
+	doc.Timeline = c.timeline(&doc.Case)
 	doc.Stages = c.stages()
 	doc.Calendar = c.Calendar()
 	doc.Ending = c.Ending()
-	c.annotate(&doc.Timeline, &doc)
 	doc.Dues, err = c.Dues("")
 	return doc, err
 }

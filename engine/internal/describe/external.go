@@ -193,8 +193,8 @@ func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 		doc.Findings = append(doc.Findings, f)
 	}
 	doc.Item = view.ItemOf(doc.Findings)
-	doc.Timeline = view.ListTimeline(d.Calendar(), d.Seen, deref(doc.Due), now)
-	doc.Timeline.Now, doc.Calendar = now, d.Calendar()
+	doc.Timeline = d.timeline(deref(doc.Due), now)
+	doc.Calendar = d.Calendar()
 	return doc
 }
 

@@ -1,0 +1,127 @@
+package render
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every unit, the loops, the due date,
+// and then each period in order.
+func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
+	n := newNarrator(t, cal, l)
+	var facts []string
+	for _, lane := range t.Lanes {
+		facts = append(facts, n.describeLane(lane))
+	}
+	for _, loop := range t.Loops {
+		facts = append(facts, n.describeLoop(loop)+", "+n.period(t.Segments[loop.First].From, t.Segments[loop.Last].From))
+	}
+	for _, m := range n.outcome() {
+		facts = append(facts, m.text)
+	}
+	periods := slices.Concat(t.Segments, t.Requests)
+	slices.SortStableFunc(periods, func(a, b view.TimelineSegment) int { return a.From.Compare(b.From) })
+	return append(facts, mapSlice(periods, n.describeSegment)...)
+}
+
+// narrator puts the parts of a timeline into words.
+type narrator struct {
+	t    *view.Timeline
+	cal  *calendar.Calendar
+	lang i18n.Lang
+	day  time.Duration
+}
+
+func newNarrator(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) narrator {
+	return narrator{t: t, cal: cal, lang: l, day: t.Workday(cal)}
+}
+
+func (n narrator) say(msg i18n.Msg, args ...any) string { return msg.In(n.lang, args...) }
+
+func (n narrator) duration(d time.Duration) string { return view.WorkingSpan(d, n.day).In(n.lang) }
+
+func (n narrator) period(from, to time.Time) string {
+	return n.say("timeline::from %s to %s", view.LongTime(n.cal, from), view.LongTime(n.cal, to))
+}
+
+func (n narrator) laneTitle(lane view.TimelineLane) string {
+	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::was asked")+")")
+}
+
+func (n narrator) describeLane(lane view.TimelineLane) string {
+	text := n.say("%s used %s", n.laneTitle(lane), n.duration(lane.Used))
+	if lane.Allowed > 0 {
+		text += n.say(", and was allowed %s", n.duration(lane.Allowed))
+	}
+	return text + textIf(lane.Excess > 0, ": "+n.describeExcess(lane))
+}
+
+// describeExcess speaks of a step if the excess is not simply the difference between the lane's totals.
+func (n narrator) describeExcess(lane view.TimelineLane) string {
+	switch lane.Excess {
+	case 0:
+		return ""
+	case lane.Used - lane.Allowed:
+		return n.say("timeline::%s over", n.duration(lane.Excess))
+	}
+	return n.say("timeline::step late by %s", n.duration(lane.Excess))
+}
+
+func (n narrator) describeLoop(loop view.TimelineLoop) string {
+	return n.say("Passed back and forth: %d {return|returns}", loop.Returns)
+}
+
+func (n narrator) describeSegment(s view.TimelineSegment) string {
+	text := n.laneTitle(n.t.Lanes[s.Lane])
+	if s.Returned {
+		text = n.say("timeline::Sent back to %s", text)
+	}
+	text += ": " + textIf(s.Title != "", s.Title+", ")
+	text += n.duration(n.cal.Between(s.From, s.To)) + ", " + n.period(s.From, s.To)
+	if !s.OverAt.IsZero() {
+		text += n.say("; over its time since %s", view.LongTime(n.cal, s.OverAt))
+	}
+	return text
+}
+
+// moment is a time that is marked by a line across the lanes.
+type moment struct {
+	at                 time.Time
+	class, text, short string
+}
+
+// outcome returns the due date and the time of the result, as far as there are any.
+func (n narrator) outcome() (list []moment) {
+	if due := n.t.Due; !due.IsZero() {
+		day := n.cal.DueDate(due)
+		date := view.ShortDate(day).In(n.lang)
+		if day == n.cal.DateOf(due) {
+			date = n.cal.Local(due).Format("15:04 ") + date
+		}
+		text := n.say("Result due %s%s", date, view.ProvisionalNote(view.IsProvisional(n.cal, due)))
+		list = append(list, moment{due, "t-due", text, n.say("timeline::Due")})
+	}
+	if !n.t.Result.IsZero() {
+		finished := n.say("timeline::Finished")
+		list = append(list, moment{n.t.Result, "t-result", finished + ", " + n.t.ResultText, finished})
+	}
+	return list
+}
+
+// moments returns all times to mark, the most important first.
+func (n narrator) moments() []moment {
+	list := n.outcome()
+	switch {
+	case !n.t.ViewedAt.IsZero():
+		text := n.say("timeline::Shown here")
+		list = append(list, moment{n.t.ViewedAt, "t-now", text, text})
+	case !n.t.Now.IsZero():
+		text := n.say("timeline::Now")
+		list = append(list, moment{n.t.Now, "t-now", text, text})
+	}
+	return list
+}

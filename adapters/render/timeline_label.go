@@ -1,0 +1,233 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// layOutRows sizes a wide drawing, and writes the name of each lane on its left and the time on its right.
+func (d *drawing) layOutRows() {
+	names := make([]label, len(d.lanes))
+	nameWidth := 80
+	for i, lane := range d.lanes {
+		names[i] = d.laneName(lane, lane.Title, maxNameWidth, 2)
+		nameWidth = max(nameWidth, names[i].width())
+	}
+	d.across = span{datesHeight, datesHeight + len(d.lanes)*laneHeight}
+	d.axis = newTimeAxis(d.t, d.cal, span{nameWidth + 28, d.width - totalsWidth - 12})
+	d.page = box{span{0, d.width}, span{0, d.across.end + lineHeight + 10}}
+	totals := span{d.width - totalsWidth, d.width - 2}
+	heading := d.say("timeline::Used")
+	for i, lane := range d.lanes {
+		d.write(names[i], box{span{2, nameWidth + 2}, d.band(i)}, alignStart)
+		total := d.duration(lane.Used)
+		if lane.Allowed > 0 {
+			total += " / " + d.duration(lane.Allowed)
+			heading = d.say("Used / allowed")
+		}
+		lines := wrap("t-strong", total, totals.length(), 1)
+		lines = append(lines, wrap("t-late", d.describeExcess(lane), totals.length(), 2)...)
+		d.write(lines, box{totals, d.band(i)}, alignEnd)
+	}
+	d.write(wrap("t-note", heading, totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
+}
+
+// layOutColumns sizes an upright drawing, and writes the name and the time of each lane above it.
+func (d *drawing) layOutColumns() {
+	d.across = span{datesWidth, d.width}
+	room := d.band(0).length() - 2
+	var names, totals []label
+	var nameHeight, totalHeight int
+	for _, lane := range d.lanes {
+		name := d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
+		class := "t-note"
+		if lane.Excess > 0 {
+			class = "t-late"
+		}
+		total := wrap(class, d.duration(lane.Used), room, 2)
+		if lane.Allowed > 0 {
+			total = append(total, wrap("t-note", "/ "+d.duration(lane.Allowed), room, 2)...)
+		}
+		names = append(names, name)
+		totals = append(totals, total)
+		nameHeight = max(nameHeight, name.height()+2)
+		totalHeight = max(totalHeight, total.height())
+	}
+	top := nameHeight + totalHeight + 22
+	length := min(220+20*len(d.t.Segments), 900)
+	d.axis = newTimeAxis(d.t, d.cal, span{top, top + length})
+	d.page = box{span{0, d.width}, span{0, d.axis.end + lineHeight + 12}}
+	for i := range d.lanes {
+		d.write(names[i], box{d.band(i), span{nameHeight - names[i].height(), nameHeight}}, alignMiddle)
+		d.write(totals[i], box{d.band(i), span{nameHeight, nameHeight + totals[i].height()}}, alignMiddle)
+	}
+}
+
+func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines int) label {
+	class := "t-strong"
+	if lane.IsResponsible {
+		class = "t-late"
+	}
+	name := wrap(class, title, room, maxLines)
+	if lane.IsAsked {
+		name = append(name, wrap("t-note", d.say("timeline::was asked"), room, 1)...)
+	}
+	return name
+}
+
+// drawAxis draws the grid with its dates, and says how long each fold is.
+func (d *drawing) drawAxis() {
+	ticks, caption := d.axis.ticks()
+	corner := box{span{2, d.axis.start}, span{2, 2 + lineHeight}}
+	if d.isUpright {
+		corner = box{span{1, datesWidth}, span{d.axis.start - 22 - lineHeight, d.axis.start - 22}}
+	}
+	d.write(wrap("t-note", caption.In(d.lang), corner.x.length(), 1), corner, alignStart)
+	for _, s := range d.axis.stretches {
+		if s.isFolded() {
+			d.labelFold(s)
+		}
+	}
+	for _, t := range ticks {
+		isLabelled := slices.ContainsFunc(t.labels, func(text i18n.Text) bool {
+			return d.labelAxis(label{{"t-note", text.In(d.lang)}}, t.span)
+		})
+		if isLabelled || t.length() > 0 {
+			d.line("t-grid", d.box(around(t.start, 0), d.across))
+		}
+	}
+}
+
+func (d *drawing) labelFold(s *stretch) {
+	l := label{{"t-note", "‹ " + d.duration(s.actual) + " ›"}}
+	if d.isUpright {
+		l = wrap("t-note", d.duration(s.actual), datesWidth-2, 2)
+	}
+	d.labelAxis(l, s.span)
+}
+
+// labelAxis writes a label beside a part of the axis or a point on it, and reports whether there was room.
+func (d *drawing) labelAxis(l label, along span) bool {
+	size, across, align := l.width(), span{2, 2 + lineHeight}, alignMiddle
+	if d.isUpright {
+		size, across, align = l.height(), span{1, datesWidth}, alignStart
+	}
+	if along.length() == 0 {
+		along = along.grow(size/2 + 8)
+	}
+	room := d.box(along, across)
+	return !room.overlapsAny(d.labels) && d.write(l, room, align)
+}
+
+// labelMoment writes the label of a line below a wide drawing, or beside the line in an upright one.
+func (d *drawing) labelMoment(m moment) {
+	at := d.axis.position(m.at)
+	long := label{{m.class, m.text}}
+	short := label{{m.class, m.short}}
+	if d.isUpright {
+		region := box{d.across, around(at, lineHeight+8)}
+		d.writeNear(region, d.width, at+1, "t-plate", long, short)
+		return
+	}
+	row := span{d.across.end + 7, d.across.end + 7 + lineHeight}
+	// Next to another line, the label keeps to its own side.
+	x := at
+	for _, other := range d.moments() {
+		distance := d.axis.position(other.at) - at
+		if around(0, (long.width()+textWidth(other.class, other.text))/2+8).contains(around(distance, 0)) {
+			x += m.at.Compare(other.at) * long.width()
+		}
+	}
+	d.writeNear(box{around(at, long.width()+2*labelPadding+2), row}, x, row.middle(), "", long, short)
+}
+
+// labelLoops puts the number of returns on the upper edge of each frame, or as near to it as there is room.
+func (d *drawing) labelLoops() {
+	for _, loop := range d.t.Loops {
+		frame := d.frame(loop)
+		long := label{{"t-looped", d.describeLoop(loop)}}
+		short := label{{"t-looped", d.say("timeline::%d {return|returns}", loop.Returns)}}
+		region := box{frame.x.grow(short.width() + 2*labelPadding), frame.y.grow(lineHeight)}
+		if d.isUpright {
+			region.x.start = max(region.x.start, datesWidth)
+		}
+		d.writeNear(region, frame.x.middle(), frame.y.start, "t-badge", long, short)
+	}
+}
+
+// labelBars labels the pauses and excesses first, so that they get the room, and then the steps and requests.
+func (d *drawing) labelBars() {
+	for _, b := range d.bars {
+		excess := span{b.overFrom, b.along.end}
+		switch {
+		case b.Kind == view.SegmentPaused:
+			withLength := b.Title + ", " + d.duration(d.cal.Between(b.From, b.To))
+			if !d.labelBeside(b, b.along, "t-note", withLength) {
+				d.labelBeside(b, b.along, "t-note", b.Title)
+			}
+		case d.isUpright:
+			d.labelBeside(b, excess, "t-late", d.say("Over its time"))
+		default:
+			d.labelInside(b, excess, "t-on-excess", d.say("Held beyond the time allowed"), d.say("Over its time"))
+		}
+	}
+	beside := map[int]string{} // the last title that was written beside each lane, which is not repeated
+	for _, b := range d.bars {
+		along := span{b.along.start, b.overFrom}
+		switch {
+		case b.Kind == view.SegmentPaused:
+		case d.isUpright, b.Kind != view.SegmentHeld:
+			if beside[b.Lane] != b.Title && d.labelBeside(b, along, "t-note", b.Title) {
+				beside[b.Lane] = b.Title
+			}
+		case b.isRequest:
+			d.labelInside(b, along, "t-note", b.Title)
+		default:
+			d.labelInside(b, along, "t-on-bar", b.Title)
+		}
+	}
+}
+
+// labelInside writes the first text that fits on a part of a bar, on the wider side of any line that crosses it.
+func (d *drawing) labelInside(b bar, along span, class string, texts ...string) {
+	if !d.t.ViewedAt.IsZero() { // white text cannot be read on a faded bar
+		along.end = min(along.end, d.axis.position(d.t.ViewedAt))
+	}
+	for _, m := range d.moments() {
+		if at := d.axis.position(m.at); at < along.middle() {
+			along.start = max(along.start, at)
+		} else {
+			along.end = min(along.end, at)
+		}
+	}
+	for _, text := range texts {
+		if d.write(label{{class, text}}, box{along.grow(-labelPadding), b.across}, alignMiddle) {
+			return
+		}
+	}
+}
+
+// labelBeside writes a text next to a part of a bar, and reports whether there was room for all of it.
+func (d *drawing) labelBeside(b bar, along span, class, text string) bool {
+	if !d.isUpright {
+		l := label{{class, text}}
+		region := box{around(along.middle(), max(along.length()/2, l.width()+3*minStretch)), b.across.grow(lineHeight + 10)}
+		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
+		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
+	}
+	if b.Kind == view.SegmentPaused {
+		along = along.grow(lineHeight / 2)
+	}
+	for _, room := range []int{150, 100, 64, 44} {
+		l := wrap(class, text, room, 3)
+		across := b.across.grow(l.width() + 2*labelPadding + 2)
+		across.start = max(across.start, datesWidth)
+		if !l.isTruncated() && d.writeNear(box{across, along}, b.across.end, along.middle(), "", l) {
+			return true
+		}
+	}
+	return false
+}
