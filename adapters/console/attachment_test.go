@@ -37,5 +37,5 @@ func TestARequestInFreeWords(t *testing.T) {
 		t.Error("the words of an item are not private")
 	}
 	p.press("an", form, opened.Number, "bring", url.Values{"paper.item-1": {"on"}, "paper.item-2": {"on"}})
-	p.expect(p.get("an", at), http.StatusOK, "phải <b>kiểm tra, trình ký", "Sổ đỏ (bản giấy)")
+	p.expect(p.get("an", at), http.StatusOK, "<b>Kiểm tra, trình ký", "Sổ đỏ (bản giấy)")
 }

@@ -22,7 +22,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	p.expectNone(p.get("an", "/audit?now"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
 	audited, _ := newAdministered(t)
 	p.expect(audited.get("oanh", "/audit?now"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness")
-	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", `aria-current="step"><b>1</b> `, `<li class="later"><a href="/cases/`+number+`?entry=2"`)
+	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
 	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
 		t.Error("who may not audit is shown the way there")

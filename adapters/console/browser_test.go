@@ -126,10 +126,6 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 		const root = f.contentDocument.documentElement
 		document.body.append(` + "` ${f.getAttribute('src')} ${f.width} over ${root.scrollWidth - root.clientWidth};`" + `)
 	}
-	const replay = document.querySelector("[src$='entry=2'][width='1366']").contentDocument, slider = replay.querySelector("[data-replay]")
-	slider.value = 1000
-	slider.dispatchEvent(new Event("input"))
-	setTimeout(() => document.body.append(` + "` slid: ${replay.querySelector('mark').textContent}, ${replay.location.search}, ${slider.ariaValueText};`" + `), 1500)
 	const page = document.querySelector("[src^='/editor?']").contentDocument, file = page.querySelector("textarea")
 	file.value = file.value.replace("to: sign}", "to: nowhere}")
 	file.dispatchEvent(new Event("input", {bubbles: true}))
@@ -159,9 +155,6 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	found := regexp.MustCompile(`(/\S*) (\d+) over (-?\d+);`).FindAllStringSubmatch(out, -1)
 	if typed := regexp.MustCompile(`typed: Line 23, column 59: to\.`).FindString(out); typed == "" {
 		t.Errorf("what the linter says while somebody types does not lead to the line, or what they typed can be lost: %s", regexp.MustCompile(`typed: .*`).FindString(out))
-	}
-	if slid := regexp.MustCompile(`slid: Entry [^;]*;`).FindString(out); !strings.HasPrefix(slid, "slid: Entry 42 of 42, ?entry=42, Entry 42 of 42 ") {
-		t.Errorf("the slider did not lead to the last entry: %s", slid)
 	}
 	if all := strings.Count(frames, "<iframe"); len(found) != all {
 		t.Fatalf("of %d frames %d were seen:\n%s", all, len(found), out)

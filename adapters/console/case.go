@@ -21,7 +21,6 @@ type casePage struct {
 	layout
 	Notice *banner
 	Replay *replayNote // nil unless the case is shown as it was
-	Trial  bool        // the case belongs to a trial run
 
 	Name, Number string
 	Applicant    string

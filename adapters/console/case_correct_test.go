@@ -34,7 +34,8 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nỡ")
 	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=owner"
-	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, `href="`+address+`" aria-label="Sửa: Chủ hộ"`, ">Sửa sai sót</a>")
+	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, `/correct">Sửa sai sót</a>`)
+	p.expect(p.get("binh", "/cases/"+number+"/correct"), http.StatusOK, `href="`+address+`">Chủ hộ`)
 	p.expect(p.get("chi", address), http.StatusOK, "do đơn vị tiếp nhận hoặc người đang giữ sửa")
 
 	page := p.get("binh", address)
@@ -42,7 +43,7 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 	input := url.Values{"value.owner": {"Trần Thị Nở"}, "value.reason": {"Gõ nhầm dấu"}}
 	page = p.correct("binh", page, number, engine.Correct, input)
 	p.expect(page, http.StatusOK, `value="Trần Thị Nở"`, ">Gõ nhầm dấu</textarea>", "<dt>Thời hạn</dt><dd>Không đổi</dd>")
-	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, "Người nộp: Trần Thị Nỡ.")
+	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, "<h1>Trần Thị Nỡ ")
 
 	page = p.correct("binh", page, number, engine.Correct, input)
 	p.expect(page, http.StatusOK, "<dd>Trần Thị Nở<small>Trước là Trần Thị Nỡ. Lê Thị Bình sửa 16/11.</small>", "<q>Gõ nhầm dấu</q>")
@@ -56,7 +57,7 @@ func TestAttachmentIsReplacedInOneStep(t *testing.T) {
 	p.move(number, "an", "bring")
 	page := p.get("binh", "/cases/"+number+"/correct?field=drawing")
 	page = p.correct("binh", page, number, engine.Correct, url.Values{"paper.drawing": {"on"}, "value.reason": {"Quét nhầm"}})
-	p.expect(page, http.StatusOK, "<b>Bản vẽ</b> <small>Đã nhận bản giấy</small>")
+	p.expect(page, http.StatusOK, "<dt>Bản vẽ</dt><dd>Đã nhận bản giấy</dd>")
 }
 
 // A void waits for the head, who sees why and what it does, and confirms it with one click.
@@ -81,7 +82,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	if p.expect(page, http.StatusOK, "<q>Nhầm thủ tục</q>", "không tính vào báo cáo"); strings.Count(page.text, `class="act"`) != 1 {
 		t.Error("the confirmation is not the only filled button")
 	}
-	if page = p.press("an", page, number, engine.Confirm, nil); strings.Contains(page.text, "phải <b>kiểm tra") {
+	if page = p.press("an", page, number, engine.Confirm, nil); strings.Contains(page.text, "<b>Kiểm tra") {
 		t.Error("the case is still open")
 	}
 }
@@ -94,7 +95,7 @@ func TestEndedCaseIsReopened(t *testing.T) {
 	p.correct("binh", p.get("binh", "/cases/"+number+"/correct"), number, engine.Reopen, url.Values{"value.reason": {"Rút nhầm hồ sơ"}})
 	p.check(p.RunOnce(t.Context()))
 	p.expect(p.get("an", "/"), http.StatusOK, "1 việc đang chờ", ">Xem đề nghị</a>")
-	p.expect(p.press("an", p.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "phải <b>kiểm tra")
+	p.expect(p.press("an", p.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "<b>Kiểm tra")
 }
 
 // The desk enters a dossier that it took on paper, and the head is asked to confirm the earlier due.

@@ -62,7 +62,8 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 		}
 		switch {
 		case !d.Overdue || due.Left == "":
-		case d.Name != procedure.VisitClock && c.ResultOverdue:
+		case d.Name != procedure.VisitClock && c.ResultOverdue && d.Due.Equal(deref(c.ResultDue)):
+			due.Left = view.Uncapitalise(c.Standing(cal, c.AsOf.At).Headline.In(req.lang))
 			due.Tone = "danger"
 		default:
 			due.Tone = "warning"

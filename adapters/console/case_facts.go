@@ -44,7 +44,11 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}
 	}
-	if c.Inherited != nil {
+	switch {
+	case c.Inherited == nil:
+	case c.Inherited.Unit == holder.Unit: // the unit's name alone would not clear the officer
+		fact.Note = joinNotes(fact.Note, view.Capitalise(c.Inherited.Message))
+	default:
 		fact.Note = joinNotes(fact.Note, req.say("The delay arose at %s", c.Inherited.UnitTitle))
 	}
 	return fact

@@ -66,6 +66,8 @@ const maxLatestActions = 4
 func (req *request) latestActions(c *view.CaseDetail) (rows []journalRow) {
 	for _, e := range slices.Backward(c.Journal) {
 		if e.By != "" && len(rows) < maxLatestActions {
+			// Attachments are among the details. What remains are the slips to print and the documents that are missing.
+			e.Brief.Documents = slices.DeleteFunc(slices.Clone(e.Brief.Documents), func(d view.EntryDocument) bool { return d.Document != "" })
 			rows = append(rows, req.newJournalRow(c, &e))
 		}
 	}
@@ -89,6 +91,10 @@ func (req *request) newJournalRow(c *view.CaseDetail, e *view.Entry) journalRow 
 	for i := range c.Children {
 		number := c.Children[i].Number
 		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)
+	}
+	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // "Returned, returned to the desk"
+		row.Title = view.Capitalise(row.To)
+		row.To = ""
 	}
 	if row.Auto {
 		row.Actor = req.say("automatic")

@@ -21,7 +21,7 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	p.expect(p.get("chi", address), http.StatusOK, `<a class="act" href="`+address+"?do="+engine.Remind, ">Yêu cầu giải trình</a>")
 	p.press("chi", p.get("chi", address+"?do="+engine.Remind), number, engine.Remind, url.Values{"value.reason": {"Trình trong hôm nay"}})
 	p.expect(p.get("binh", "/"), http.StatusOK, "Phạm Chi")
-	p.expect(p.get("binh", address), http.StatusOK, "09:00 16/11</small> <q>Trình trong hôm nay</q>")
+	p.expect(p.get("binh", address), http.StatusOK, "Lãnh đạo chỉ đạo", ": <q>Trình trong hôm nay</q>")
 
 	p.press("chi", p.get("chi", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao chưa trình?"}})
 	p.expect(p.get("binh", "/"), http.StatusOK, `#signs">Giải trình</a>`)
@@ -36,7 +36,7 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 		t.Errorf("the accepted answer still awaits a review: %d", page.Code)
 	}
 	p.move(number, "binh", "submit")
-	p.expect(p.get("chi", address), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q></small><small>09:00 16/11, Lê Thị Bình: giải trình")
+	p.expect(p.get("chi", address+"?journal"), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q> <small>09:00 16/11, Lê Thị Bình: giải trình")
 }
 
 // A late case asks its holder for an answer, but its button is the work. Once it has gone to a
@@ -76,11 +76,12 @@ func TestAnExplanationIsTypedOnce(t *testing.T) {
 	p.press("an", p.get("an", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao trễ?"}})
 	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#signs">Giải trình</a>`)
 	page := p.get("binh", address)
-	if _, signs, _ := strings.Cut(page.text, `id="signs"`); strings.Count(signs, "<textarea") != 1 {
-		t.Errorf("the link does not lead to one form:\n%s", signs)
+	if _, question, _ := strings.Cut(page.text, `id="question"`); strings.Count(question, "<textarea") != 1 {
+		t.Errorf("the link does not lead to one form:\n%s", question)
 	}
 	p.expect(page, http.StatusOK, "?do="+engine.AnswerFinding) // the API calls it possible, so it is among the other moves
-	page = p.press("binh", page, number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	p.press("binh", page, number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	page = p.get("binh", address+"?do="+engine.AnswerFinding)
 	p.expect(page, http.StatusOK, `value="`+engine.AnswerFinding+`"`, "required>Tôi đi tập huấn</textarea>")
 }
 
@@ -94,7 +95,7 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 		p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 		number := p.fileCase("Trần Thị Nở")
 		address := "/cases/" + number
-		p.expect(p.get("an", address), http.StatusOK, `<h2>Người được tiếp cận hồ sơ</h2><p class="readers">Nguyễn Văn An, Lê Thị Bình</p>`, "?do="+engine.Admit)
+		p.expect(p.get("an", address), http.StatusOK, "Người được tiếp cận hồ sơ", "<dd>Nguyễn Văn An, Lê Thị Bình</dd>", "?do="+engine.Admit)
 		p.load(strings.Replace(ward,
 			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}", "officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
 		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
@@ -103,7 +104,7 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 		form := p.get(auditor, address+"?do="+engine.Admit)
 		p.expect(form, http.StatusOK, "Không ai có mặt ở đó được tiếp cận hồ sơ", "Vũ Thị Mới", `Xác nhận</button> <a href`) // and no button for a draft
 		p.expect(p.press(auditor, form, number, engine.Admit, url.Values{"officer": {"moi"}, "value.reason": {"Mới được bổ nhiệm"}}), http.StatusOK)
-		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", `<p class="readers">Vũ Thị Mới</p>`)
+		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", "<dd>Vũ Thị Mới</dd>")
 	}
 }
 
@@ -128,6 +129,6 @@ func TestTheDeskOfAHeadLinksToUnansweredFindings(t *testing.T) {
 	if strings.Index(list.text, loop) > strings.Index(list.text, late) {
 		t.Error("the loop does not come first")
 	}
-	p.press("an", p.get("an", "/cases/"+late), late, engine.AnswerFinding, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	p.press("an", p.get("an", "/cases/"+late+"?do="+engine.AnswerFinding), late, engine.AnswerFinding, url.Values{"value.reason": {"Tôi đi tập huấn"}})
 	p.expect(p.get("chi", "/"), http.StatusOK, address+`">1 hồ sơ`)
 }

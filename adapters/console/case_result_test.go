@@ -60,7 +60,7 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Documents: map[string]string{"draft": file.ID}})
 	act.check(err)
 	act.expect(act.get("chi", "/"), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`)
-	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, `<h2>Kết quả</h2><ul class="papers"><li class="scanned"><p><b>Dự thảo`)
+	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, "<h2>Kết quả</h2>", "<dt>Dự thảo")
 	act.move(number, "chi", "send_back")
 	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
 	desk := act.get("chi", "/")
@@ -102,7 +102,7 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 	expectFiles(map[string]string{"draft": "old", "draft@2": "old", "draft@3": "new", "draft.1@3": "new", "draft@1": "", "draft@0": "", "draft@4": ""})
 
 	do(engine.Command{Actor: "chi", Event: engine.Confirm}, "")
-	act.expect(act.get("chi", address), http.StatusOK, link+`@2">`, link+`@4">`)
+	act.expect(act.get("chi", address+"?journal"), http.StatusOK, link+`@2">`, link+`@4">`)
 	act.expect(act.get("chi", address+"?entry=2"), http.StatusOK, link+`@2">`)
 	expectFiles(map[string]string{"draft": "new", "draft@2": "old", "draft@4": "new"})
 
@@ -202,7 +202,7 @@ func TestTheHandOverIsToldApartFromTheDecision(t *testing.T) {
 	}
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	act.press("an", act.get("an", "/cases/"+number), number, "give_result", url.Values{"value.collected_by": {"Trần Thị Nở"}, "number.fee_paid": {"4000"}})
-	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<b>Đã trả kết quả</b>; có kết quả từ 09:00 thứ hai 16/11", "; trả cho người nộp lúc 09:00 thứ ba 17/11.")
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<b>Đã trả kết quả</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "Đã trả lúc 09:00 thứ ba 17/11")
 	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
@@ -283,7 +283,7 @@ func TestThePartsOfAnInterlinkedCaseAreNamedAndCompleted(t *testing.T) {
 	act.check(err)
 	do(birth, part.Pending.Confirmers[0].ID, engine.Confirm, nil)
 	page := act.get("em", "/cases/"+opened.Number)
-	act.expect(page, http.StatusOK, "126/2026/KS", "<li>Đăng ký thường trú <a", "<li>Cấp thẻ bảo hiểm y tế <a")
+	act.expect(page, http.StatusOK, "126/2026/KS", "<dt>Đăng ký thường trú</dt>", "<dt>Cấp thẻ bảo hiểm y tế</dt>")
 	act.expectNone(page, "record-answer")
 }
 

@@ -84,7 +84,7 @@ func TestCasePageReadsItsCaseOnce(t *testing.T) {
 	p.move(number, "an", "claim")
 	p.check(p.RunOnce(t.Context()))
 	for address, words := range map[string]string{
-		"/cases/" + number:                                "Người nộp: Trần Thị Nở.",
+		"/cases/" + number:                                "<h1>Trần Thị Nở ",
 		"/cases/" + p.id(number):                          "<q>Thiếu bản vẽ</q>",
 		"/cases/" + number + "?do=ask":                    `name="value.reason"`,
 		"/cases/" + number + "?done=" + number + "&seq=4": "Đã ghi “Nhận xử lý”",
@@ -112,7 +112,7 @@ func TestCasePageShowsItsValues(t *testing.T) {
 	}
 }
 
-// One button is filled and few stand beside it. The other moves are folded, the gravest last,
+// One button is filled and none stands beside it. The other moves are folded, the gravest last,
 // and impossible ones are not shown.
 func TestCasePageRanksItsMoves(t *testing.T) {
 	p := newFixture(t)
@@ -121,27 +121,14 @@ func TestCasePageRanksItsMoves(t *testing.T) {
 	page := p.get("binh", "/cases/"+number).text
 	row, menu, _ := strings.Cut(page[strings.Index(page, `id="do"`):], `<details class="menu">`)
 	menu, _, _ = strings.Cut(menu, "</details>")
-	if strings.Count(row, `class="act"`) != 1 || strings.Count(row, `class="act quiet"`) != 2 || !strings.Contains(row, ">Yêu cầu bổ sung<") {
+	if strings.Count(row, `class="act"`) != 1 || strings.Count(row, `class="act quiet"`) != 0 || !strings.Contains(row, ">Trình ký<") {
 		t.Errorf("the row of buttons is %s", row)
 	}
-	if !strings.Contains(menu, ">Ghi chú<") || !strings.HasSuffix(menu, ">Rút</a></div>") {
+	if !strings.Contains(menu, ">Ghi chú<") || !strings.Contains(menu, ">Rút</a></div>") {
 		t.Errorf("the menu is %s", menu)
 	}
 	if strings.Contains(page, "Phân công") {
 		t.Error("a move is shown that only the head can make")
-	}
-}
-
-// A case that is idle and late has one finding with one form.
-func TestOneDelayIsOneItem(t *testing.T) {
-	p := newFixture(t)
-	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "claim")
-	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 16)))
-	page := p.get("an", "/cases/"+number)
-	p.expect(page, http.StatusOK)
-	if strings.Contains(page.text, "Cùng việc này:") || strings.Count(page.text, `class="note sign"`) != 1 || strings.Count(page.text, "<textarea") != 1 {
-		t.Errorf("the findings are not one item:\n%s", page.text)
 	}
 }
 
@@ -163,12 +150,12 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 	p.move(number, "an", "ask")
 	for _, ref := range []string{number, p.id(number)} {
 		page := p.get(cityAuditor, "/cases/"+ref)
-		p.expect(page, http.StatusOK, "<q>Thiếu bản vẽ</q>", "Người nộp: Trần Thị Nở.")
-		if strings.Contains(page.text, `id="do"`) {
+		p.expect(page, http.StatusOK, "<q>Thiếu bản vẽ</q>", "<h1>Trần Thị Nở ")
+		if strings.Contains(page.text, `name="do"`) || strings.Contains(page.text, "?do=") {
 			t.Error("an auditor is offered a move")
 		}
 	}
-	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "Người nộp: Đỗ Minh.", "0912 345 678")
+	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "<h1>Đỗ Minh ", "0912 345 678")
 	p.expect(p.get(cityAuditor, "/audit?now"), http.StatusOK, "<b>2 mục</b>")
 	for _, form := range []url.Values{{"do": {"claim"}, "base": {p.base(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
@@ -194,7 +181,7 @@ func TestImpossibleCommandsAreRefused(t *testing.T) {
 	number := p.fileCase("Trần Thị Nở")
 	for _, event := range []string{"fly", ""} {
 		got := p.post("an", "/cases/"+number, url.Values{"do": {event}, "base": {p.base(number)}})
-		if p.expect(got, http.StatusConflict, `class="notice fault"`, "<b>Một cửa</b> phải"); strings.Contains(got.text, "Xác nhận") {
+		if p.expect(got, http.StatusConflict, `class="notice fault"`, "<b>Một cửa</b>"); strings.Contains(got.text, "Xác nhận") {
 			t.Errorf("the move %q has a form", event)
 		}
 	}
@@ -280,26 +267,26 @@ func TestDeskListsWhomToCall(t *testing.T) {
 func TestCasePageCountsHoursPlainly(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "within: 2 working days", "within: 2 working hours", 1))
 	p.check(p.Advance(t.Context(), monday.Add(1234567*time.Microsecond)))
-	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở"))
-	p.expect(page, http.StatusOK, `<p class="proof">Thời hạn: 2 giờ làm việc`)
+	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở")+"?journal")
+	p.expect(page, http.StatusOK, `class="proof">Thời hạn: 2 giờ làm việc`)
 	if found := regexp.MustCompile(`\d:\d\d:\d\d|Lịch: `).FindString(page.text); found != "" {
 		t.Errorf("the page says %q", found)
 	}
 }
 
-// The replay is for all who see the case, its audit and chain for those who may audit. It reaches
+// The replay is for all who see the case, its audit and hash for those who may audit. It reaches
 // the entries that have fallen due but are not written yet.
 func TestReplayIsAuditedForAuditorsOnly(t *testing.T) {
 	p := newFixtureWithCity(t)
 	number := p.fileCase("Trần Thị Nở")
 	address := "/cases/" + number + "?entry="
-	p.expect(p.get(cityAuditor, address+"1"), http.StatusOK, "Đã kiểm tra lại <b>1 mục</b>", "Chuỗi nhật ký")
+	p.expect(p.get(cityAuditor, address+"1"), http.StatusOK, "Đã kiểm tra lại <b>1 mục</b>", "Mã băm")
 	page := p.get("binh", address+"1")
-	if p.expect(page, http.StatusOK, "Xem lại hồ sơ", "Mục 1/1"); strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Chuỗi nhật ký") {
+	if p.expect(page, http.StatusOK, "Hồ sơ tại thời điểm", "Mục 1/1"); strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Mã băm") {
 		t.Error("an officer who may not audit is shown the audit")
 	}
 	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3))) // only the clock: nothing is settled
-	p.expect(p.get("binh", address+"99"), http.StatusOK, "chậm bước")
+	p.expect(p.get("binh", address+"99"), http.StatusOK, "<b>Chậm bước</b>")
 }
 
 // BenchmarkCase is the page of an open case that was sent back four times.

@@ -26,7 +26,7 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	const button = `value="posted"`
 
 	page := act.get("binh", "/cases/"+opened.Number)
-	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", ", đến <b>")
+	act.expect(page, http.StatusOK, "<b>Kết thúc niêm yết</b>: chưa hết thời gian chờ; việc này thực hiện được từ 00:00 ", "Đang chờ đến ngày", ", đến ")
 	act.expectNone(page, button)
 	act.expectNone(act.get("binh", "/"), button)
 	if c := listed(); *c.Why != view.WhyWaiting {
@@ -37,7 +37,7 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 	act.check(act.RunOnce(t.Context()))
 	page = act.get("binh", "/cases/"+opened.Number)
 	act.expect(page, http.StatusOK, button)
-	act.expectNone(page, "chưa hết thời gian chờ", "chờ đến ngày", `class="late"`)
+	act.expectNone(page, "chưa hết thời gian chờ", "chờ đến ngày", `class="warning"`, `class="danger"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, button)
 	if c := listed(); *c.Why == view.WhyWaiting || c.Due != nil {
 		t.Errorf("after the posting, the case is listed as %s, due %v", *c.Why, c.Due)

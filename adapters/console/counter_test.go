@@ -20,7 +20,7 @@ func TestPagesShowCounterHours(t *testing.T) {
 
 	p.load(wardFile + "\nsessions: [{days: sat, hours: [\"07:30-11:30\"]}]\n")
 	p.expect(p.get("", lookup), http.StatusOK, "trực thứ bảy, trừ dịp nghỉ lễ, Tết: 07:30–11:30")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
+	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
 }
 
 func TestTheSetUpOffersCounterHours(t *testing.T) {

@@ -107,11 +107,11 @@ func TestDailyReportSaysWhatListsTell(t *testing.T) {
 func TestOtherDailyReports(t *testing.T) {
 	one := externallist.Case{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: externallist.Moment{Date: today - 5}}
 	for want, p := range map[string]string{
-		"Đây là danh sách đầu tiên":                         page(t, read(t, externallist.List{Day: today, Cases: []externallist.Case{one}}), i18n.VI),
-		"Không hồ sơ nào quá hạn, <b>hôm nay không hồ sơ nào":   page(t, read(t, externallist.List{Day: today}), i18n.VI),
-		"Nothing is overdue, <b>nothing is due today":          page(t, read(t, externallist.List{Day: today - 1}, externallist.List{Day: today}), i18n.EN),
-		"Các cột có: Lĩnh vực, Quá hạn.":                    noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Quá hạn"}}, i18n.VI),
-		"This file cannot be read:</b> it needs a password": noList(t, console.UnreadableFile{File: "a.xlsx", Reason: i18n.Text{EN: "it needs a password"}}, i18n.EN),
+		"Đây là danh sách đầu tiên":                           page(t, read(t, externallist.List{Day: today, Cases: []externallist.Case{one}}), i18n.VI),
+		"Không hồ sơ nào quá hạn, <b>hôm nay không hồ sơ nào": page(t, read(t, externallist.List{Day: today}), i18n.VI),
+		"Nothing is overdue, <b>nothing is due today":         page(t, read(t, externallist.List{Day: today - 1}, externallist.List{Day: today}), i18n.EN),
+		"Các cột có: Lĩnh vực, Quá hạn.":                      noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Quá hạn"}}, i18n.VI),
+		"This file cannot be read:</b> it needs a password":   noList(t, console.UnreadableFile{File: "a.xlsx", Reason: i18n.Text{EN: "it needs a password"}}, i18n.EN),
 	} {
 		if !strings.Contains(p, want) {
 			t.Errorf("no page says %q", want)

@@ -315,7 +315,6 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 // addCase adds the current case to the page, with the moves of the current actor.
 func (t *trialRun) addCase(p *trialPage) error {
 	p.casePage = t.newCasePage(&t.current)
-	p.Trial = true
 	p.JournalURL = ""
 	p.Journal = t.newJournal(&t.current)
 	for i := range p.Findings {

@@ -140,7 +140,7 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 		"cùng ngày ghi khác về 1 hồ sơ":      {"a.csv", changed},
 		"ghi tổng số 9 hồ sơ":                {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
 		"Danh sách không có hồ sơ nào":       {"ds.csv", listHeadings},
-		"không biết được hồ sơ nào quá hạn":      {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
+		"không biết được hồ sơ nào quá hạn":  {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
 	} {
 		if got := act.drop("khoa", parts...); !strings.Contains(got.text, want) || history() != before {
 			t.Fatalf("no %q, or something is stored:\n%s", want, got.text)
@@ -163,7 +163,7 @@ func TestAListedCaseSaysWhyItIsNotCounted(t *testing.T) {
 	act, _ := newAdministered(t)
 	list := "Mã hồ sơ;Phòng ban;Trạng thái;Ngày hẹn trả;Ngày kết thúc\nH9.1-261110-0001;Công an;Đã trả kết quả;09/11/2026;10/11/2026\n"
 	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
-	act.expect(act.get("chi", "/cases/H9.1-261110-0001"), http.StatusOK, `"answer"><b>Đã trả kết quả</b>.`, "vì ngày hẹn trả trước cả ngày tiếp nhận")
+	act.expect(act.get("chi", "/cases/H9.1-261110-0001"), http.StatusOK, "<b>Đã trả kết quả</b>", "vì ngày hẹn trả trước cả ngày tiếp nhận")
 }
 
 func TestTheUnitsOfTheWorkbookAddUp(t *testing.T) {

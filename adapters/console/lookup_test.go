@@ -132,9 +132,9 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
 	p.expect(p.get("", receipt), http.StatusOK, "<b>Đã có kết quả</b>, mời đến Một cửa nhận.")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"<b>Đã có kết quả</b> từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn. <b>Một cửa</b> chờ người nộp: trả giấy phép; đến nhận lúc nào cũng được.")
+		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
 	p.move(number, "an", "give")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn; trả cho người nộp lúc 11:00 thứ tư 18/11.")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }
 
 // The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.

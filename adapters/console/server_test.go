@@ -331,11 +331,12 @@ func TestCaseTellsItsStory(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/cases/"+number)
-	p.expect(page, 200, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất <b>17:00 thứ tư 18/11</b>, còn 2 ngày làm việc.", "Người nộp: Trần Thị Nở.", "<td class=\"due\">18 <b>2</b>")
+	p.expect(page, 200, "<b>Một cửa</b>", "<b>Kiểm tra, trình ký</b>", "còn 2 ngày làm việc, đến 17:00 thứ tư 18/11", "<h1>Trần Thị Nở ")
+	p.expect(p.get("an", "/cases/"+number+"?journal"), 200, `<td class="due">18 <b>2</b>`)
 	page = p.press("an", page, number, "claim", nil)
-	p.expect(page, 200, "Đã ghi “Nhận xử lý”", "<b>Một cửa</b> (Nguyễn Văn An) phải", ">Trình ký</button>")
+	p.expect(page, 200, "Đã ghi “Nhận xử lý”", "<b>Nguyễn Văn An</b>", ">Trình ký</button>")
 	page = p.press("an", p.get("an", "/cases/"+number+"?do=ask"), number, "ask", url.Values{"value.reason": {"Thiếu <mặt cắt>"}, "lacks": {"drawing"}})
-	p.expect(page, 200, "chờ người nộp: chờ bổ sung", "<q>Thiếu <mặt cắt></q>", "thiếu: Bản vẽ")
+	p.expect(page, 200, "Đang chờ người nộp", "<b>Chờ bổ sung</b>", "<q>Thiếu <mặt cắt></q>", "thiếu: Bản vẽ")
 	if other := p.get("chi", "/cases/"+number); strings.Contains(other.text, "Trần Thị Nở") || strings.Contains(other.text, "mặt cắt") {
 		t.Error("whose unit never had the case reads who applied, and why papers were asked for")
 	}
@@ -352,8 +353,9 @@ func TestCaseTellsItsStory(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	page = p.get("an", "/cases/"+number)
-	p.expect(page, 200, "trả lại Một cửa", `<section class="note sign">`, `class="ring"`)
-	if strings.Index(page.text, `id="e41"`) > strings.Index(page.text, `id="e40"`) {
+	p.expect(page, 200, "<b>Trả lại Một cửa</b>", `id="findings"`)
+	journal := p.get("an", "/cases/"+number+"?journal").text
+	if strings.Index(journal, `id="e41"`) >= strings.Index(journal, `id="e40"`) {
 		t.Error("the journal does not begin with the newest entry")
 	}
 	if n := page.Body.Len(); n > 100_000 {
@@ -361,7 +363,7 @@ func TestCaseTellsItsStory(t *testing.T) {
 	}
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.expect(p.get("an", "/cases/"+number), 200, "<b>Đã cấp</b> lúc 09:00 thứ hai 16/11")
+	p.expect(p.get("an", "/cases/"+number), 200, "<b>Đã cấp</b>", "09:00 thứ hai 16/11")
 	p.expect(p.get("an", "/cases/9"), http.StatusNotFound, "9")
 
 	p.expect(p.get("an", "/cases?q=nguyen"), 200, "Không tìm thấy hồ sơ nào")
@@ -378,7 +380,7 @@ func TestCaseTellsItsStory(t *testing.T) {
 func TestEndWithoutAResultIsConfirmed(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.expect(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `?do=withdraw#do">Rút</a></div></details>`)
+	p.expect(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `?do=withdraw#do">Rút</a></div>`)
 	p.move(number, "an", "submit")
 	if page := p.get("binh", "/cases/"+number); strings.Contains(page.text, `class="act" href=`) || !strings.Contains(page.text, ">Rút</a>") {
 		t.Errorf("to whoever waits for others a withdrawal is shown as the next move:\n%s", page.text)
@@ -388,7 +390,7 @@ func TestEndWithoutAResultIsConfirmed(t *testing.T) {
 	p.expect(p.row(p.get("chi", "/"), number), 200, ">Ký</button>")
 	form := p.get("an", "/cases/"+number+"?do=withdraw")
 	p.expect(form, 200, "Hồ sơ sẽ kết thúc (đã rút). Muốn mở lại")
-	p.expect(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b> lúc")
+	p.expect(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b>")
 }
 
 // An auditor can replay a case entry by entry, and the replay offers no moves.
@@ -397,17 +399,16 @@ func TestCaseIsReplayed(t *testing.T) {
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "send_back")
-	p.expect(p.get("an", "/cases/"+number), 200, `<a href="?entry=1">Xem lại từng mục</a>`)
-	p.expectNone(p.get("binh", "/cases/"+number), "Xem lại từng mục", "Xem tại ngày")
+	p.expect(p.get("an", "/cases/"+number+"?journal"), 200, `href="?entry=1">Xem lại từng mục</a>`)
+	p.expectNone(p.get("binh", "/cases/"+number+"?journal"), "Xem lại từng mục", "Xem tại ngày")
 	page := p.get("an", "/cases/"+number+"?entry=2")
-	p.expect(page, 200, "<mark>Mục 2/3</mark> 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "phải <b>ký",
-		`<li class="been"><div`, `<li aria-current="step"><div`, "<p>Ký</p>")
-	if strings.Contains(page.text, "trả lại") || strings.Contains(page.text, `action="/cases/`) {
+	p.expect(page, 200, "Mục 2/3", "tại thời điểm 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "<b>Ký</b>")
+	if strings.Contains(page.text, "<b>Trả lại") || strings.Contains(page.text, "?do=") || strings.Contains(page.text, `action="/cases/`) {
 		t.Errorf("what came later is known, or something can be done:\n%s", page.text)
 	}
 	p.expect(p.get("an", "/cases/"+number+"?entry=99"), 200, "Mục 3/3", `rel="next" role="link" aria-disabled="true">Mục sau`)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
-	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "<dt>Hết thứ hai 16/11</dt>", "còn 2 ngày", "lúc đó ")
+	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "tại thời điểm hết thứ hai 16/11", "còn 2 ngày", "lúc đó ")
 	p.expect(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusUnprocessableEntity, "yesterday")
 	p.expect(p.get("an", "/cases/"+number+"?at=2026-11-15"), http.StatusNotFound, "chưa tiếp nhận hồ sơ «"+number+"»: hồ sơ vào sổ 16/11/2026 09:00")
 }
@@ -417,8 +418,8 @@ func TestFindingsAreAnsweredOnTheCase(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
-	page := p.get("an", "/cases/"+number)
-	if strings.Contains(p.get("chi", "/cases/"+number).text, "Gửi giải trình") {
+	page := p.get("an", "/cases/"+number+"?do="+engine.AnswerFinding)
+	if strings.Contains(p.get("chi", "/cases/"+number).text, engine.AnswerFinding) {
 		t.Error("somebody who is not asked can answer")
 	}
 	page = p.press("an", page, number, engine.AnswerFinding, url.Values{"value.reason": {"Máy quét hỏng <hai ngày>"}})
@@ -448,7 +449,7 @@ func TestLedgerNamesTheResultOnce(t *testing.T) {
 	number := p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.expect(p.get("an", "/cases/"+number), 200, "<b>Trả kết quả</b></td>")
+	p.expect(p.get("an", "/cases/"+number+"?journal"), 200, "<b>Trả kết quả</b></td>")
 }
 
 // The main path is the longest path to the result. Asking for missing papers is a
@@ -599,7 +600,7 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 	form.Set("later", "1")
 	form.Set("despite", "1") // the same applicant again
 	got := p.post("an", "/reception", form)
-	p.expect(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b> phải")
+	p.expect(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b>")
 }
 
 // A watched dossier is shown and found by its applicant's name if its list names the
@@ -613,10 +614,10 @@ func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
 	}}}))
 	p.expect(p.get("binh", "/"), http.StatusOK, ">Đỗ Minh</a>", "<small>Cấp bản sao")
 	page := p.get("binh", "/cases/H99-1")
-	if p.expect(page, http.StatusOK, "Người nộp: Đỗ Minh."); strings.Contains(page.text, "Tiếp nhận 00:00") || strings.Contains(page.text, "Tiếp nhận 16/11") {
+	if p.expect(page, http.StatusOK, "<h1>Đỗ Minh "); strings.Contains(page.text, "nhận 00:00") || strings.Contains(page.text, "nhận 16/11") {
 		t.Error("the day of the list is called that of receipt")
 	}
-	p.expect(p.get("binh", "/cases/H99-2"), http.StatusOK, "Tiếp nhận 13/11/2026.")
+	p.expect(p.get("binh", "/cases/H99-2"), http.StatusOK, "nhận 13/11/2026")
 	if found := p.get("binh", "/cases?q=minh+do"); found.Header().Get("Location") != "/cases/H99-1" {
 		t.Errorf("by the applicant's name is found: %d %s", found.Code, found.text)
 	}

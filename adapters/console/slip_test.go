@@ -48,7 +48,8 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.move(number, "an", "submit")
 	say("refuse", "Không đủ điều kiện", nil)
 	p.expect(p.get("an", at+"refusal"), http.StatusOK, "Thông báo từ chối giải quyết", "Không đủ điều kiện", "<dd>Trần Thị Nở</dd>")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, `refusal?entry=`, `href="`+at+`control_sheet"`)
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, `refusal?entry=`)
+	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, `supplement_request?entry=`, `href="`+at+`control_sheet"`)
 
 	sheet := p.get("an", at+"control_sheet")
 	p.expect(sheet, http.StatusOK, "Mẫu số 07", "Giao: Một cửa<br>Nhận: Lãnh đạo", "Giao: Lãnh đạo<br>Nhận: Một cửa", "Trước hạn", "Quá hạn", "Trả lại (lần 1)")
