@@ -181,7 +181,7 @@ func TestAClosureMovesNoDueOfAList(t *testing.T) {
 	act.expectNone(blind, "H9.1-261102-0003")
 	act.change("/admin/officer?officer=khoa&unit=van-phong", url.Values{"roles": {"list_reader"}})
 	act.change("/admin/closure", storm, "H9.1-261102-0003", "danh sách chính thức vẫn là 17/11/2026")
-	act.expect(act.get("chi", "/city"), http.StatusOK, "1 phải xong hôm nay")
+	act.expect(act.get("chi", "/city?details"), http.StatusOK, "1 phải xong hôm nay")
 	m, err := external.For(act.in("xa-a")).DailyReport(t.Context())
 	if act.check(err); m.Headline()[1].EN != "1 to finish today" {
 		t.Error(m.Headline())

@@ -68,6 +68,9 @@ func (req *request) showCaseList() error {
 	if officer := params.Get("officer"); officer != "" {
 		return req.showCasesOf(officer)
 	}
+	if namesCountedCases(params) {
+		return req.showCountedCases()
+	}
 	if params.Has("findings") {
 		return req.showFollowUps()
 	}

@@ -8,55 +8,64 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cityPage is the overview of one ward or of several: the results of a period, whom to follow up
-// and whom to praise, the worst loop, and the trend. Its figures count own and external cases together.
-type cityPage struct {
+// cityHead is what the overview and its full tables share: the headline and the menus. All figures count own and
+// external cases together.
+type cityHead struct {
 	layout
-	Doc     *view.City
-	Scope   string // the ward's name, or the number of wards
-	Chosen  string // the district that the URL names, or ""
-	Wall    bool   // for a wall screen, which reloads the page
-	Period  string
-	Periods []periodOption
-	Total   figureRow
-	// Circling are the cases in any loop, and InLoop those in the worst.
-	Circling, InLoop figure
-	WallURL          string
-	// Sources divide Total between own and external cases, if there are lists.
-	Sources     []figureRow
-	Definitions []string
-	Lists       listsPart
-
-	// For one ward.
-	Late     []lateRow
-	More     figure // the overdue cases that Late leaves out; its URL lists all
-	Units    []figureRow
-	Unplaced int      // the results that count for no unit
+	Doc      *view.City
+	Dateline string
+	Results  string // the first sentence of the headline
+	IsEmpty  bool
+	Total    figureRow
+	Period   string
+	Periods  []periodOption
+	Lists    listsPart
 	Doubts   []string // about the lists
-	Message  string   // for the group chat; "" if nothing is urgent
-	// For several.
-	FollowUp, Others []figureRow
-	Share            string // says how much of the lateness is in FollowUp
 
-	Praise []figureRow
-	Trend  []trendBar
+	OverviewURL, DetailsURL, ExcelURL string
+}
+
+// cityPage is the overview of one district or of several: what was found in a period, whom to follow up, whom to
+// praise, and where the time was lost.
+type cityPage struct {
+	cityHead
+	Tiles []tile // nil if the overview is empty
+	// Late are the most urgent of AllLate in a single district. For several districts, FollowUp takes their place.
+	Late     []caseRow
+	AllLate  figure
+	FollowUp []figureRow
+	Praise   []figureRow
+	Lost     []lostRow
+}
+
+// tile is the figure of one family of findings.
+type tile struct {
+	figure
+	Title, Note, Tone string
+}
+
+// lostRow is a unit or a district that lost time.
+type lostRow struct {
+	Title, URL, Amount string
+	Percent            int // of the time that the first row lost
 }
 
 type periodOption struct {
-	Value view.Period
-	Title string
+	Value      view.Period
+	Title, URL string
 }
 
 // figure is a number of cases with the link to their list.
@@ -67,27 +76,12 @@ type figure struct {
 
 // figureRow has the figures of a ward or a unit, or of all.
 type figureRow struct {
-	Title, URL, Slowest            string
-	Settled, OnTime, Late, Overdue figure
+	Title, URL, Slowest                      string
+	Settled, OnTime, Late, Overdue, StepLate figure
 }
 
-// lateRow is an overdue case.
-type lateRow struct {
-	When, Title, URL, Where string
-	Reminder                string      // says who has sent one
-	Move                    *moveButton // nil unless the user leads its holder
-}
-
-// maxLateRows is the most overdue cases that the page shows.
-const maxLateRows = 10
-
-// trendBar is a month of the trend. The coordinates are those of the drawing in city.html.
-type trendBar struct {
-	figure
-	Month, Label  string
-	X, Y, Height  int
-	HasAnyResults bool
-}
+// maxLateRows is the most cases to follow up that the overview shows.
+const maxLateRows = 5
 
 // overview returns the overview of a district, or of all that the user may see for "".
 func (req *request) overview(district string, q report.OverviewQuery) (view.City, error) {
@@ -104,58 +98,37 @@ func (req *request) showCity() error {
 // renderCity renders the overview of a district, or of all for "". A user who may only load lists gets just that form.
 func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
-	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: !params.Has("wall")})
-	onlyLoads := errors.Is(err, engine.ErrDenied) && cmp.Or(district, req.user.District) == req.user.District && req.can(engine.OpCaseExternal, req.user.District)
+	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
+	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: showsDetails, Findings: !showsDetails}
+	doc, err := req.overview(district, query)
+	mayLoad := req.can(engine.OpCaseExternal, req.user.District)
+	onlyLoads := errors.Is(err, engine.ErrDenied) && mayLoad && cmp.Or(district, req.user.District) == req.user.District
 	if err != nil && !onlyLoads {
 		return err
 	}
-	page, name := cityPage{}, "list.html"
-	if !onlyLoads {
-		if page, err = req.newCityPage(&doc, district, params.Has("wall")); err != nil {
-			return err
-		}
-		name = "city.html"
-	}
-	if page.layout, page.Lists = req.newLayout(req.say("Overview"), "/city"), lists; len(doc.Districts) == 1 {
-		err = req.completeLists(&page.Lists, doc.Districts[0].District)
-	} else if req.can(engine.OpCaseExternal, req.user.District) {
-		err = req.completeLists(&page.Lists, req.user.District)
+	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
+	req.dropLanguageLink(&head.layout)
+	if len(doc.Districts) == 1 {
+		err = req.completeLists(&head.Lists, doc.Districts[0].District)
+	} else if mayLoad {
+		err = req.completeLists(&head.Lists, req.user.District)
 	}
 	if err != nil {
 		return err
 	}
-	if req.dropLanguageLink(&page.layout); page.Wall {
-		req.w.Header().Set("Refresh", "120")
+	if onlyLoads {
+		return req.render(status, "list.html", head)
 	}
-	return req.render(status, name, page)
-}
-
-func (req *request) newCityPage(doc *view.City, district string, isWall bool) (cityPage, error) {
-	b := cityBuilder{req, doc, district}
-	total := doc.Total()
-	page := cityPage{
-		Doc: doc, Chosen: b.district, Wall: isWall,
-		Period: doc.Period.Title().In(req.lang), Periods: b.periods(), Trend: b.trend(),
-		Total: b.wardRow(b.district, &total), Circling: b.figure(total.Circulating, b.district, "circling", ""),
-		WallURL: buildURL("/city", url.Values{"district": {b.district}, "wall": {""}}),
+	b := cityBuilder{request: req, doc: &doc, district: district, showsDetails: showsDetails}
+	b.completeHead(&head)
+	if showsDetails {
+		return req.render(status, "city_details.html", b.detailsPage(head))
 	}
-	if l := doc.Loop; l != nil {
-		page.InLoop = b.figure(l.Cases, l.District, "between", l.Units[0], "and", l.Units[1])
+	page, err := b.overviewPage(head)
+	if err != nil {
+		return err
 	}
-	if len(doc.Systems) > 0 || total.External != (view.SourceCount{}) {
-		page.Sources = []figureRow{
-			b.sourceRow(req.say("Received here"), total.Own(), "own"), b.sourceRow(doc.ListsTitle().In(req.lang), total.External, "external"),
-		}
-	}
-	for _, text := range doc.Definitions() {
-		page.Definitions = append(page.Definitions, text.In(req.lang))
-	}
-	if len(doc.Districts) != 1 {
-		b.addWards(&page)
-		return page, nil
-	}
-	err := b.addUnitsAndCases(&page)
-	return page, err
+	return req.render(status, "city.html", page)
 }
 
 func (req *request) downloadCity() error {
@@ -177,8 +150,9 @@ func (req *request) downloadCity() error {
 // cityBuilder turns an overview into the parts of its page.
 type cityBuilder struct {
 	*request
-	doc      *view.City
-	district string // as the URL names it
+	doc          *view.City
+	district     string // as the URL names it
+	showsDetails bool
 }
 
 // figure returns a number with the link to a list of a district's cases. filters are the names and
@@ -216,131 +190,186 @@ func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...
 	}
 }
 
-func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow {
+func (b *cityBuilder) districtRow(district string, n *view.DistrictCount) figureRow {
 	row := b.resultRow(n.Punctuality, district)
 	row.Title, row.Slowest = n.Title, n.Slowest
 	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
-	row.Overdue = b.figure(n.Overdue, district)
-	return row
-}
-
-// sourceRow returns the figures of the source "own" or "external".
-func (b *cityBuilder) sourceRow(title string, n view.SourceCount, source string) figureRow {
-	row := b.resultRow(n.Punctuality, b.district, source, "")
-	row.Title = title
-	row.Overdue = b.figure(n.Overdue, b.district, source, "")
+	row.Overdue = b.figure(n.ResultOverdue, district, "overdue", "")
+	row.StepLate = b.figure(n.StepLate, district, "step-late", "")
 	return row
 }
 
 func (b *cityBuilder) unitRow(u view.UnitCount) figureRow {
 	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
 	row.Title = u.Label().In(b.lang)
+	row.URL = row.Settled.URL
 	return row
 }
 
-// addWards adds the rows of several wards. Offices without cases have none.
-func (b *cityBuilder) addWards(page *cityPage) {
-	late := 0
-	for _, id := range b.doc.FollowUp {
-		ward := b.doc.District(id)
-		page.FollowUp = append(page.FollowUp, b.wardRow(id, &ward))
-		late += ward.Late()
+// link returns the URL of a page about the same districts, for a period.
+func (b *cityBuilder) link(path string, period view.Period, withDetails bool) string {
+	q := url.Values{"period": {string(period)}}
+	if b.district != "" {
+		q.Set("district", b.district)
 	}
-	for _, id := range b.doc.Praised {
-		page.Praise = append(page.Praise, b.wardRow(id, new(b.doc.District(id))))
+	if withDetails {
+		q.Set("details", "")
 	}
-	for i := range b.doc.Districts {
-		if ward := &b.doc.Districts[i]; ward.Cases+ward.Children+ward.Settled+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
-			page.Others = append(page.Others, b.wardRow(ward.District, ward))
-		}
+	return buildURL(path, q)
+}
+
+// completeHead adds the headline and the menus.
+func (b *cityBuilder) completeHead(head *cityHead) {
+	doc := b.doc
+	total := doc.Total()
+	head.Doc = doc
+	head.Total = b.districtRow(b.district, &total)
+	head.Period = view.Capitalise(doc.Period.Title().In(b.lang))
+	head.Periods = b.periods()
+	head.OverviewURL = b.link("/city", doc.Period, false)
+	head.DetailsURL = b.link("/city", doc.Period, true)
+	head.ExcelURL = b.link("/city/excel", doc.Period, false)
+	for _, s := range doc.Systems {
+		head.Doubts = append(head.Doubts, s.Doubts...)
 	}
-	slices.SortStableFunc(page.Others, func(x, y figureRow) int { return compareTitles(x.Title, y.Title) })
-	page.Scope = b.say("city::%d {district|districts}", len(page.FollowUp)+len(page.Others))
-	if all := page.Total.Late; late > 0 && len(page.Others) > 0 {
-		page.Share = b.say("That is %s of the period's %s late results.", groupDigits(late, b.lang), all.Text)
+
+	scope := b.say("city::%d {district|districts}", len(b.districtRows()))
+	if len(doc.Districts) == 1 {
+		scope = doc.Districts[0].Title
+	}
+	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
+	hasFindings := slices.ContainsFunc(doc.Families, func(f view.FamilyCount) bool { return f.Count() > 0 })
+	head.IsEmpty = !hasFindings && total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) == 0
+	switch {
+	case head.IsEmpty:
+		head.Results = b.say("There are no cases to report on yet.")
+	case total.Settled == 0:
+		head.Results = b.say("In %s, no case was settled.", doc.Period.Title().In(b.lang))
+	default:
+		head.Results = b.say("%s of %s settled on time.", head.Total.OnTime.Text, b.say("%s {case|cases}", head.Total.Settled.Text))
 	}
 }
 
-// addUnitsAndCases adds the rows of a single ward. Except on a wall screen, its overdue cases have
-// their applicants and what the user can do.
-func (b *cityBuilder) addUnitsAndCases(page *cityPage) (err error) {
-	ward := &b.doc.Districts[0]
-	page.Scope, page.More = ward.Title, page.Total.Overdue
-	overdue := b.doc.Overdue[:min(len(b.doc.Overdue), maxLateRows)]
-	page.More.N -= len(overdue)
-	for _, s := range b.doc.Systems {
-		page.Doubts = append(page.Doubts, s.Doubts...)
+func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
+	page := cityPage{cityHead: head}
+	if head.IsEmpty {
+		return page, nil
 	}
-	if !page.Wall && len(overdue)+len(b.doc.DueToday)+len(b.doc.DueNext) > 0 {
-		page.Message = render.OverviewMessage(*b.doc, b.lang)
+	for i := range b.doc.Families {
+		page.Tiles = append(page.Tiles, b.tile(&b.doc.Families[i]))
 	}
-	page.Unplaced = ward.Settled
-	for _, u := range b.doc.Units {
-		page.Units = append(page.Units, b.unitRow(u))
-		page.Unplaced = page.Unplaced - u.Settled
+	for _, lost := range b.doc.MostLost() {
+		page.Lost = append(page.Lost, lostRow{
+			Title: lost.Title, Amount: lost.Amount().In(b.lang), Percent: int(100 * lost.Time.Hours() / b.doc.Lost[0].Time.Hours()),
+			URL: b.figure(len(lost.Cases), b.district, "lost", lost.ID, "period", string(b.doc.Period)).URL,
+		})
+	}
+	late := slices.Concat(b.doc.ResultOverdue, b.doc.StepLate)
+	page.AllLate = b.figure(len(late), b.district, "overdue", "", "step-late", "")
+	if len(b.doc.Districts) != 1 {
+		for _, id := range b.doc.FollowUp {
+			page.FollowUp = append(page.FollowUp, b.districtRow(id, new(b.doc.District(id))))
+		}
+		for _, id := range b.doc.Praised {
+			page.Praise = append(page.Praise, b.districtRow(id, new(b.doc.District(id))))
+		}
+		return page, nil
 	}
 	for _, id := range b.doc.Praised {
 		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
 	}
-	q := engine.Query{Applicants: true, Details: true}
-	listed := view.Cases{}
-	for i := range overdue {
-		q.IDs = append(q.IDs, overdue[i].ID)
+	found, err := b.readCases(late[:min(len(late), maxLateRows)], engine.Query{Applicants: true, Details: true})
+	for i := range found.Cases {
+		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))
 	}
-	if q.IDs != nil && !page.Wall {
-		listed, err = b.client.Within(ward.District).Cases(b.ctx(), q)
-	}
-	for i := range overdue {
-		c, details := &overdue[i], view.ListedCase{}
-		if at := slices.IndexFunc(listed.Cases, func(l view.ListedCase) bool { return l.ID == c.ID }); at >= 0 {
-			details = listed.Cases[at]
-		}
-		page.Late = append(page.Late, b.lateRow(c, &details))
-	}
-	return err
+	return page, err
 }
 
-func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lateRow {
-	holder := deref(c.Holder) // a list may name none
-	row := lateRow{
-		When: view.TimeLeft(c.Calendar, c.PassedAt, b.doc.Until).In(b.lang), URL: caseURL(c.Number),
-		Title: c.Heading() + ", " + cmp.Or(details.Applicant, deref(details.External).Applicant, externallist.Number(c.Number)),
-		Where: holder.UnitTitle + ", " + cmp.Or(holder.OfficerName, b.say("not claimed")),
+// maxTileIndicators is the most indicators that a tile names.
+const maxTileIndicators = 2
+
+func (b *cityBuilder) tile(f *view.FamilyCount) tile {
+	t := tile{
+		figure: b.figure(f.Count(), b.district, "family", string(f.Family), "period", string(b.doc.Period)),
+		Title:  f.Family.Title().In(b.lang), Tone: "warning",
 	}
+	total := b.doc.Total()
 	switch {
-	case c.External != nil:
-		who := cmp.Or(holder.Label(), c.StateTitle)
-		if c.External.Origin != "" {
-			who += " " + c.External.Origin
+	case f.IsOmitted:
+		t.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
+		t.Tone = "muted"
+		t.Note = b.say("See each district")
+	case t.N == 0:
+		t.Tone = "success"
+		t.Note = b.say("Nothing found")
+	case f.Family == finding.Delay:
+		overdue := 0
+		if b.doc.IsCurrent() {
+			overdue = total.ResultOverdue
 		}
-		row.Where = b.say("%s; according to the lists from %s", who, c.External.System)
-	case c.Inherited != nil:
-		row.Where = cmp.Or(holder.OfficerName, holder.UnitTitle) + " " + c.Inherited.Message
+		if overdue+total.Late() > 0 {
+			t.Tone = "danger"
+		}
+		t.Note = b.delayNote(overdue, total.Late(), t.N)
+	case len(f.Indicators) > maxTileIndicators:
+		t.Note = strings.Join(f.Indicators[:maxTileIndicators], " · ") + " …"
+	default:
+		t.Note = strings.Join(f.Indicators, " · ")
 	}
-	var isRemindedToday bool
+	return t
+}
+
+// delayNote divides the delayed cases. The rest lay idle or were late requests, or are late results of another period.
+func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
+	var parts []string
+	if overdue > 0 {
+		parts = append(parts, b.say("tile::%d overdue", overdue))
+	}
+	if settledLate > 0 {
+		parts = append(parts, b.say("tile::%d settled late", settledLate))
+	}
+	if rest := all - overdue - settledLate; rest > 0 {
+		parts = append(parts, b.say("%d held up at a step", rest))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// followUpRow returns the row of a late case, which says who has already sent a reminder.
+func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
+	row := b.newCaseRow(c)
+	row.Move = b.followUpMove(c)
 	for _, p := range c.Prompts {
 		if p.Kind == casefile.Reminded {
-			row.Reminder = view.Capitalise(p.Message)
-			isRemindedToday = c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+			row.Remark = view.Capitalise(p.Message)
 		}
 	}
-	switch title := b.say("Remind"); {
-	case deref(findOption(details.Next, engine.AcceptAnswer)).Possible:
-		row.Move = &moveButton{Title: b.say("Read the answer"), FormURL: row.URL}
-	case isRemindedToday || !deref(findOption(details.Next, engine.Remind)).Possible:
-	case c.External != nil: // it takes no words, so it needs no form
-		row.Move = &moveButton{Title: title, Case: c.Number, Event: engine.Remind, From: "city"}
-	default:
-		row.Move = &moveButton{Title: title, FormURL: formURL(c.Number, engine.Remind)}
-	}
 	return row
+}
+
+// followUpMove returns what the user can do about a late case, or nil. A holder is reminded at most once a day.
+func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
+	may := func(event string) bool { return deref(findOption(c.Next, event)).Possible }
+	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
+		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+	})
+	switch {
+	case may(engine.AcceptAnswer):
+		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
+	case deref(c.Holder).Officer == nil && may(engine.Assign):
+		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
+	case isRemindedToday || !may(engine.Remind):
+		return nil
+	case c.External != nil: // it takes no words, so it needs no form
+		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}
+	}
+	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
 }
 
 // periods returns the last twelve months, four quarters and two years, and the period shown.
 func (b *cityBuilder) periods() (options []periodOption) {
 	add := func(p view.Period) {
 		if !slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == p }) {
-			options = append(options, periodOption{p, view.Capitalise(p.Title().In(b.lang))})
+			options = append(options, periodOption{p, view.Capitalise(p.Title().In(b.lang)), b.link("/city", p, b.showsDetails)})
 		}
 	}
 	year, month, _ := b.doc.Zone.DateOf(b.doc.Until).Civil()
@@ -354,25 +383,4 @@ func (b *cityBuilder) periods() (options []periodOption) {
 	add(view.Period(strconv.Itoa(year - 1)))
 	add(b.doc.Period)
 	return options
-}
-
-// trend returns the bars of the late results, or nil if no month has results.
-func (b *cityBuilder) trend() (bars []trendBar) {
-	const base, tallest, pitch = 150, 116, 70
-	if !slices.ContainsFunc(b.doc.Trend, func(m view.MonthCount) bool { return m.Settled > 0 }) {
-		return nil
-	}
-	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y view.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
-	for i, m := range b.doc.Trend {
-		first, _, _ := m.Month.Dates()
-		_, month, _ := first.Civil()
-		height := max(2, tallest*m.Late()/most)
-		bars = append(bars, trendBar{
-			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
-			Month:  i18n.Text{VI: "tháng " + strconv.Itoa(int(month)), EN: month.String()[:3]}.In(b.lang),
-			Label:  b.say("%d late {result|results}, %s", m.Late(), m.Month.Title().In(b.lang)),
-			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
-		})
-	}
-	return bars
 }

@@ -21,9 +21,9 @@ import (
 )
 
 var (
-	figureLink = regexp.MustCompile(`<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
+	figureLink = regexp.MustCompile(`(?s)<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
 	markup     = regexp.MustCompile(`<[^>]*>`)
-	listedCase = regexp.MustCompile(`<p class="when">`)
+	listedCase = regexp.MustCompile(`<p class="row-time">`)
 	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
 )
 
@@ -37,7 +37,7 @@ func (act *fixture) followFigures(officer, address string, least int) {
 	}
 	for _, link := range links {
 		words := markup.ReplaceAllString(link[2], "")
-		if strings.HasPrefix(words, "và ") { // the rest of a list that the headline opens too
+		if !strings.ContainsAny(words, "0123456789") || strings.Contains(link[1], "office-habits") { // no count of cases
 			continue
 		}
 		figure, rows := regexp.MustCompile(`\d+`).FindString(words), 0
@@ -66,6 +66,7 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 	}
 	settle(0)
 	overdue = p.fileCase("Trần Thị Nở")
+	p.move(overdue, "an", "submit") // which starts its clock
 	settle(10)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
 	settle(0)
@@ -81,21 +82,20 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 
 func TestAWardsOverviewAnswers(t *testing.T) {
 	empty := newFixture(t).get("an", "/city")
-	if !strings.Contains(empty.text, "không hồ sơ nào đang trễ") || strings.Contains(empty.text, "<h2>") {
+	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "family=") {
 		t.Errorf("without cases:\n%s", empty.text)
 	}
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("an", "/city"), 200, "Trong tháng 12/2026", "<b>2 hồ sơ</b>", "<b>2 đúng hạn</b>", "1 hồ sơ đang trễ", "1 hồ sơ luân chuyển lòng vòng",
-		"Cấp giấy phép, Trần Thị Nở", "/cases/"+overdue+"?do="+engine.Remind, "<b>Một cửa</b><b>Lãnh đạo</b>", "chuyển sang 4 lượt", "trả lại 4 lượt",
-		"1 hồ sơ quá hạn, tháng 11/2026")
-	p.expectNone(p.get("an", "/city"), "Biểu dương") // the desk holds the overdue case
-	p.move(overdue, "an", "submit")
-	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "Trong quý IV/2026", "<b>4 hồ sơ</b>", "<b>3 đúng hạn</b>", "<li><b>Một cửa</b>")
-	for _, address := range []string{"/city", "/city?period=2026-11", "/city?period=2026"} {
-		p.followFigures("an", address, 9)
-	}
-	if wall := p.get("an", "/city?wall"); strings.Contains(wall.text, "Trần Thị Nở") || wall.Header().Get("Refresh") == "" {
-		t.Error("a wall screen names an applicant, or does not reload")
+	p.expect(p.get("chi", "/city"), 200, "2 trong 2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("an", "/city?details"), 200, "Một cửa và Lãnh đạo", "chuyển sang 4 lượt", "trả lại 4 lượt", "1 hồ sơ quá hạn, tháng 11/2026")
+	p.expect(p.get("an", "/cases?family=buck-passing"), 200, "<b>1 hồ sơ</b>", "Vũ Nam")
+	p.expect(p.get("an", "/cases?family=buck-passing&period=2026-11"), 200, "<b>0 hồ sơ</b>")
+	p.expect(p.get("an", "/cases?family=office-habits"), 200, "<b>0 đơn vị</b>")
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 trong 4 hồ sơ xong đúng hạn", "1 đang quá hạn, 1 xong quá hạn")
+	p.expectNone(p.get("an", "/city"), "Biểu dương")
+	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026"} {
+		p.followFigures("an", address, 6)
+		p.followFigures("an", address+"&details", 8)
 	}
 	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
 		t.Error("somebody who leads nobody is offered to remind")
@@ -114,7 +114,7 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1", "0"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
@@ -158,16 +158,18 @@ func (act *fixture) listBeside() {
 func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.listBeside()
-	p.expect(p.get("an", "/city"), 200, "<b>5 hồ sơ</b>", "<b>3 đúng hạn</b>", "2 hồ sơ đang trễ", "Danh sách chính thức (iGate, ngày 04/12)",
-		"2 đã xong nhưng quá hạn", "2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
-	p.followFigures("an", "/city", 14)
+	p.expect(p.get("an", "/city?details"), 200, "3 trong 5 hồ sơ xong đúng hạn", "Hôm nay 2 hồ sơ quá hạn", "Danh sách chính thức (iGate, ngày 04/12)",
+		"2 đã xong nhưng quá hạn", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
+	p.followFigures("an", "/city?details", 14)
+	p.expect(p.get("an", "/city"), 200, "2 đang quá hạn, 2 xong quá hạn")
+	p.followFigures("an", "/city", 6)
 
 	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1", "Tổng cộng|5|3|2|2"},
-		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2", "Hộ tịch||0|5|2|1|1|2|1|1", "|Cấp giấy phép|2|3|3|2|1|0|2|1"},
+		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1|0", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1|0", "Tổng cộng|5|3|2|2|0"},
+		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2|0", "Hộ tịch||0|5|2|1|1|2|1|1|0", "|Cấp giấy phép|2|3|3|2|1|0|2|1|0"},
 		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép|Một cửa|Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
 	} {
 		rows, err := book.GetRows(name)
@@ -215,14 +217,14 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
 	const notCounted = "không tính hồ sơ của hệ thống chính thức"
 	page := p.get("dung", "/city")
-	p.expect(page, 200, "10 hồ sơ đang trễ", notCounted, "6 xã, phường", "3 xã, phường khác")
+	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 xã, phường")
 	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
 		t.Errorf("the districts to follow up are %q", worst)
 	}
 	if strings.Contains(p.get("an", "/city").text, notCounted) {
 		t.Error("the overview of one district claims to leave out watched dossiers")
 	}
-	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ đang trễ", "Cần đôn đốc hôm nay")
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Cần đôn đốc hôm nay")
 	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
@@ -236,10 +238,16 @@ func TestCityOfManyDistricts(t *testing.T) {
 			p.workIn(name, "submit", "sign")
 		}
 		p.check(p.RunOnce(t.Context()))
-		p.expect(p.get("dung", "/city"), 200, "<b>7 đúng hạn</b>", "Biểu dương")
+		p.expect(p.get("dung", "/city"), 200, "7 trong 7 hồ sơ xong đúng hạn")
 	}
-	p.expect(p.get("dung", "/city?period=2026-11"), 200, "<b>7 đúng hạn</b>")
-	p.followFigures("dung", "/city?period=2026", 20)
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
+	p.followFigures("dung", "/city?period=2026", 10)
+	p.followFigures("dung", "/city?period=2026&details", 17)
+	p.expectNone(p.get("dung", "/city?period=2026"), "Biểu dương")
+	for range 8 {
+		p.workIn("xa-h", "submit", "sign")
+	}
+	p.expect(p.get("dung", "/city?period=2026"), 200, "Biểu dương", "10/10 đúng hạn")
 }
 
 func TestAFigureOpensAllItsCases(t *testing.T) {
@@ -252,7 +260,7 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: externallist.Moment{Date: today - 9}},
 	}}}))
-	p.expect(p.get("chi", "/city"), 200, "121 hồ sơ đang trễ", "theo danh sách của iGate", "và 111 hồ sơ khác")
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay 1 hồ sơ quá hạn", "120 hồ sơ chậm bước", "iGate", "Tất cả (121)")
 	p.followFigures("chi", "/city", 1)
 }
 
@@ -270,15 +278,34 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	}
 	b := browsertest.Start(t)
 	b.Scripts(false)
-	b.Open(serve(ward, "an") + "?period=2026-Q4")
-	b.Submit("Xem")
-	b.Inspect("overview")
-	b.Submit("4 đúng hạn")
-	b.Expect("Giải quyết đúng hạn trong quý IV/2026: 4 hồ sơ")
-	b.Open(serve(ward, "an") + "?lang=en")
-	b.Inspect("overview-en")
+	address := serve(ward, "an")
+	for _, lang := range []string{"vi", "en"} {
+		b.Open(address + "?details&lang=" + lang)
+		b.Inspect("overview-details-" + lang)
+		b.Open(address)
+		b.Inspect("overview-" + lang)
+		b.Resize(1366, 768)
+		if n := b.Controls(); n > 40 || b.Eval("String(document.documentElement.scrollHeight <= 1000)") != "true" {
+			t.Errorf("%s: the overview has %d controls, or is higher than 1,000 pixels", lang, n)
+		}
+	}
+	b.TabTo("Reports")
+	b.Press("Enter")
+	b.TabTo("Full tables")
+	b.Press("Enter")
+	b.Expect("By source")
 	b.Open(serve(town, "dung") + "?lang=en")
 	b.Inspect("overview-city")
 	b.Submit("Ward xa-c")
-	b.Expect("2 cases late")
+	b.Expect("2 with a late step")
+}
+
+func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Mai Thị Hoa")
+	p.move(number, "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước", `href="/cases/`+number, "23/11")
+	p.expect(p.get("chi", "/city?details"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n")
+	p.expectNone(p.get("chi", "/cases?overdue"), number)
 }

@@ -37,7 +37,7 @@ func (p listsPart) IsFormDue() bool {
 const applicantsCookie = "applicants"
 
 // leaveLists leads from the address to which lists are posted to the page that has their form.
-func (req *request) leaveLists() error { return req.redirect("/city") }
+func (req *request) leaveLists() error { return req.redirect("/city?details#lists") }
 
 // postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
 func (req *request) postLists() error {

@@ -73,8 +73,11 @@ func newListed(t *testing.T) *fixture {
 
 func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act := newListed(t)
-	dailyReport := act.get("chi", "/city")
-	act.expect(dailyReport, http.StatusOK, "2 hồ sơ đang trễ", "đã quá hạn từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`, "- Mai Đức Tâm: H9.1-261102-0002", "2 đang quá hạn: mất 10,0 điểm")
+	overview := act.get("chi", "/city")
+	act.expect(overview, http.StatusOK, "quá hạn từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`)
+	act.expectNone(overview, "Võ Văn Tư")
+	dailyReport := act.get("chi", "/city?details")
+	act.expect(dailyReport, http.StatusOK, "2 hồ sơ quá hạn", "đã quá hạn từ khi ở Đất đai", "- Mai Đức Tâm: H9.1-261102-0002", "2 đang quá hạn: mất 10,0 điểm")
 	act.expectNone(dailyReport, "Võ Văn Tư", `type="file"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã quá hạn từ khi ở Đất đai", "2 việc đang chờ", "Chờ nơi khác 1")
 
@@ -86,7 +89,7 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/lists/apologies?due=2026-11-21"), http.StatusOK, "Hãy chọn một ngày làm việc")
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
-	act.expect(act.get("chi", "/city"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ đang trễ", "3 đang quá hạn: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
+	act.expect(act.get("chi", "/city?details"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ quá hạn", "3 đang quá hạn: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
@@ -234,11 +237,14 @@ func TestAListIsDroppedInTheBrowser(t *testing.T) {
 	act.check(os.WriteFile(file, []byte(mondaysList), 0o600))
 	b.Scripts(false)
 	b.Open(s.URL + "/city")
+	b.Click("Báo cáo")
+	b.Submit("Danh sách chính thức")
 	b.Click("Nạp danh sách chính thức")
 	b.Upload("Danh sách xuất từ hệ thống", file)
 	b.Submit("Đọc danh sách")
-	b.Expect("2 hồ sơ đang trễ")
+	b.Expect("2 hồ sơ quá hạn")
 	b.Inspect("lists")
+	b.Click("Báo cáo")
 	b.Submit("In phiếu xin lỗi")
 	b.Inspect("lists-apologies")
 	b.Submit("Về trang Điều hành")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -58,14 +57,14 @@ func (p *Printer) writeDistricts(v *view.City) {
 }
 
 func districtCells(n *view.DistrictCount) []string {
-	counts := []int{n.Cases, deref(n.Working), deref(n.Waiting), deref(n.Suspended), n.Overdue, n.Done, n.Refused, n.Withdrawn, n.Other}
+	counts := []int{n.Cases, deref(n.Working), deref(n.Waiting), deref(n.Suspended), n.ResultOverdue, n.Done, n.Refused, n.Withdrawn, n.Other}
 	return append([]string{n.Title}, mapSlice(counts, FormatCount)...)
 }
 
 func (p *Printer) writeResults(v *view.City) {
 	sum := v.Total()
 	p.Line("%s", p.Say("%s: %s settled, %d on time.", view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime))
-	p.Line("%s", p.Say("Now: %s overdue, %d in a loop.", p.Cases(sum.Overdue), sum.Circulating))
+	p.Line("%s", p.Say("Now: %s overdue, %d with a late step, %d in a loop.", p.Cases(sum.ResultOverdue), sum.StepLate, sum.Circulating))
 	if v.Behind > 0 {
 		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", v.Behind)))
 	}
@@ -86,11 +85,42 @@ func (p *Printer) writeResults(v *view.City) {
 		p.Line("%s", p.Say("\nTo follow up: %s.", joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title })))
 	}
 	if len(v.Praised) > 0 {
-		p.Line("%s", p.Say("\nWell done: %s.", joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) })))
+		p.Line("%s", p.Say("\nWell done: %s.", joinMapped(v.Praised, "; ", func(id string) string { return p.praise(v, id) })))
 	}
+	p.writeFamilies(v)
 	if l := v.Loop; l != nil {
 		p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
 			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("city::%d {time|times}", l.Sent), p.Say("city::%d {time|times}", l.Returned), p.Cases(l.Cases)))
+	}
+}
+
+// praise names a praised unit or district with its results.
+func (p *Printer) praise(v *view.City, id string) string {
+	title, results := v.District(id).Title, v.District(id).Punctuality
+	if len(v.Districts) == 1 {
+		title, results = v.Unit(id).Title, v.Unit(id).Punctuality
+	}
+	return p.Say("%s (%d of %d on time)", title, results.OnTime, results.Settled)
+}
+
+// writeFamilies writes the families in which something was found, and who lost the most time.
+func (p *Printer) writeFamilies(v *view.City) {
+	var rows [][]string
+	for _, f := range v.Families {
+		switch {
+		case len(f.Cases) > 0:
+			rows = append(rows, []string{f.Family.Title().In(p.Lang), p.Cases(f.Count())})
+		case len(f.Units) > 0:
+			rows = append(rows, []string{f.Family.Title().In(p.Lang), p.Say("%d {unit|units}", f.Count())})
+		}
+	}
+	if len(rows) > 0 {
+		p.Line("\n%s", p.Say("To review:"))
+		p.Table("  ", 2, rows...)
+	}
+	if len(v.Lost) > 0 {
+		describe := func(t view.TimeLost) string { return t.Title + " (" + t.Amount().In(p.Lang) + ")" }
+		p.Line("\n%s", p.Say("Most working time lost: %s.", joinMapped(v.MostLost(), "; ", describe)))
 	}
 }
 
@@ -99,12 +129,12 @@ var omitsExternal = i18n.T("External cases are not counted; see each district.")
 // sourceSheet divides the figures between own and external cases.
 func (p *Printer) sourceSheet(v *view.City) sheet {
 	sum := v.Total()
-	row := func(title string, n view.SourceCount) []any {
-		return append(punctualityRow(n.Punctuality, title), n.Overdue)
-	}
+	own := punctualityRow(sum.Own().Punctuality, p.Say("Received here"))
+	external := punctualityRow(sum.External.Punctuality, v.ListsTitle().In(p.Lang))
 	return sheet{rows: [][]any{
-		append(resultHeading(p, p.Say("Source")), p.Say("Overdue now")),
-		row(p.Say("Received here"), sum.Own()), row(v.ListsTitle().In(p.Lang), sum.External),
+		append(resultHeading(p, p.Say("Source")), p.Say("Overdue now"), p.Say("Step late")),
+		append(own, sum.ResultOverdue-sum.External.Overdue, sum.StepLate),
+		append(external, sum.External.Overdue, 0), // lists have no limits for steps
 	}}
 }
 
@@ -131,9 +161,9 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 		return sheet{name: p.Say("By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("District")),
-		p.Say("Overdue now"), p.Say("In a loop"), p.Say("Slowest unit"))
+		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Slowest unit"))
 	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
-		return append(punctualityRow(d.Punctuality, d.Title), d.Overdue, d.Circulating, d.Slowest)
+		return append(punctualityRow(d.Punctuality, d.Title), d.ResultOverdue, d.StepLate, d.Circulating, d.Slowest)
 	})
 	return sheet{name: p.Say("By district"), rows: slices.Insert(rows, 0, heading)}
 }
@@ -192,17 +222,19 @@ func (p *Printer) writeOverdue(v *view.City) {
 		return
 	}
 	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
-	p.Line("%s", p.Say("\nOverdue: %s, most overdue first (delay in working hours):",
-		p.Cases(total)))
-	rows := [][]string{{p.Say("late"), p.Say("due"), p.Say("time limit"),
-		p.Say("city::officer"), p.Say("unit"),
-		p.Say("district"), p.Say("procedure"), p.Say("duty")}}
-	for _, l := range firstN(v.Overdue, maxOverdue) {
-		holder := deref(l.Holder) // a list may name none
-		officer := cmp.Or(holder.OfficerLabel(), p.Say("not claimed"))
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), view.FormatDue(l.PassedAt, l.Zone),
-			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
-			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
+	p.Line("\n%s", p.Say("To follow up today: %s, the most urgent first:", p.Cases(total)))
+	var rows [][]string
+	for _, c := range firstN(v.Overdue, maxOverdue) {
+		standing := c.Standing(c.Calendar, v.Until)
+		holder := deref(c.Holder) // a list may name none
+		where := holder.Label()
+		if len(v.Districts) > 1 {
+			where += ", " + c.DistrictTitle
+		}
+		if c.Inherited != nil {
+			where += "; " + c.Inherited.Message
+		}
+		rows = append(rows, []string{standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32), where})
 	}
 	p.Table("  ", len(rows[0]), rows...)
 	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {

@@ -59,7 +59,7 @@ func (p *Printer) totalSheet(v *view.City) sheet {
 		s.rows[2] = []any{omitsExternal.In(p.Lang)}
 	}
 	s.bold = map[int]bool{len(s.rows): true}
-	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("city_workbook::Total")), sum.Overdue), nil,
+	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("city_workbook::Total")), sum.ResultOverdue, sum.StepLate), nil,
 		[]any{p.Say("In a loop (cases received here)"), sum.Circulating},
 		[]any{p.Say("As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
 	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
@@ -88,7 +88,8 @@ var periodicColumns = []struct {
 	{i18n.T("Late"), func(r *view.CaseRow) bool { return r.IsLate }},
 	{i18n.T("Ended otherwise"), func(r *view.CaseRow) bool { return r.IsDropped }},
 	{i18n.T("Remaining"), func(r *view.CaseRow) bool { return r.IsRemaining }},
-	{i18n.T("Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue }},
+	{i18n.T("Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue && !r.IsStepLate }},
+	{i18n.T("Step late"), func(r *view.CaseRow) bool { return r.IsStepLate }},
 }
 
 // periodicSheet counts the rows in all, by field, and by procedure.

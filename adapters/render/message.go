@@ -49,7 +49,10 @@ func (m *message) text(lang i18n.Lang) (text string) {
 		p := NewPrinter(lang)
 		p.writeDoubts(m.doubts(min(limit, maxReminderCodes)))
 		p.Line("%s", strings.Join(m.heading, "\n"))
-		titles := []string{view.Overdue: p.Say("Overdue"), view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang))}
+		titles := []string{
+			view.Overdue: p.Say("Overdue"), view.StepLate: p.Say("Step late"),
+			view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang)),
+		}
 		for urgency, title := range titles {
 			var lines []string
 			for _, l := range m.lines {
@@ -100,7 +103,8 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		}
 		return all
 	}}
-	counts := sprintf(lang, "%s late", p.Cases(sum.Overdue)) +
+	counts := sprintf(lang, "%s overdue", p.Cases(sum.ResultOverdue)) +
+		textIf(sum.StepLate > 0, sprintf(lang, ", %d with a late step", sum.StepLate)) +
 		textIf(len(v.DueToday) > 0, sprintf(lang, ", %d to finish today", len(v.DueToday))) +
 		textIf(len(v.DueNext) > 0, sprintf(lang, ", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
 	m.heading = []string{v.Districts[0].Title + ", " + view.LongDate(v.Zone.DateOf(v.Until)).In(lang), counts + "."}
@@ -108,7 +112,7 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		m.heading = append(m.heading, sprintf(lang, "This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
 	}
 	if more := sum.Overdue - len(v.Overdue); more > 0 {
-		m.heading = append(m.heading, sprintf(lang, "Only the %d longest overdue are below.", len(v.Overdue)))
+		m.heading = append(m.heading, sprintf(lang, "Only the %d most urgent are below.", len(v.Overdue)))
 	}
 	name := func(c *view.Case) string {
 		holder := deref(c.Holder)
@@ -120,7 +124,12 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
 			holder = view.Worklist{IsDoubted: true}.Name().In(lang)
 		}
-		m.add(view.Overdue, holder, c.Number, cmp.Or(deref(c.Inherited).Message, deref(c.External).Origin, view.TimeLeft(c.Calendar, c.PassedAt, v.Until).In(lang)))
+		standing := c.Standing(c.Calendar, v.Until)
+		urgency, note := view.Overdue, standing.Headline
+		if c.IsStepLate() {
+			urgency, note = view.StepLate, standing.Due
+		}
+		m.add(urgency, holder, c.Number, cmp.Or(deref(c.Inherited).Message, deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
 	}
 	for urgency, cases := range [][]view.Case{view.DueToday: v.DueToday, view.DueTomorrow: v.DueNext} {
 		for i := range cases {

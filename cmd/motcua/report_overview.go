@@ -31,6 +31,7 @@ or --circulating.`),
 				return err
 			}
 			q.Rows = format == "xlsx"
+			q.Findings = !q.Rows
 			doc, err := report.For(s.Client).Overview(ctx, q)
 			switch {
 			case err != nil:

@@ -25,6 +25,8 @@ type Sum struct {
 	Overdue map[string]int
 	// ResultOverdue counts those of them that have missed the applicant's due date.
 	ResultOverdue map[string]int
+	// Delaying has the units that are responsible for the cases of Overdue, according to [LossOf].
+	Delaying map[string]bool
 	// Procedures has the same tallies for each procedure, sorted by name.
 	Procedures []ProcedureTally
 	// Units is sorted by unit, then district.
@@ -112,8 +114,11 @@ func (s *Sum) addRow(h *History, row Row) {
 	if row.IsOverdue {
 		if s.Overdue == nil {
 			s.Overdue = map[string]int{}
+			s.Delaying = map[string]bool{}
 		}
 		s.Overdue[h.Case.Holder.Unit]++
+		unit, _ := LossOf(h)
+		s.Delaying[unit] = true
 	}
 	if !row.IsCounted() {
 		return

@@ -41,6 +41,9 @@ type OverviewQuery struct {
 	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
 	// district's log. Both apply only to the overview of a single district.
 	Urgent, Rows bool
+	// Findings adds the families of findings and the time lost. It costs a read of the journals of the period's cases
+	// that are late or have a finding and, for up to four districts, of the logs of the period's quarters.
+	Findings bool
 }
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
@@ -48,13 +51,16 @@ type OverviewQuery struct {
 // behind each figure. External cases count like the engine's own, as Result of package externallist defines, unless
 // there are more than four districts.
 //
-// The figures come from stored summaries, so their cost does not grow with the journals. Short logs are counted
+// The figures come from stored summaries, and from the rows of the cases that are late now, so their cost does not grow
+// with the history. Before a unit is praised, the findings of the period are read too. Short logs are counted
 // exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:
 //
 //   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
 //     fired yet then makes its case overdue, but does not move it.
 //   - In an overview of more than four districts, a result that is recorded for an earlier month may count for the
 //     current month until its district is counted again.
+//   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so may
+//     the other findings, and the division of the late cases into overdue and step late.
 //
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
@@ -64,13 +70,14 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 	}
 	o := overview{
 		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]describe.Result{},
-		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{}, holdsOverdue: map[string]bool{},
+		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
+		lateExternal: map[string][]lateResult{}, blamed: map[string]bool{},
 	}
 	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
 	o.doc = view.City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue, o.addDueSoon, o.addRows, o.addReadings} {
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
@@ -90,7 +97,14 @@ type overview struct {
 	settled   map[string]view.Punctuality   // the own results of all time, by district
 	external  map[string][]describe.Result  // the results of external cases, by district
 
-	holdsOverdue map[string]bool // the units that hold an overdue case
+	lateExternal map[string][]lateResult // by district
+	blamed       map[string]bool         // the units of a single district that must not be praised
+}
+
+// lateResult is an external case that was settled late.
+type lateResult struct {
+	key   view.CaseKey
+	month view.Period
 }
 
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
@@ -206,11 +220,13 @@ func (o *overview) addFigures(ctx context.Context) error {
 func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error {
 	var all []describe.ExternalCase
 	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *describe.Case, d *describe.ExternalCase) bool {
-		if x := d.Settlement(); !x.At.IsZero() {
+		x := d.Settlement()
+		if !x.At.IsZero() {
 			o.external[n.District] = append(o.external[n.District], describe.ResultOf(x))
 		}
-		if c := d.Summary(); c.Overdue && c.Holder != nil {
-			o.holdsOverdue[c.Holder.Unit] = true
+		if x.IsLate {
+			key := view.CaseKey{District: n.District, ID: d.Code(), IsExternal: true}
+			o.lateExternal[n.District] = append(o.lateExternal[n.District], lateResult{key, view.Period(x.Month)})
 		}
 		all = append(all, *d)
 		return true
@@ -224,28 +240,6 @@ func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error
 		o.doc.Systems = systems
 	}
 	return err
-}
-
-// addOverdue adds the cases that have been overdue longest, if the overview is of a single district.
-func (o *overview) addOverdue(ctx context.Context) (err error) {
-	o.doc.Overdue = []view.OverdueCase{}
-	if len(o.districts) != 1 {
-		return nil
-	}
-	query := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
-	if o.query.Urgent {
-		query.Limit = maxUrgentOverdue
-	}
-	listErr := o.Each(ctx, o.districts[0], query, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
-		if externalCase != nil {
-			o.doc.Overdue = append(o.doc.Overdue, externalCase.Overdue(o.At))
-		} else if err = o.AddJournal(ctx, own); err == nil {
-			o.doc.Overdue = append(o.doc.Overdue, own.Overdue())
-		}
-		return err == nil
-	})
-	slices.SortStableFunc(o.doc.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
-	return cmp.Or(listErr, err)
 }
 
 // addDueSoon adds the cases whose last working day before their due date is today or the next.

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/finding"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -82,6 +83,15 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 		Cases: listed(engine.Query{Own: true}), Open: listed(engine.Query{Own: true, Open: true}),
 		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
 		Done: listed(engine.Query{Outcome: "done"}), Withdrawn: listed(engine.Query{Outcome: "withdrawn"}), Other: listed(engine.Query{Outcome: "lapsed"}),
+	}
+	late, err := client.Cases(t.Context(), engine.Query{Overdue: true})
+	Must(t, err)
+	for _, c := range late.Cases {
+		if c.IsStepLate() {
+			want.StepLate++
+		} else {
+			want.ResultOverdue++
+		}
 	}
 	report, err := report.For(client).Report(t.Context(), view.ReportQuery{})
 	Must(t, err)
@@ -230,14 +240,14 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 	an := c.AsOfficer("ward", "an")
 	for period, want := range map[view.Period]string{
-		"2026-03": "[{desk Desk  {1 0}} {office Office  {1 1}}], praised [office], trend until {2026-03 {2 1}}",
-		"":        "[{office Office  {1 0}}], praised [], trend until {2026-04 {1 0}}",
-		"2026-Q1": "[{desk Desk  {1 0}} {office Office  {1 1}}], praised [office], trend until {2026-03 {2 1}}",
-		"2026":    "[{office Office  {2 1}} {desk Desk  {1 0}}], praised [office], trend until {2026-04 {1 0}}",
+		"2026-03": "[{desk Desk  {1 0}} {office Office  {1 1}}], trend until {2026-03 {2 1}}",
+		"":        "[{office Office  {1 0}}], trend until {2026-04 {1 0}}",
+		"2026-Q1": "[{desk Desk  {1 0}} {office Office  {1 1}}], trend until {2026-03 {2 1}}",
+		"2026":    "[{office Office  {2 1}} {desk Desk  {1 0}}], trend until {2026-04 {1 0}}",
 	} {
 		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		Must(t, err)
-		if got := fmt.Sprintf("%v, praised %v, trend until %v", doc.Units, doc.Praised, doc.Trend[5]); got != want {
+		if got := fmt.Sprintf("%v, trend until %v", doc.Units, doc.Trend[5]); got != want {
 			t.Errorf("%q: %s", period, got)
 		}
 	}
@@ -255,15 +265,15 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c.MustDo(ids.idle, "consult", "an", Monday.Add(2*time.Hour))
 	Must(t, c.RunOnce(t.Context()))
 	doc := overviewOf(t, c.AsOfficer("ward", "an"))
-	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 1 in a loop.") {
+	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }
 
-// journalCounter counts the journals that are read.
+// journalCounter counts the journals and the records of logs that are read.
 type journalCounter struct {
 	store.Store
-	journals int
+	journals, logRecords int
 }
 
 func (s *journalCounter) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
@@ -274,6 +284,44 @@ func (s *journalCounter) Journal(ctx context.Context, district string, id uuid.U
 func (s *journalCounter) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
 	s.journals += len(ids)
 	return s.Store.Journals(ctx, district, ids)
+}
+
+func (s *journalCounter) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for rec, err := range s.Store.Log(ctx, district, after) {
+			s.logRecords++
+			if !yield(rec, err) {
+				return
+			}
+		}
+	}
+}
+
+func TestTheFindingsOfAnOverviewDoNotReadEarlierQuarters(t *testing.T) {
+	c := overviewCity(t)
+	late := c.Open("").Case
+	var old []string
+	for range 100 {
+		old = append(old, c.Open("").Case)
+	}
+	for _, step := range [][2]string{{"pass", "an"}, {"sign", "chi"}, {"give", "an"}} {
+		for _, id := range old {
+			c.MustDo(id, step[0], step[1], Monday.AddDate(0, 0, 14))
+		}
+	}
+	c.MustDo(late, "pass", "an", Monday.AddDate(0, 0, 70))
+	Must(t, c.RunOnce(t.Context()))
+
+	counter := &journalCounter{Store: c.Store}
+	an := AnotherNode(t, counter, nil).AsOfficer("ward", "an")
+	doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Findings: true})
+	Must(t, err)
+	if n := doc.Family(finding.Delay).Count(); n != 1 || counter.journals > 5 {
+		t.Errorf("%d cases are delayed, and %d journals were read", n, counter.journals)
+	}
+	if counter.logRecords > 100 {
+		t.Errorf("%d records of the log were read", counter.logRecords)
+	}
 }
 
 // A long log is not read for its figures, even if they are behind. The overview then says so.
@@ -304,15 +352,39 @@ func TestOverviewOfALongLog(t *testing.T) {
 	}
 }
 
-func TestAUnitThatHoldsAnOverdueCaseIsNotPraised(t *testing.T) {
+func TestPraiseNeedsTenResultsAndNoBlame(t *testing.T) {
 	c := overviewCity(t)
-	quick, idle, an := c.Open("").Case, c.Open("").Case, c.AsOfficer("ward", "an")
-	c.MustDo(idle, "pass", "an", Monday.Add(time.Minute))
-	c.MustDo(quick, "pass", "an", Monday.Add(time.Minute))
-	c.MustDo(quick, "sign", "chi", Monday.Add(time.Hour))
-	before := overviewOf(t, an).Praised
+	an := c.AsOfficer("ward", "an")
+	expect := func(when string, want ...string) {
+		t.Helper()
+		doc, err := report.For(an).Report(t.Context(), view.ReportQuery{})
+		Must(t, err)
+		if got := overviewOf(t, an).Praised; !slices.Equal(got, want) || !slices.Equal(doc.Districts[0].Praised, want) {
+			t.Errorf("%s, the overview praises %q and the report %q", when, got, doc.Districts[0].Praised)
+		}
+	}
+	var ids []string
+	for range 11 {
+		id := c.Open("").Case
+		c.MustDo(id, "pass", "an", Monday)
+		ids = append(ids, id)
+	}
+	for _, id := range ids[:9] {
+		c.MustDo(id, "sign", "chi", Monday.Add(time.Hour))
+	}
+	expect("after nine results")
+	c.MustDo(ids[9], "sign", "chi", Monday.Add(time.Hour))
+	expect("after ten results", "office")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
-	if after := overviewOf(t, an).Praised; fmt.Sprint(before, after) != "[office] []" {
-		t.Errorf("praised are %v, and then %v", before, after)
+	expect("while the office holds an overdue case")
+	_, err := c.Do(t.Context(), ids[10], engine.Command{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "check it"}})
+	Must(t, err)
+	expect("after the office has sent that case back")
+
+	doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Findings: true})
+	Must(t, err)
+	// The step was due at the end of Tuesday, 3 March. Eight days of eight hours and one more hour have passed since.
+	if len(doc.Lost) != 1 || doc.Lost[0].ID != "office" || doc.Lost[0].Time != 65*time.Hour {
+		t.Errorf("the time was lost by %+v", doc.Lost)
 	}
 }

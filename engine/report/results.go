@@ -72,16 +72,6 @@ func (o *overview) addResults(ctx context.Context) error {
 			}
 		}
 	}
-	if len(o.doc.Units) > 0 && o.doc.Total().Overdue > 0 {
-		counts, err := o.countCases(ctx, o.districts, store.Grouping{Unit: true, Found: true}, o.recounted)
-		if err != nil {
-			return err
-		}
-		for _, n := range counts[o.districts[0]] {
-			o.holdsOverdue[n.Unit] = o.holdsOverdue[n.Unit] || n.Late > 0 && !n.IsConfidential()
-		}
-	}
-	describe.SingleOut(&o.doc, o.holdsOverdue)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -26,11 +27,11 @@ import (
 // survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
 // may set the owner or a callback in of; survey fills in the other fields from the query.
 func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
-	s := &describe.Survey{District: d, Query: *query, Others: map[string]*describe.District{}, Survey: of}
-	if s.Common, err = c.Registry.Indicators(d.Register, d.Calendar()); err != nil {
+	s, err := c.newSurvey(ctx, d, of)
+	if err != nil {
 		return nil, err
 	}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Registry.Node.Machines.Get(ctx, identity) }
+	s.Query = *query
 	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
 	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
 		return nil, err
@@ -53,16 +54,27 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 			return nil, tenant.Wrap(err)
 		}
 	}
+	if s.Runs, err = c.Registry.Procedures(ctx, d.Organisation()); err != nil {
+		return nil, err
+	}
+	return s, c.addSurveyedCases(ctx, s)
+}
+
+// newSurvey returns a survey of a district and its predecessors that has read no log yet.
+func (c *call) newSurvey(ctx context.Context, d *describe.District, of *finding.Survey) (*describe.Survey, error) {
+	common, err := c.Registry.Indicators(d.Register, d.Calendar())
+	if err != nil {
+		return nil, err
+	}
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Registry.Node.Machines.Get(ctx, identity) }
+	s := &describe.Survey{District: d, Others: map[string]*describe.District{}, Survey: of, Common: common}
 	for _, state := range d.Continued {
 		s.Others[state.District], err = c.District(ctx, state.District)
 		if err != nil {
 			return nil, err
 		}
 	}
-	if s.Runs, err = c.Registry.Procedures(ctx, d.Organisation()); err != nil {
-		return nil, err
-	}
-	return s, c.addSurveyedCases(ctx, s)
+	return s, nil
 }
 
 // period parses the bounds of a query in a district's time zone. The period ends no later than now.
@@ -104,11 +116,16 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 	return s.Finish()
 }
 
-// readLog visits the entries of a district's log. Every figure that is computed from journals reads them here, so this
-// is where confidential cases are left out.
+// readLog is readEntries for the whole log of a district.
 func (c *call) readLog(ctx context.Context, district string, withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
+	return c.readEntries(ctx, c.Registry.Store.Log(ctx, district, 0), withConfidential, visit)
+}
+
+// readEntries visits the entries of a log. Every figure that is computed from a log reads it here, so this is where
+// confidential cases are left out.
+func (c *call) readEntries(ctx context.Context, log iter.Seq2[store.Record, error], withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
 	omitted := map[uuid.UUID]bool{}
-	for rec, err := range c.Registry.Store.Log(ctx, district, 0) {
+	for rec, err := range log {
 		if err != nil {
 			return err
 		}

@@ -36,15 +36,15 @@ type City struct {
 	// FollowUp are the ids of the districts with the most late results and overdue cases, the worst first. They are at
 	// most five, and at most half of the districts that have cases.
 	FollowUp []string `json:"follow_up"`
-	// Praised are the ids of at most five other districts or, for a single district, of its units. Each had no late
-	// result, or a smaller share of them than all together; a district's overdue cases count as late results here, and a
-	// unit that holds one is not praised. The best comes first.
+	// Praised are the ids of at most five other districts or, for a single district, of its units, the best first. Each
+	// had at least ten results on time. A district had a smaller share of late cases than all together, or none. A unit
+	// had no late result, neither holds nor has delayed a late case, and was not found to pass the buck or to have a habit.
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
 	Loop *Loop `json:"loop"`
-	// Overdue are the ten cases of a single district that are due first among its overdue ones or, with a census, all of
-	// every district. The longest overdue comes first.
+	// Overdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
+	// applicant's due date come first. With a census it has all late cases of every district.
 	Overdue []OverdueCase `json:"overdue"`
 	// States are sorted by district, procedure and state. They are omitted without a census.
 	States []StateCount `json:"states,omitempty"`
@@ -52,6 +52,13 @@ type City struct {
 	// journals. They are omitted without a census.
 	Travelled []TravelledCase `json:"travelled,omitempty"`
 
+	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
+	// district come first.
+	ResultOverdue, StepLate []CaseKey `json:"-"`
+	// Families has the findings of each family, in the usual order. Lost has the units of a single district, or else the
+	// districts, that lost time in the period, the most first. Both are set if the query asks for findings.
+	Families []FamilyCount `json:"-"`
+	Lost     []TimeLost    `json:"-"`
 	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
 	// or on NextWorkingDay. They are set if the query asks for urgent cases.
 	DueToday, DueNext []Case        `json:"-"`
@@ -78,7 +85,8 @@ type CaseRow struct {
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
-	IsOverdue bool // now
+	IsOverdue  bool // an office is late now
+	IsStepLate bool // it is, but the applicant's due date has not passed
 }
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
@@ -100,6 +108,10 @@ type DistrictCount struct {
 	Withdrawn   int    `json:"withdrawn"`   // cases that were withdrawn
 	Other       int    `json:"other"`       // cases that lapsed, were transferred or were cancelled
 	Punctuality
+	// ResultOverdue is how many of Overdue are past the applicant's due date. Texts for people call only these overdue.
+	ResultOverdue int `json:"result_overdue"`
+	// StepLate is how many of Overdue have missed only an internal limit.
+	StepLate int `json:"step_late"`
 	// External is the part of Overdue, Settled and OnTime that comes from the lists of official systems.
 	External SourceCount `json:"external"`
 	// Slowest is the name of the unit in which most of the period's delays arose. It is omitted if
@@ -216,6 +228,8 @@ func (v City) Total() (sum DistrictCount) {
 		add(&sum.Waiting, d.Waiting)
 		add(&sum.Suspended, d.Suspended)
 		sum.Overdue += d.Overdue
+		sum.ResultOverdue += d.ResultOverdue
+		sum.StepLate += d.StepLate
 		sum.Circulating += d.Circulating
 		sum.Done += d.Done
 		sum.Refused += d.Refused
@@ -232,7 +246,8 @@ func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
 		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
 		i18n.T("Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
-		i18n.T("Late now: open cases that are past a due date now, whatever the period. Time spent waiting for the applicant does not make a case late."),
+		i18n.T("Overdue: open cases that are past the due date on the applicant's receipt now, whatever the period. Time spent waiting for the applicant does not count."),
+		i18n.T("Step late: open cases in which an office has missed an internal limit, but which are not overdue."),
 	}
 	if len(v.Systems) == 0 {
 		return all

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,7 +45,7 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 	first, last, _ := month.Dates()
 	doc, err := client.Report(t.Context(), view.ReportQuery{From: first.String(), To: last.String()})
 	must(t, err)
-	overview, err := client.Overview(t.Context(), report.OverviewQuery{Period: month, Rows: true})
+	overview, err := client.Overview(t.Context(), report.OverviewQuery{Period: month, Rows: true, Findings: true})
 	must(t, err)
 
 	d := doc.Districts[0]
@@ -56,12 +57,13 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 	if rows := balanceOf(overview.Rows); rows != b {
 		t.Errorf("%s, %s: the workbook has %+v, the report %+v", d.District, month, rows, b)
 	}
-	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.Overdue != b.overdue {
+	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.Overdue != b.overdue || n.ResultOverdue+n.StepLate != b.overdue {
 		t.Errorf("%s, %s: the overview has %+v, the report %+v", d.District, month, n, b)
 	}
 	if !slices.Equal(overview.Praised, d.Praised) {
 		t.Errorf("%s, %s: the overview praises %q, the report %q", d.District, month, overview.Praised, d.Praised)
 	}
+	checkFamilies(t, &overview, &d)
 	for _, id := range []string{"on-time", "on-time-received", "progress-766", "one-door-9"} {
 		is := func(r view.Reading) bool { return r.Indicator == id }
 		if slices.ContainsFunc(d.Readings, is) || !slices.ContainsFunc(overview.Readings, is) {
@@ -69,6 +71,38 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 		}
 	}
 	return b, d
+}
+
+// checkFamilies compares the findings of an overview, which reads only a part of the log, with those of the report.
+func checkFamilies(t *testing.T, overview *view.City, d *view.DistrictReport) {
+	var got, want []string
+	for _, f := range d.Findings {
+		want = append(want, f.Case+" "+f.Indicator)
+	}
+	for _, f := range d.Offices {
+		if finding.FamilyOf(f.Indicator) == finding.OfficeHabits {
+			want = append(want, f.Message)
+		}
+	}
+	for _, family := range overview.Families {
+		for _, c := range family.Cases {
+			for _, f := range family.Findings[c.ID] {
+				if !f.At.Before(*d.From) {
+					got = append(got, c.ID+" "+f.Indicator)
+				}
+			}
+		}
+		for _, unit := range family.Units {
+			for _, f := range unit.Findings {
+				got = append(got, f.Message)
+			}
+		}
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("%s, %s: the overview finds\n%q, the report\n%q", d.District, overview.Period, got, want)
+	}
 }
 
 // Reports, overviews, workbooks and the audit agree in a city with voids, reopenings, child cases and mergers, and each

@@ -19,8 +19,8 @@ import (
 
 // counted is what the figures of the overview must make of one case.
 type counted struct {
-	number                string
-	isExternal, isOverdue bool
+	number                            string
+	isExternal, isOverdue, isStepLate bool
 	// settled is the month of its result, or "".
 	settled view.Period
 	isLate  bool
@@ -35,7 +35,7 @@ func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) 
 		if w.answersFor(c.District).District != ward {
 			continue
 		}
-		x := counted{number: c.Number, isOverdue: c.Overdue}
+		x := counted{number: c.Number, isOverdue: c.Overdue, isStepLate: c.IsStepLate()}
 		if c.Settled != nil {
 			month := view.MonthOf(c.Zone.DateOf(*c.Settled))
 			for _, isLate := range []bool{false, true} {
@@ -72,6 +72,9 @@ func (c *counted) selects(q url.Values) bool {
 	if q.Has("own") && c.isExternal || q.Has("external") && !c.isExternal {
 		return false
 	}
+	if q.Has("overdue") != q.Has("step-late") {
+		return c.isOverdue && c.isStepLate == q.Has("step-late")
+	}
 	if !q.Has("settled") {
 		return c.isOverdue
 	}
@@ -79,8 +82,8 @@ func (c *counted) selects(q url.Values) bool {
 }
 
 var (
-	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>(?:<[^>]*>)*(\d+)`)
-	caseLink   = regexp.MustCompile(`<p class="when">[^<]*</p><p><a href="/cases/([^"]+)"`)
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>(?:\s|<span>[^<]*|<[^>]*>)*(\d+)`)
+	caseLink   = regexp.MustCompile(`<p class="row-case">\s*<a href="/cases/([^"]+)"`)
 )
 
 // checkOverview compares the overview of each ward, in the API, on its page and in its workbook, with the cases.
@@ -105,8 +108,11 @@ func checkOverview(w *world, own []view.CaseDetail) {
 		}
 		doc := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
 		sum, settled := doc.Total(), "settled="+string(doc.Period)
-		figures := map[string]string{"Settled": settled, "On time": settled + "&on-time", "Late": settled + "&late", "Overdue now": ""}
-		for source, n := range map[string]view.SourceCount{"": {Overdue: sum.Overdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
+		figures := map[string]string{"Settled": settled, "On time": settled + "&on-time", "Late": settled + "&late", "Overdue now": "overdue", "Step late": "step-late"}
+		if want := behind(""); sum.Overdue != len(want) {
+			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.Overdue, want)
+		}
+		for source, n := range map[string]view.SourceCount{"": {Overdue: sum.ResultOverdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
 			for name, got := range map[string]int{"Settled": n.Settled, "On time": n.OnTime, "Late": n.Late(), "Overdue now": n.Overdue} {
 				if want := behind(figures[name] + source); got != len(want) {
 					w.fail("the overview's figure is not a count of its cases: %q%s is %d, for %q", name, source, got, want)
@@ -118,10 +124,14 @@ func checkOverview(w *world, own []view.CaseDetail) {
 	}
 }
 
-// checkOverviewPage opens each figure of a ward's page. The figures of units and loops are compared only with their lists.
+// checkOverviewPage opens each figure of a ward's page. The figures of units, loops and families are compared only with their lists.
 func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
-	for _, link := range figureLink.FindAllStringSubmatch(w.get(cityAuditor, "/city?district="+ward).Body.String(), -1) {
+	pages := w.get(cityAuditor, "/city?district="+ward).Body.String() + w.get(cityAuditor, "/city?details&district="+ward).Body.String()
+	for _, link := range figureLink.FindAllStringSubmatch(pages, -1) {
 		query := html.UnescapeString(link[1])
+		if strings.Contains(query, "office-habits") { // it counts units
+			continue
+		}
 		var listed []string
 		for _, row := range caseLink.FindAllStringSubmatch(w.get(cityAuditor, "/cases?"+query).Body.String(), -1) {
 			number, _ := url.PathUnescape(row[1])
@@ -131,7 +141,7 @@ func checkOverviewPage(w *world, ward string, behind func(query string) []string
 			return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
 		})
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(by|circling|between)=`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(by|circling|between|family)=`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}

@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -100,21 +101,39 @@ func (s *Survey) AddPraised(doc *view.DistrictReport, external []ExternalCase) {
 		return
 	}
 	results := mapSlice(s.Sum.Results, ResultOf)
-	holdsOverdue := map[string]bool{}
-	for unit := range s.Sum.Overdue {
-		holdsOverdue[unit] = true
-	}
+	blamed := s.blamedUnits()
 	for i := range external {
 		if x := external[i].Settlement(); !x.At.IsZero() && !x.At.Before(s.From) {
 			results = append(results, ResultOf(x))
 		}
 		if c := external[i].Summary(); c.Overdue && c.Holder != nil {
-			holdsOverdue[c.Holder.Unit] = true
+			blamed[c.Holder.Unit] = true
 		}
 	}
 	units, sum := s.Units(results, "", view.MonthOf(s.Calendar().DateOf(s.To)))
-	doc.Praised = praised(unitsWithout(units, holdsOverdue), sum)
+	doc.Praised = praised(faultlessUnits(units, blamed), sum)
 	doc.PraisedTitles = mapSlice(doc.Praised, s.UnitTitle)
+}
+
+// blamedUnits returns the units that hold or have delayed a case that is late now, and those that passed the buck or
+// showed a habit in the period.
+func (s *Survey) blamedUnits() map[string]bool {
+	blamed := map[string]bool{}
+	maps.Copy(blamed, s.Sum.Delaying)
+	for unit := range s.Sum.Overdue {
+		blamed[unit] = true
+	}
+	for i := range s.Cases {
+		for _, unit := range buckPassers(&s.Cases[i].Finding) {
+			blamed[unit] = true
+		}
+	}
+	for _, f := range s.Offices {
+		if IsHabit(f) {
+			blamed[f.Unit] = true
+		}
+	}
+	return blamed
 }
 
 // FrameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
@@ -232,20 +251,23 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 // addOffices adds the findings about how offices work.
 func (s *Survey) addOffices(doc *view.DistrictReport) {
 	for i := range s.Offices {
-		f := &s.Offices[i]
-		described := s.member(f.District).finding(&finding.Finding{
-			Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
-			OtherActor: f.OtherActor,
-		}, s.indicator(f.Framework, f.Indicator), nil)
-		if f.CasesOf != "" {
-			numbers := mapSlice(f.Cites, func(c finding.Citation) string { return s.Numbers[c.Case] })
-			slices.Sort(numbers)
-			described.Message += ": " + strings.Join(numbers, ", ")
-		}
-		doc.Offices = append(doc.Offices, view.OfficeFinding{
-			Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,
-			Unit: f.Unit, Officer: f.Officer, From: f.From, To: f.To, Count: f.Count, Entries: nonNil(f.Cites), Parameters: parameterMap(f.Parameters),
-		})
+		doc.Offices = append(doc.Offices, s.officeFinding(&s.Offices[i]))
+	}
+}
+
+func (s *Survey) officeFinding(f *finding.OfficeFinding) view.OfficeFinding {
+	described := s.member(f.District).finding(&finding.Finding{
+		Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
+		OtherActor: f.OtherActor,
+	}, s.indicator(f.Framework, f.Indicator), nil)
+	if f.CasesOf != "" {
+		numbers := mapSlice(f.Cites, func(c finding.Citation) string { return s.Numbers[c.Case] })
+		slices.Sort(numbers)
+		described.Message += ": " + strings.Join(numbers, ", ")
+	}
+	return view.OfficeFinding{
+		Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,
+		Unit: f.Unit, Officer: f.Officer, From: f.From, To: f.To, Count: f.Count, Entries: nonNil(f.Cites), Parameters: parameterMap(f.Parameters),
 	}
 }
 

@@ -70,11 +70,14 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 // maxSingledOut is the most districts to follow up, and the most districts or units to praise.
 const maxSingledOut = 5
 
-// SingleOut sets whom an overview follows up and whom it praises, from its figures. holdsOverdue has the units that
-// hold an overdue case, which are not praised.
-func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
+// minPraisedResults is the fewest results on time that earn praise. Two of two prove nothing.
+const minPraisedResults = 10
+
+// SingleOut sets whom an overview follows up and whom it praises, from its figures. It praises none of the
+// blamed units, and nobody among those that lost the most time.
+func SingleOut(doc *view.City, blamed map[string]bool) {
 	doc.FollowUp = []string{}
-	candidates := unitsWithout(doc.Units, holdsOverdue)
+	candidates := faultlessUnits(doc.Units, blamed)
 	total := doc.Total()
 	all := total.Punctuality
 	if len(doc.Districts) > 1 {
@@ -89,14 +92,17 @@ func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
 			}
 		}
 	}
+	for _, lost := range doc.MostLost() {
+		delete(candidates, lost.ID)
+	}
 	doc.Praised = praised(candidates, all)
 }
 
-// unitsWithout returns the results of the units that are not excluded, by id.
-func unitsWithout(units []view.UnitCount, excluded map[string]bool) map[string]view.Punctuality {
+// faultlessUnits returns the results of the units that have no late result and are not excluded, by id.
+func faultlessUnits(units []view.UnitCount, excluded map[string]bool) map[string]view.Punctuality {
 	results := map[string]view.Punctuality{}
 	for _, u := range units {
-		if !excluded[u.Unit] {
+		if u.Late() == 0 && !excluded[u.Unit] {
 			results[u.Unit] = u.Punctuality
 		}
 	}
@@ -104,11 +110,11 @@ func unitsWithout(units []view.UnitCount, excluded map[string]bool) map[string]v
 }
 
 // praised returns the ids of the best candidates among those without a late result, or with a
-// smaller share of them than all.
+// smaller share of them than all. Each has at least minPraisedResults results on time.
 func praised(candidates map[string]view.Punctuality, all view.Punctuality) []string {
 	byLateShare := func(a, b view.Punctuality) int { return cmp.Compare(a.Late()*b.Settled, b.Late()*a.Settled) }
 	maps.DeleteFunc(candidates, func(_ string, p view.Punctuality) bool {
-		return p.OnTime == 0 || p.Late() > 0 && byLateShare(p, all) >= 0
+		return p.OnTime < minPraisedResults || p.Late() > 0 && byLateShare(p, all) >= 0
 	})
 	ids := slices.SortedFunc(maps.Keys(candidates), func(a, b string) int {
 		x, y := candidates[a], candidates[b]

@@ -1,0 +1,98 @@
+package report
+
+import (
+	"context"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// lateCase is an open case in which an office is late. Either own or external is set.
+type lateCase struct {
+	view.Case
+	own      *describe.Case
+	external *describe.ExternalCase
+}
+
+// lateKeys divides the late cases of a district into the two kinds.
+type lateKeys struct{ overdue, stepLate []view.CaseKey }
+
+// addLate tells the overdue cases from those with a late step, which summaries count together.
+func (o *overview) addLate(ctx context.Context) error {
+	o.doc.Overdue = []view.OverdueCase{}
+	for i, district := range o.districts {
+		n := &o.doc.Districts[i]
+		if n.Overdue == 0 && len(o.districts) > 1 {
+			continue
+		}
+		keys, err := readOrReuse(o, district, o.isOfManyDistricts(), func() (lateKeys, int, error) {
+			cases, err := o.lateCases(ctx, district)
+			if err == nil && len(o.districts) == 1 {
+				err = o.addMostUrgent(ctx, cases)
+			}
+			return divideLate(district, cases), len(cases), err
+		})
+		if err != nil {
+			return err
+		}
+		n.ResultOverdue = len(keys.overdue)
+		n.StepLate = len(keys.stepLate)
+		o.doc.ResultOverdue = append(o.doc.ResultOverdue, keys.overdue...)
+		o.doc.StepLate = append(o.doc.StepLate, keys.stepLate...)
+	}
+	return nil
+}
+
+// lateCases returns the late cases of a district, the most urgent first. It reads no journal.
+func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
+	var cases []*lateCase
+	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: engine.ByDue}
+	err := o.Each(ctx, district, query, func(own *describe.Case, external *describe.ExternalCase) bool {
+		if own != nil {
+			cases = append(cases, &lateCase{Case: own.Summary(), own: own})
+		} else {
+			cases = append(cases, &lateCase{Case: external.Summary(), external: external})
+		}
+		return true
+	})
+	slices.SortStableFunc(cases, func(a, b *lateCase) int { return view.CompareUrgency(&a.Case, &b.Case, o.At) })
+	return cases, err
+}
+
+func divideLate(district string, cases []*lateCase) (keys lateKeys) {
+	for _, c := range cases {
+		key := view.CaseKey{District: district, ID: c.ID, IsExternal: c.external != nil}
+		if c.IsStepLate() {
+			keys.stepLate = append(keys.stepLate, key)
+		} else {
+			keys.overdue = append(keys.overdue, key)
+		}
+	}
+	return keys
+}
+
+// addMostUrgent lists the first late cases of a single district, and notes the holders of all.
+func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
+	for _, c := range cases {
+		if c.Holder != nil {
+			o.blamed[c.Holder.Unit] = true
+		}
+	}
+	limit := maxOverdue
+	if o.query.Urgent {
+		limit = maxUrgentOverdue
+	}
+	for _, c := range cases[:min(len(cases), limit)] {
+		if c.external != nil {
+			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
+			continue
+		}
+		if err := o.AddJournal(ctx, c.own); err != nil {
+			return err
+		}
+		o.doc.Overdue = append(o.doc.Overdue, c.own.Overdue())
+	}
+	return nil
+}

@@ -1,0 +1,213 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// What an overview reads from the cases themselves is kept for a while if it was costly.
+const (
+	keptTTL = 15 * time.Minute
+	// maxFreshReads is how many rows one part of an overview may read at every call, in all its districts together.
+	maxFreshReads = 5000
+	// summaryPage is how many summaries are read at a time.
+	summaryPage = 500
+)
+
+// kept is a part of a district's overview, as of readAt. Calls share it, so it must not be changed.
+type kept[T any] struct {
+	value  T
+	period view.Period
+	readAt time.Time
+}
+
+// readOrReuse returns what read returns for a district, or what it returned recently if it had to read many rows.
+func readOrReuse[T any](o *overview, district string, mayLag bool, read func() (value T, rows int, err error)) (T, error) {
+	mayLag = mayLag && o.Registry.Present == nil
+	shared := cache.Shared[string, kept[T]](&o.Today.Registry.Node.Caches)
+	last, ok := shared.Get(district)
+	if mayLag && ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL {
+		return last.value, nil
+	}
+	value, rows, err := read()
+	if err == nil && mayLag && rows*len(o.districts) > maxFreshReads {
+		shared.Put(district, kept[T]{value, o.doc.Period, o.At})
+	}
+	return value, err
+}
+
+// isOfManyDistricts reports whether there are too many districts to read the cases of each at every call.
+func (o *overview) isOfManyDistricts() bool { return len(o.districts) > maxRecountedDistricts }
+
+// isMissing reports whether a district has failed to answer during this call.
+func (o *overview) isMissing(district string) bool {
+	return slices.ContainsFunc(o.MissingDistricts(), func(m view.MissingDistrict) bool { return m.District == district })
+}
+
+// bounds returns the first and the last instant of the period in a district.
+func (o *overview) bounds(district string) (from, to time.Time) {
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	cal := o.described[district].Calendar()
+	return cal.Midnight(first), cal.Midnight(last + 1).Add(-calendar.Tick)
+}
+
+// addFindings adds the families and the lost time, and says whom to follow up and whom to praise. Unless the query
+// asks for findings, it reads them only to confirm the praise of a unit.
+func (o *overview) addFindings(ctx context.Context) error {
+	describe.SingleOut(&o.doc, o.blamed)
+	praisesUnits := len(o.districts) == 1 && len(o.doc.Praised) > 0
+	if !o.query.Findings && !praisesUnits {
+		return nil
+	}
+	for _, family := range finding.Families() {
+		o.doc.Families = append(o.doc.Families, view.FamilyCount{Family: family, Findings: map[string][]view.Finding{}})
+	}
+	delay := o.doc.Family(finding.Delay)
+	if o.doc.IsCurrent() {
+		delay.Cases = slices.Clone(o.doc.ResultOverdue)
+	}
+	for _, district := range o.districts {
+		if o.isMissing(district) {
+			continue
+		}
+		if err := o.addReviews(ctx, district); err != nil {
+			return err
+		}
+		if err := o.addHabits(ctx, district); err != nil {
+			return err
+		}
+	}
+	delay.Cases = distinct(delay.Cases)
+	slices.SortFunc(o.doc.Lost, func(a, b view.TimeLost) int {
+		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.ID, b.ID))
+	})
+	describe.SingleOut(&o.doc, o.blamed)
+	return nil
+}
+
+// distinct removes all but the first occurrence of each case.
+func distinct(cases []view.CaseKey) []view.CaseKey {
+	seen := map[view.CaseKey]bool{}
+	return slices.DeleteFunc(cases, func(k view.CaseKey) bool {
+		wasSeen := seen[k]
+		seen[k] = true
+		return wasSeen
+	})
+}
+
+// addReviews adds the cases of a district to the families and to the lost time.
+func (o *overview) addReviews(ctx context.Context, district string) error {
+	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]describe.Review, int, error) {
+		return o.review(ctx, district)
+	})
+	if err != nil {
+		return err
+	}
+	reviews = slices.Clone(reviews)
+	first, last, _ := o.doc.Period.Dates()
+	for _, x := range o.lateExternal[district] {
+		if view.MonthOf(first) <= x.month && x.month <= view.MonthOf(last) {
+			reviews = append(reviews, describe.Review{Case: x.key, IsSettledLate: true})
+		}
+	}
+	d := o.described[district]
+	for i := range o.doc.Families {
+		d.AddToFamily(&o.doc.Families[i], reviews)
+	}
+	last = min(last, d.Calendar().DateOf(o.At))
+	o.doc.Lost = append(o.doc.Lost, d.TimeLost(reviews, last, len(o.districts) == 1)...)
+	for _, r := range reviews {
+		for _, unit := range r.Blamed {
+			o.blamed[unit] = true
+		}
+	}
+	return nil
+}
+
+// review reads the journals of those own cases of a district that may have a finding or a delay in the period. It also
+// returns how many summaries it has looked at.
+func (o *overview) review(ctx context.Context, district string) (reviews []describe.Review, rows int, err error) {
+	logs, err := o.Registry.Logs(ctx, district)
+	if err != nil {
+		return nil, 0, err
+	}
+	from, to := o.bounds(district)
+	query := engine.Query{IDs: []string{}, Own: true, Order: engine.ByDue}
+	for _, log := range logs {
+		ids, n, err := o.casesToReview(ctx, log, from, to)
+		if err != nil {
+			return nil, 0, tenant.Wrap(err)
+		}
+		query.IDs = append(query.IDs, ids...)
+		rows += n
+	}
+	listErr := o.Each(ctx, district, query, func(own *describe.Case, _ *describe.ExternalCase) bool {
+		err = o.AddJournal(ctx, own)
+		if err != nil {
+			return false
+		}
+		var r describe.Review
+		r, err = own.Review(from, to)
+		r.Case = view.CaseKey{District: district, ID: own.File.ID}
+		reviews = append(reviews, r)
+		return err == nil
+	})
+	return reviews, rows, cmp.Or(listErr, err)
+}
+
+// casesToReview returns the ids of the cases of a log that are open or were open in a period, except those whose
+// summaries show that all is well. It also returns how many summaries it has read.
+func (o *overview) casesToReview(ctx context.Context, log string, from, to time.Time) (ids []string, rows int, err error) {
+	if err := o.ProjectDistrict(ctx, log); err != nil {
+		return nil, 0, err
+	}
+	changed, err := o.Registry.Node.Unsummarised(ctx, log)
+	if err != nil {
+		return nil, 0, err
+	}
+	for _, id := range changed {
+		ids = append(ids, id.String())
+	}
+	for _, query := range []store.SummaryQuery{
+		{Status: store.Open, Order: store.ByDue},
+		{Status: store.Ended, Order: store.ByChange, Changed: store.Span{From: from}, Opened: store.Span{Until: to}},
+	} {
+		query.District = log
+		query.Limit = summaryPage
+		for {
+			page, err := o.Registry.Store.Summaries(ctx, query)
+			if err != nil {
+				return nil, 0, err
+			}
+			rows += len(page)
+			for i := range page {
+				if needsReview(&page[i], o.At) {
+					ids = append(ids, page[i].Case.String())
+				}
+			}
+			if len(page) < summaryPage {
+				break
+			}
+			query.After = new(page[len(page)-1].PageKey(query.Order))
+		}
+	}
+	return ids, rows, nil
+}
+
+// needsReview reports whether a summary shows a finding or a delay, or may be out of date.
+func needsReview(s *store.Summary, now time.Time) bool {
+	past := store.Span{Until: now}
+	hasFindings := s.Found != "" && s.Found != store.ChildMark
+	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
+}
