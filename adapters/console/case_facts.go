@@ -44,13 +44,7 @@ func (req *request) holderFact(c *view.CaseDetail) caseFact {
 			fact.Note = view.Capitalise(req.say("not claimed"))
 		}
 	}
-	switch {
-	case c.Inherited == nil:
-	case c.Inherited.Unit == holder.Unit: // the unit's name alone would not clear the officer
-		fact.Note = joinNotes(fact.Note, view.Capitalise(c.Inherited.Message))
-	default:
-		fact.Note = joinNotes(fact.Note, req.say("The delay arose at %s", c.Inherited.UnitTitle))
-	}
+	fact.Note = joinNotes(fact.Note, req.describeCause(&c.Case))
 	return fact
 }
 
@@ -153,10 +147,10 @@ func hasPausedClock(c *view.CaseDetail) bool {
 	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused })
 }
 
-// joinNotes puts two notes on one line. The first may be empty.
+// joinNotes puts two notes on one line. Either may be empty.
 func joinNotes(first, second string) string {
-	if first == "" {
-		return second
+	if first == "" || second == "" {
+		return first + second
 	}
 	return first + " · " + second
 }

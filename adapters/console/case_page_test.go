@@ -18,7 +18,7 @@ func (r response) section(id string) response {
 
 // The step is due on Wednesday 18 November, and the result on Monday 23 November.
 func TestTheCasePageTellsALateStepFromAnOverdueCase(t *testing.T) {
-	p := newFixture(t)
+	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign]", "starts: [examine]", 1))
 	address := "/cases/" + p.fileCase("Trần Thị Nở")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
@@ -34,6 +34,7 @@ func TestTheCasePageTellsALateStepFromAnOverdueCase(t *testing.T) {
 
 func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
+		"starts: [sign]", "starts: [examine]",
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
 		"      ask: {", "      sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}\n      ask: {",
 	).Replace(permit))

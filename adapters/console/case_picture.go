@@ -16,11 +16,16 @@ type picture struct {
 
 // newPicture draws a case for wide screens and for phones. It returns nil if there is nothing to draw.
 func (req *request) newPicture(c *view.CaseDetail) *picture {
+	return req.drawPicture(c, caseURL(c.Number)+"?entry=")
+}
+
+// drawPicture is newPicture with bars that link to entryURL and the number of their entry. If entryURL is "", they are no links.
+func (req *request) drawPicture(c *view.CaseDetail, entryURL string) *picture {
 	t := c.Timeline
+	t.EntryURL = entryURL
 	if len(t.Segments) == 0 {
 		return nil
 	}
-	t.EntryURL = caseURL(c.Number) + "?entry="
 	return &picture{
 		Heading: t.Heading,
 		Facts:   render.TimelineFacts(&t, c.Calendar, req.lang),

@@ -79,12 +79,7 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 		row.Tags = append(row.Tags, rowTag{req.say("row::Sent back %d {time|times}", n), "warning"})
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
-	if c.Inherited != nil {
-		row.Cause = req.say("Time lost at %s", c.Inherited.UnitTitle)
-		if c.Inherited.Unit == deref(c.Holder).Unit {
-			row.Cause = req.say("Time lost earlier, at %s", c.Inherited.UnitTitle)
-		}
-	}
+	row.Cause = req.describeCause(&c.Case)
 	if external := c.External; external != nil {
 		row.System = external.System
 		row.SystemURL = req.Systems[external.System]
@@ -119,4 +114,15 @@ func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
 		return unit, ""
 	}
 	return unit, req.say("row::not claimed")
+}
+
+// describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it returns "".
+func (req *request) describeCause(c *view.Case) string {
+	switch {
+	case c.Inherited == nil:
+		return ""
+	case c.Inherited.Unit == deref(c.Holder).Unit:
+		return req.say("Time lost earlier, at %s", c.Inherited.UnitTitle)
+	}
+	return req.say("Time lost at %s", c.Inherited.UnitTitle)
 }

@@ -328,7 +328,7 @@ func (t *trialRun) addCase(p *trialPage) error {
 	for i := range p.Documents {
 		p.Documents[i].Files = nil
 	}
-	p.Picture = t.newPicture(&t.current)
+	p.Picture = t.drawPicture(&t.current, "")
 	options, err := t.optionsOf(t.user.Officer)
 	for i := range options {
 		if option := &options[i]; option.Possible {

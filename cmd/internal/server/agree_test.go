@@ -332,6 +332,9 @@ func (w *town) compare(t *rapid.T) {
 			}
 			continue
 		}
+		if route.page == path { // older reasons are only in the full journal
+			page.Body.Write(w.send(reader, path+"?journal", nil).Body.Bytes())
+		}
 		onPage, inAPI := matches(secretPattern, page), matches(secretPattern, api)
 		if page.Code != api.Code || !slices.Equal(onPage, inAPI) {
 			t.Fatalf("%s, %s: the page gives %d with %v, the API %d with %v", reader, route.page, page.Code, onPage, api.Code, inAPI)

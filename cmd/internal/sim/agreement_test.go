@@ -63,7 +63,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 	for _, got := range w.looks[w.index] {
 		for _, marker := range valuesIn(got.body) {
 			c := w.cases[w.step().get("case")]
-			if !slices.Contains(readable, marker) && (c == nil || got.address != "/cases/"+c.ID || !slices.Contains(undoneValues(w, by, c), marker)) {
+			if !slices.Contains(readable, marker) && (c == nil || strings.TrimSuffix(got.address, "?journal") != "/cases/"+c.ID || !slices.Contains(undoneValues(w, by, c), marker)) {
 				w.fail("%s is shown %s at %s, but by no case", by, marker, got.address)
 			}
 		}
@@ -73,6 +73,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	address := "/cases/" + c.ID
 	page, api := w.get(by, address), w.get(by, "/api/v1"+address)
+	page.Body.WriteString(w.get(by, address+"?journal").Body.String())
 	onPage, inAPI := valuesIn(page.Body.String()), append(valuesIn(api.Body.String()), undoneValues(w, by, c)...)
 	if page.Code != api.Code || slices.ContainsFunc(onPage, func(marker string) bool { return !slices.Contains(inAPI, marker) }) {
 		w.fail("%s gets %d with %v on the page, but %d with %v from the API", by, page.Code, onPage, api.Code, inAPI)
