@@ -338,6 +338,9 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
 	row := b.newCaseRow(c)
 	row.Move = b.followUpMove(c)
+	if row.Move != nil && row.System != "" { // the button takes the place in which a row names its system
+		row.Tags = append(row.Tags, rowTag{Text: row.System})
+	}
 	for _, p := range c.Prompts {
 		if p.Kind == casefile.Reminded {
 			row.Remark = view.Capitalise(p.Message)
