@@ -165,6 +165,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 		return err
 	}
 	doc.Calendar = item.own.Calendar()
+	doc.Queue = item.own.Queue()
 	if doc.Overdue {
 		if doc.Inherited, err = l.inherited(ctx, item.own); err != nil {
 			return err

@@ -138,6 +138,7 @@ func (c *call) districtResponse(ctx context.Context, name string) (doc view.Dist
 	var bound []string
 	for i, m := range runs {
 		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > ReachNothing && c.checkOpening(m) == nil && opens(d.Organisation(), m, c.client.who.Officer)
+		doc.Procedures[i].IsForPublic = m.IsReceivedAnywhere()
 		for _, units := range doc.Procedures[i].Roles {
 			bound = append(bound, units...)
 		}

@@ -60,7 +60,13 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		if !c.who.isOutsider() {
 			doc.Doubt = d.Doubt()
 		}
-	} else if o.Received != "" && doc.Options[0].Possible {
+	} else if o.Received == "" {
+		opening, err := r.prepare(d.File, d.Machine, d.Calendar())
+		if err != nil {
+			return doc, tenant.Wrap(err)
+		}
+		doc.ResultDue = d.ForeseeDue(*opening, node.AfterLastRecord(d.Register, r.now))
+	} else if doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err
 		}

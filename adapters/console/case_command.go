@@ -33,6 +33,11 @@ func (req *request) postCommand() error {
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
+	if !form.Has("despite") {
+		if err := req.checkSupplement(ref, cmd); err != nil {
+			return req.renderRefusal(ref, err)
+		}
+	}
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
 	}
@@ -49,6 +54,9 @@ func (req *request) postCommand() error {
 	err = req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil)
 	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
 		return err
+	}
+	if tab, ok := strings.CutPrefix(form.Get("from"), fromCounter); ok {
+		return req.redirect(counterURLAfter(&result, tab))
 	}
 	to := caseURL(result.Number)
 	if form.Get("from") == "desk" {
@@ -88,6 +96,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		refusal = &refused.Detail
 	}
 	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
+	form.IsIncomplete = errors.Is(cause, errIncomplete)
 	form.receivedFor = receivedFor(&c.Case)
 	if option := findOption(c.Next, form.Event); option != nil {
 		m := newMoveButton(&c.Case, option)
@@ -104,6 +113,9 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		form = nil
 	}
 	_, status := web.Classify(cause)
+	if strings.HasPrefix(posted.Get("from"), fromCounter) {
+		return req.renderCounterRefusal(status, notice, ref, form)
+	}
 	switch posted.Get("from") {
 	case "desk":
 		return req.renderDesk(status, notice, form)
@@ -225,6 +237,9 @@ func (req *request) postDraft(ref, event string) error {
 	}
 	if req.r.PostFormValue("from") == "desk" {
 		return req.redirect("/?" + url.Values{"case": {number}, "do": {event}}.Encode() + "#" + number)
+	}
+	if tab, ok := strings.CutPrefix(req.r.PostFormValue("from"), fromCounter); ok {
+		return req.redirect(counterFormURL(number, event, tab))
 	}
 	return req.redirect(formURL(number, event))
 }

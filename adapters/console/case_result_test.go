@@ -349,6 +349,12 @@ func (c *counter) desk(officer string) {
 	c.Open(c.site)
 }
 
+// results opens the results that wait at the counter, a few minutes later.
+func (c *counter) results() {
+	c.desk("em")
+	c.Open(c.site + "/reception?tab=results")
+}
+
 // receive fills in the reception with pairs of labels and values, and ticks that each paper was received.
 func (c *counter) receive(procedure string, answers ...string) {
 	c.user = "em"
@@ -374,17 +380,19 @@ func TestCasesEndAtTheCounter(t *testing.T) {
 func (c *counter) certifyACopy() {
 	c.receive("certified-copy", "Họ tên người yêu cầu", "Nguyễn Thị Hường", "Số bản sao", "2")
 	c.Submit("Trình ký")
-	for _, step := range [][2]string{{"anh", "Ký chứng thực"}, {"kim", "Đã đóng dấu"}, {"em", "Trả kết quả"}} {
+	for _, step := range [][2]string{{"anh", "Ký chứng thực"}, {"kim", "Đã đóng dấu"}} {
 		c.desk(step[0])
 		c.Submit(step[1])
 	}
+	c.results()
+	c.Submit("Trả kết quả")
 	c.Submit("Hoàn tác trả kết quả")
 	c.Type("Lý do", "Bấm nhầm dòng")
 	c.Submit("Gửi để xác nhận")
 	c.desk("diep")
 	c.Submit("Xem đề nghị")
 	c.Submit("Xác nhận")
-	c.desk("em")
+	c.results()
 	c.Submit("Nguyễn Thị Hường")
 	c.Inspect("hand-over")
 	c.Click("Kèm tệp, ghi thêm")
@@ -407,8 +415,8 @@ func (c *counter) refuseAPermit() {
 	c.Submit("Ký văn bản từ chối")
 	c.desk("kim")
 	c.Submit("Đã đóng dấu văn bản từ chối")
-	c.desk("em")
-	c.Expect("gọi điện, trả kết quả", "Văn bản từ chối có từ", "Trả văn bản từ chối")
+	c.results()
+	c.Expect("Chờ trả kết quả", "Văn bản từ chối có từ", "Trả văn bản từ chối")
 }
 
 func (c *counter) registerABirth() {
@@ -428,13 +436,13 @@ func (c *counter) registerABirth() {
 	c.Inspect("desk")
 	c.Submit("Ghi nhận kết quả")
 	c.Submit("Ghi nhận kết quả")
-	c.desk("em")
-	c.Expect("0912 345 678 Trần Thị Nở")
+	c.results()
+	c.Expect("0912 345 678", "Trần Thị Nở")
 }
 
 func TestTheReceptionFoldsOptionalQuestions(t *testing.T) {
 	act := newEmptyWard(t)
-	usual, folded, _ := strings.Cut(act.get("em", "/reception?procedure=birth-bundle").text, `<details class="more"><summary>Trường hợp đặc biệt`)
+	usual, folded, _ := strings.Cut(act.get("em", "/reception?procedure=birth-bundle").text, `<summary>Trường hợp đặc biệt`)
 	if !strings.Contains(usual, `name="value.wants_identity_card" value="false"`) || strings.Contains(usual, "value.online") || !strings.Contains(folded, "value.must_verify") {
 		t.Errorf("the form shows:\n%s\nand folds:\n%s", usual, folded)
 	}

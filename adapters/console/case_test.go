@@ -238,7 +238,7 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 
 // Applicants who must bring a paper or collect a result are listed with their telephone numbers,
 // and a call is recorded with one click.
-func TestDeskListsWhomToCall(t *testing.T) {
+func TestCounterListsWhomToCall(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer("needs: [owner],", "needs: [owner], issues: receipt,", "Sign, to: done}", "Sign, to: collect}", "stops: [done]", "stops: [collect]",
 		"  done: {", `  collect:
     owner: desk
@@ -256,8 +256,9 @@ func TestDeskListsWhomToCall(t *testing.T) {
 	ready := p.fileCase("Bùi Thị Nga")
 	p.move(ready, "an", "submit")
 	p.move(ready, "chi", "sign")
-	desk := p.get("an", "/")
-	p.expect(desk, http.StatusOK, `<a href="tel:0900000417"><b>0900 000 417</b>`, "Còn thiếu: Bản vẽ", "Kết quả có từ 16/11, chưa đến nhận", "không có số",
+	p.expect(p.get("an", "/reception"), http.StatusOK, "Kết quả có từ 16/11, chưa đến nhận")
+	desk := p.get("an", "/reception?tab=supplements")
+	p.expect(desk, http.StatusOK, `<a href="tel:0900000417">0900 000 417`, "Còn thiếu: Bản vẽ",
 		`name="value.reason" value="Đã gọi cho người nộp"`)
 	desk = p.press("an", desk, lacking.Number, "note", url.Values{"value.reason": {"Đã gọi cho người nộp"}})
 	p.expect(desk, http.StatusOK, "16/11, Nguyễn Văn An: Đã gọi cho người nộp")

@@ -28,11 +28,16 @@ document.addEventListener("keydown", (e) => {
   e.preventDefault();
   act();
 });
-document.querySelector(":is(form.do, .kind[open], .paper) :is(input:not([type=hidden]), textarea, select), .do .act")?.focus();
+document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden]), textarea, select), .do .act")?.focus();
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
   button.focus();
+  // A receipt prints itself, unless the user has come back to it. Enter then calls the next person.
+  if (button.dataset.print === "now" && performance.getEntriesByType("navigation")[0]?.type === "navigate") {
+    document.querySelector("[data-next]")?.focus();
+    addEventListener("load", () => print());
+  }
 }
 
 // The bar under the work list offers what all selected cases allow. Without this, the confirmation page does.
@@ -132,6 +137,35 @@ const refresh = async (address, request) => {
   }
   return page;
 };
+
+// The due date at the counter follows the form. Without this, a button updates it.
+const opening = document.querySelector("form.opening");
+opening?.addEventListener("change", async () => {
+  const body = new URLSearchParams([...new FormData(opening)].filter(([, value]) => !(value instanceof File)));
+  body.set("reload", "1");
+  const updated = refresh(opening.action, { method: "POST", body }), request = pending;
+  if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // it may be wrong now
+});
+
+// The tabs of the counter change in place, so that a half-filled form stays. Without this, they are links.
+const queue = document.getElementById("queue");
+queue?.addEventListener("click", async (e) => {
+  const link = e.target.closest("[data-queue]");
+  if (!link || e.ctrlKey || e.metaKey || e.shiftKey) return;
+  e.preventDefault();
+  const text = await fetch(link.href).then((response) => response.text()).catch(() => "");
+  const fresh = new DOMParser().parseFromString(text, "text/html").getElementById(queue.id);
+  if (!fresh) return location.assign(link.href);
+  queue.replaceChildren(...fresh.childNodes);
+  queue.querySelector("[aria-current]")?.focus();
+});
+
+// The link that attaches files shows their names. Without this, the browser's own control does.
+for (const label of document.querySelectorAll(".attach")) {
+  const words = label.querySelector("span"), prompt = words.textContent;
+  label.classList.add("scripted");
+  label.addEventListener("change", (e) => (words.textContent = [...e.target.files].map((f) => f.name).join(", ") || prompt));
+}
 
 // Lint while the user types, and move the cursor to a fault on a click. Without this, a
 // button runs the linter, and the line numbers show the place.

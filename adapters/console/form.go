@@ -23,7 +23,7 @@ type moveButton struct {
 	For          string
 	Answer       int64  // the entry that the move reviews, or 0
 	Reason       string // is sent with a move that has no form, or begins the text of an explanation
-	From         string // the page that it is on: "desk", "correct", or "" for the case page
+	From         string // the page that it is on: "desk", "correct", [fromCounter] with a tab, or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move
@@ -48,7 +48,7 @@ func isHoldersMove(c *view.Case, option *view.Option) bool {
 // needsInput reports whether a move cannot be made by its button alone.
 func needsInput(option *view.Option) bool {
 	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool {
-		return f.Need != casefile.Optional && (f.Kind != casefile.ReasonField || option.Reason == "")
+		return f.IsAwaited || f.Need != casefile.Optional && (f.Kind != casefile.ReasonField || option.Reason == "")
 	})
 }
 
@@ -68,7 +68,23 @@ type moveForm struct {
 	Preview    *view.Preview // what declining a correction would do
 	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
 	MayRepeat bool
+	// IsIncomplete is set if a supplement was sent without an awaited document, so the user may say that they mean it.
+	IsIncomplete bool
+	resultDue    *time.Time // of an opening; see [view.Options]
 }
+
+// Awaited returns the fields of the documents that the applicant was asked for.
+func (f *moveForm) Awaited() []formField {
+	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsAwaited })
+}
+
+// Extras returns the fields that a supplement can do without, and that are still empty. They are folded away.
+func (f *moveForm) Extras() []formField {
+	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsExtra() })
+}
+
+// IsAtCounter reports whether the form is shown at the counter.
+func (f *moveForm) IsAtCounter() bool { return strings.HasPrefix(f.From, fromCounter) }
 
 // formField is one input of a form. Name determines the part of the command that it
 // fills.
@@ -84,12 +100,19 @@ type formField struct {
 	Min, Max    string
 	OnPaper     string // for a file: the name of its check box "received on paper", or ""
 	IsOnPaper   bool
+	IsAwaited   bool // for a file: the applicant was asked for it
+	HasFocus    bool
 	KeptName    string        // for a file: the name of the check boxes of Kept
 	Kept        []view.Choice // for a file: the ids and names of those that were sent before
 }
 
 // Has reports whether a choice is selected.
 func (f *formField) Has(value string) bool { return slices.Contains(f.Given, value) }
+
+// IsExtra reports whether the field is optional and empty.
+func (f *formField) IsExtra() bool {
+	return f.Optional && !f.IsOnPaper && len(f.Kept) == 0 && strings.Join(f.Given, "") == ""
+}
 
 // Prefixes of field names, which say where in the command a value goes.
 const (
@@ -113,6 +136,7 @@ func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Value
 	doc, err := req.client.Options(req.ctx(), ref, o)
 	if option := findOption(doc.Options, f.Event); option != nil {
 		f.version = doc.Version
+		f.resultDue = doc.ResultDue
 		req.addFields(f, option, given)
 	}
 	return err
@@ -203,6 +227,8 @@ func (req *request) newField(f *view.FormField) formField {
 		field.Name = documentPrefix + f.Name
 		field.Input = "file"
 		field.OnPaper = onPaperPrefix + f.Name
+		field.IsAwaited = f.IsAwaited
+		field.Optional = field.Optional && !f.IsAwaited
 		if field.Optional && (f.Name == procedure.Draft || f.Name == procedure.Signed) { // the office writes these, and receives nothing
 			field.OnPaper = ""
 		}

@@ -71,6 +71,7 @@ func newEmptyWard(t testing.TB) *fixture {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
+		Attachments: &memory.Attachments{},
 	})
 	p := &fixture{Engine: eng, t: t}
 	p.check(err)

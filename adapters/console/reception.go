@@ -17,45 +17,59 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// receptionPage opens a case on a single screen, designed for a long queue: the last
-// procedure used is preselected, another is found by typing part of its title, and the
-// receipt follows immediately.
-type receptionPage struct {
-	layout
-	Notice           *banner
-	Districts        []view.Choice // the user's own, then the others for which they receive; nil if there are none
-	Elsewhere        view.Choice   // the competent district, unless that is the user's own
-	Procedures       []view.Choice
-	Input            string        // what the user typed to find a procedure
-	Matches          []view.Choice // the procedures that match Input
-	Chosen           view.Choice
-	IsNotInForce     bool // the district does not run the chosen procedure now, so the time of receipt comes first
-	Form             *moveForm
-	IssuesReceipt    bool // the receipt follows immediately if nothing is missing
-	MayCheckLater    bool // the receipt is issued by a move of its own, which may wait
+// reception is the part of the counter that opens a case: the choice of a procedure, and then its form.
+type reception struct {
+	Districts    []view.Choice // the user's own, then the others for which they receive; nil if there are none
+	Elsewhere    view.Choice   // the competent district, unless that is the user's own
+	Procedures   []view.Choice
+	Matches      []view.Choice // the procedures that match what the user typed
+	Chosen       view.Choice
+	IsNotInForce bool // the district does not run the chosen procedure now, so the time of receipt comes first
+
+	Form *moveForm
+	// These are the fields of Form in the order of the page: what is typed, what is chosen, what is handed in, and the
+	// optional questions that are folded away.
+	Inputs, Questions, Documents, Circumstances []formField
+
+	Due              string // the date that the receipt will show, or "" if it is not known
+	IssuesReceipt    bool   // the receipt follows immediately if nothing is missing
+	MayCheckLater    bool   // the receipt is issued by a move of its own, which may wait
 	Fee              string
-	Received, Reason string // when the dossier was taken on paper, and why it is entered only now
+	Received, Reason string // when the case was received on paper, and why it is entered only now
 	HasReason        bool   // the opening asks for a reason itself
 	CommandID        string // makes a double submission open only one case
+}
+
+// ProcedureURL returns the address of the form of a procedure or, for "", of the list of procedures.
+func (p *reception) ProcedureURL(name string) string {
+	params := url.Values{"procedure": {name}}
+	if p.Elsewhere.Value != "" {
+		params.Set("district", p.Elsewhere.Value)
+	}
+	return buildURL("/reception", params)
+}
+
+// IsUnusual reports whether the user has filled in something that is folded away at first.
+func (p *reception) IsUnusual() bool {
+	return p.Received != "" || slices.ContainsFunc(p.Circumstances, func(f formField) bool { return f.Has("true") })
 }
 
 // procedureCookie remembers the last procedure used.
 const procedureCookie = "procedure"
 
-func (req *request) showReception() error {
-	req.receiveFor(req.r.FormValue("district"))
-	return req.renderReception(http.StatusOK, nil, nil)
-}
-
-// receiveFor makes the rest of the request about the competent district, if the user has chosen another than their own.
-func (req *request) receiveFor(district string) {
-	if req.isElsewhere(district) {
-		req.client = req.client.Within(district)
+// competent returns the request as it concerns the district that will decide the new case.
+func (req *request) competent() *request {
+	district := req.r.FormValue("district")
+	if !req.isElsewhere(district) {
+		return req
 	}
+	elsewhere := *req
+	elsewhere.client = req.client.Within(district)
+	return &elsewhere
 }
 
 // addDistricts adds the districts among which the user chooses the competent one.
-func (req *request) addDistricts(p *receptionPage) error {
+func (req *request) addDistricts(p *reception) error {
 	if req.home.Province != "" && req.canReceive() {
 		own, err := req.client.Within(req.home.District).Districts(req.ctx())
 		if err != nil {
@@ -77,77 +91,146 @@ func (req *request) addDistricts(p *receptionPage) error {
 }
 
 // addProcedures adds the procedures that the user can receive or, for another district, those that it runs.
-func (req *request) addProcedures(p *receptionPage) error {
+func (req *request) addProcedures(p *reception) error {
 	if p.Elsewhere.Value == "" {
 		for _, r := range req.home.Procedures {
 			if r.MayOpen {
 				p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
 			}
 		}
-		return nil
-	}
-	all, err := req.client.Procedures(req.ctx())
-	for _, v := range all.Procedures {
-		if len(v.Districts) > 0 {
-			p.Procedures = append(p.Procedures, view.Choice{Value: v.Procedure, Title: v.Title})
+	} else {
+		all, err := req.competent().client.Procedures(req.ctx())
+		if err != nil {
+			return err
 		}
-	}
-	return err
-}
-
-func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
-	p := receptionPage{layout: req.newLayout(req.say("Reception"), "/reception"), Notice: notice}
-	if err := req.addDistricts(&p); err != nil {
-		return err
-	}
-	if err := req.addProcedures(&p); err != nil {
-		return err
+		for _, v := range all.Procedures {
+			if len(v.Districts) > 0 {
+				p.Procedures = append(p.Procedures, view.Choice{Value: v.Procedure, Title: v.Title})
+			}
+		}
 	}
 	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
-	if p.choose(req.r.FormValue("procedure"), p.Procedures); len(p.Matches) == 0 && p.Input != "" && p.Elsewhere.Value == "" {
-		others, err := req.proceduresNotInForce()
-		if err != nil {
-			return err
-		}
-		p.choose(p.Input, others)
-		p.IsNotInForce = p.Chosen.Value != ""
-	}
-	if c, err := req.r.Cookie(procedureCookie); err == nil && !req.r.Form.Has("procedure") {
-		p.choose(c.Value, p.Procedures)
-	}
-	if p.Chosen.Value == "" || p.IsNotInForce && open == nil {
-		return req.render(status, "reception.html", p)
-	}
-	var err error
-	if p.Form = open; open == nil {
-		p.Form, err = req.openingForm(p.Chosen.Value, nil)
-		if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
-			_, p.Notice = req.rejection(err)
-			p.Form, p.Chosen, p.Matches = nil, view.Choice{}, p.Procedures
-			return req.render(status, "reception.html", p)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	doc, err := req.client.Procedure(req.ctx(), p.Chosen.Value, p.Form.version)
+	return nil
+}
+
+// renderReception shows the counter with the form of an opening that was posted. open may be nil.
+func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
+	p, err := req.newCounterPage(notice)
 	if err != nil {
 		return err
 	}
-	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); notice == nil && !warning.IsZero() {
+	if err := req.chooseProcedure(p, req.r.FormValue("procedure")); err != nil {
+		return err
+	}
+	if err := req.addOpening(p, open); err != nil {
+		return err
+	}
+	return req.render(status, "counter.html", p)
+}
+
+// chooseProcedure finds what the user typed among the procedures that they receive, or else among those not in force.
+func (req *request) chooseProcedure(p *counterPage, input string) error {
+	p.choose(input, p.Procedures)
+	if len(p.Matches) > 0 || input == "" || p.Elsewhere.Value != "" {
+		return nil
+	}
+	others, err := req.proceduresNotInForce()
+	p.choose(input, others)
+	p.IsNotInForce = p.Chosen.Value != ""
+	return err
+}
+
+// addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one.
+func (req *request) addOpening(p *counterPage, form *moveForm) (err error) {
+	if p.Chosen.Value == "" || p.IsNotInForce && form == nil {
+		return nil
+	}
+	if form == nil {
+		form, err = req.emptyOpeningForm(p.Chosen.Value)
+	}
+	if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
+		_, p.Notice = req.rejection(err)
+		p.choose("", p.Procedures)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	doc, err := req.competent().client.Procedure(req.ctx(), p.Chosen.Value, form.version)
+	if err != nil {
+		return err
+	}
+	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); p.Notice == nil && !warning.IsZero() {
 		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
+	}
+	if !doc.Machine.IsReceivedAnywhere() {
+		p.Districts = nil
+	}
+	if form.resultDue != nil {
+		p.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
 	}
 	p.Fee = deref(doc.Fee).In(req.lang)
 	p.IssuesReceipt = doc.ReceiptEvent() != ""
 	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
-	if p.CommandID, err = req.engine.NewID(req.ctx()); err != nil {
-		return err
-	}
-	req.explainContact(p.Form)
 	p.Received = req.r.PostFormValue("received")
 	p.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
-	p.HasReason = slices.ContainsFunc(p.Form.Fields, func(f formField) bool { return f.Name == valuePrefix+engine.Reason })
-	return req.render(status, "reception.html", p)
+	req.competent().explainContact(form)
+	p.arrange(form)
+	if !p.IsReady && len(p.Inputs) > 0 {
+		p.Inputs[0].HasFocus = true
+	}
+	p.CommandID, err = req.engine.NewID(req.ctx())
+	return err
+}
+
+// arrange sorts the fields of a form into the parts of the page. In each, the required fields come first.
+func (p *reception) arrange(form *moveForm) {
+	p.Form = form
+	slices.SortStableFunc(form.Fields, func(a, b formField) int { return btoi(a.Optional) - btoi(b.Optional) })
+	for _, f := range form.Fields {
+		switch {
+		case f.Input == "file":
+			p.Documents = append(p.Documents, f)
+		case f.IsYesOrNo && f.Optional:
+			p.Circumstances = append(p.Circumstances, f)
+		case len(f.Choices) > 0:
+			for i := range f.Choices {
+				f.Choices[i].Title = view.Capitalise(f.Choices[i].Title)
+			}
+			p.Questions = append(p.Questions, f)
+		default:
+			p.Inputs = append(p.Inputs, f)
+		}
+		p.HasReason = p.HasReason || f.Name == valuePrefix+engine.Reason
+	}
+}
+
+// emptyOpeningForm returns the form that opens a case, with its defaults: the result is collected at the counter, and
+// a box that is not ticked means "no". The due date may depend on them.
+func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
+	form, err := req.openingForm(name, nil)
+	if err != nil {
+		return nil, err
+	}
+	const atDesk = "desk"
+	defaults := url.Values{}
+	for _, f := range form.Fields {
+		switch {
+		case f.IsYesOrNo && !f.Optional:
+			defaults.Set(f.Name, "false")
+		case f.Name == valuePrefix+procedure.ResultBy && slices.ContainsFunc(f.Choices, func(c view.Choice) bool { return c.Value == atDesk }):
+			defaults.Set(f.Name, atDesk)
+		}
+	}
+	filled, err := req.openingForm(name, defaults)
+	if err != nil {
+		return nil, err
+	}
+	for i := range form.Fields { // not those of filled, which lacks the fields that another answer would need
+		form.Fields[i].Given = defaults[form.Fields[i].Name]
+	}
+	form.resultDue = filled.resultDue
+	return form, nil
 }
 
 // proceduresNotInForce returns the published procedures that the user's district does not run now.
@@ -178,7 +261,7 @@ func (req *request) explainContact(form *moveForm) {
 // form lacks are dropped.
 func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
-	err := req.loadForm(form, "", name, given)
+	err := req.competent().loadForm(form, "", name, given)
 	kept := maps.Clone(given)
 	maps.DeleteFunc(kept, func(key string, _ []string) bool {
 		isValue := strings.HasPrefix(key, valuePrefix) || strings.HasPrefix(key, numberPrefix)
@@ -193,9 +276,9 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 
 // choose selects a procedure by its name, its title, or a part of the title that is
 // unique.
-func (p *receptionPage) choose(input string, among []view.Choice) {
+func (p *reception) choose(input string, among []view.Choice) {
 	folded := i18n.Fold(input)
-	p.Input, p.Matches = input, nil
+	p.Matches = nil
 	for _, c := range among {
 		if c.Value == input || i18n.Fold(c.Title) == folded {
 			p.Matches = []view.Choice{c}
@@ -218,7 +301,7 @@ func (req *request) postReception() error {
 		return err
 	}
 	form := req.r.PostForm
-	req.receiveFor(form.Get("district"))
+	competent := req.competent()
 	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
 	readFields(&o.Command, form)
 	readDocuments(&o.Command, form)
@@ -239,12 +322,12 @@ func (req *request) postReception() error {
 	}
 	if form.Get("despite") == "" {
 		// An opening that cannot be examined fails below, with its reason.
-		if numbers, err := req.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
+		if numbers, err := competent.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
 			return req.renderDuplicate(o.Procedure, numbers)
 		}
 	}
-	opened, err := req.client.OpenCase(req.ctx(), o)
-	if isRefusal(err) {
+	opened, err := competent.client.OpenCase(req.ctx(), o)
+	if isRefusal(err) || competent != req && errors.Is(err, engine.ErrNotFound) {
 		return req.renderRefusedOpening(o.Procedure, err)
 	}
 	if err != nil {
@@ -253,7 +336,7 @@ func (req *request) postReception() error {
 	setCookie(req.w, procedureCookie, o.Procedure, "/reception", aboutTwelveDays)
 	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
-		if hasReceipt, err = req.issueReceipt(opened.Entry.Opening); err != nil {
+		if hasReceipt, err = competent.issueReceipt(opened.Entry.Opening); err != nil {
 			return err
 		}
 	}
@@ -280,6 +363,10 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 // renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
 func (req *request) renderRefusedOpening(name string, cause error) error {
 	form, err := req.openingForm(name, req.r.PostForm)
+	if err != nil && req.isElsewhere(req.r.FormValue("district")) { // the other district has no such form, so keep the input in ours
+		req.r.Form.Del("district")
+		form, err = req.openingForm(name, req.r.PostForm)
+	}
 	if err != nil {
 		return err
 	}

@@ -20,12 +20,12 @@ var (
 	// routesForTakenIn show the cases that the desk took in for another district.
 	routesForTakenIn = []string{
 		"GET /cases/{case}", "POST /cases/{case}", "GET /cases/{case}/{slip}", "GET /cases/{case}/correct", "POST /cases/{case}/correct",
-		"GET /{$}", "GET /cases", "POST /many",
+		"GET /{$}", "GET /cases", "POST /many", "GET /reception", "POST /reception",
 	}
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
-		"GET /reassign", "POST /reassign", "GET /reception", "POST /reception", "GET /resume/{token}", "GET /find", "GET /register",
+		"GET /reassign", "POST /reassign", "GET /resume/{token}", "GET /find", "GET /register",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
@@ -194,11 +194,12 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act := newReceivingWards(t)
 	act.takeIn("an", "Đỗ Minh") // of which no warning may tell
 	page := act.get("near:binh", "/reception")
-	act.expect(page, http.StatusOK, `<a href="/reception?district=xa-a&procedure=`, "Xã xa-a")
+	act.expect(page, http.StatusOK, "Nơi giải quyết", `<option value="xa-a">Xã xa-a`)
+	act.expect(act.get("near:binh", "/reception?procedure="), http.StatusOK, `<a href="/reception?district=xa-a&procedure=`)
 	if strings.Contains(page.text, "Xã far") {
 		t.Error("the desk is offered a ward of another province")
 	}
-	act.expect(act.get("near:binh", "/reception?district=xa-a&procedure=permit"), http.StatusOK, `name="district" value="xa-a"`, `name="value.owner"`)
+	act.expect(act.get("near:binh", "/reception?district=xa-a&procedure=permit"), http.StatusOK, `<option value="xa-a" selected>`, `name="value.owner"`)
 	act.expect(act.get("far:binh", "/reception?district=xa-a&procedure=permit"), http.StatusForbidden)
 
 	const number = "xa-a-261116-0002"
@@ -213,7 +214,10 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	}
 
 	act.move(number, "an", "ask")
-	act.expect(act.get("near:an", "/"), http.StatusOK, number, "Đỗ Minh", "(Xã xa-a)")
+	act.expect(act.get("near:an", "/reception"), http.StatusOK, number, "Đỗ Minh", "(Xã xa-a)")
+	for _, query := range []string{"q=" + number, "do=bring&case=" + number} {
+		act.expect(act.get("near:an", "/reception?"+query), http.StatusOK, `name="paper.drawing"`)
+	}
 	form := act.get("near:an", "/cases/"+number+"?do=bring")
 	act.expect(act.press("near:an", form, number, "bring", url.Values{"paper.drawing": {"on"}}), http.StatusOK, "Nguyễn Văn An (Xã near)", "Đã ghi")
 	act.move(number, "an", "submit")

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -62,6 +63,8 @@ type server struct {
 	Config
 	engine *engine.Engine
 	held   *heldForms
+	// intakes maps a district and an officer to the [intake] that was last counted for them.
+	intakes sync.Map
 }
 
 // New returns the console's handler, which is safe for concurrent use. It must be served
@@ -85,11 +88,11 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
 	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
 	mux.HandleFunc("GET /trust/motcua.crt", s.handlePublic((*request).downloadRoot)) // trust.go
-	mux.Handle("GET /{$}", s.handle((*request).showDesk))                            // desk.go
+	mux.Handle("GET /{$}", s.handle((*request).showHome))                            // counter.go, desk.go
 	mux.Handle("POST /many", s.handle((*request).postBulk))                          // desk_bulk.go
 	mux.Handle("GET /reassign", s.handle((*request).reassign))                       // reassign.go
 	mux.Handle("POST /reassign", s.handle((*request).reassign))                      // reassign.go
-	mux.Handle("GET /reception", s.handle((*request).showReception))                 // reception.go
+	mux.Handle("GET /reception", s.handle((*request).showCounter))                   // counter.go
 	mux.Handle("POST /reception", s.handle((*request).postReception))                // reception.go
 	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))               // resume.go
 	mux.Handle("GET /find", s.handle((*request).redirectSearch))                     // case_list.go

@@ -23,6 +23,8 @@ type slipPage struct {
 	CaseURL string // "" for the register
 	// Next is the move that the user can make at once, from the receipt.
 	Next *moveButton
+	// CorrectURL is set on a receipt, where a mistake is often noticed first, if the user can correct the case.
+	CorrectURL string
 	// Letters and QRCode let the applicant look the case up at Site.
 	Letters, Site string
 	QRCode        template.HTML
@@ -74,9 +76,12 @@ func (req *request) showSlip() error {
 		if err != nil {
 			return err
 		}
+		if deref(findOption(c.Next, engine.Correct)).Possible {
+			p.CorrectURL = correctURL(c.Number, "")
+		}
 		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {
 			p.Next = new(newMoveButton(&c.Case, option))
-			p.Next.From = "desk"
+			p.Next.From = fromCounter
 		}
 	}
 	return req.render(http.StatusOK, "slip.html", p)

@@ -131,7 +131,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 			s.showPasswordChange(w, r, err)
 			return
 		}
-		http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
+		http.Redirect(w, r, s.landingURL(""), http.StatusSeeOther)
 		return
 	}
 	if err := s.acceptInvitation(w, r, invitation); err != nil {
@@ -139,7 +139,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.clearCookie(w, r, s.cookieName(r)+seedCookieSuffix)
-	http.Redirect(w, r, cmp.Or(localURL(r.PostForm.Get("next")), s.homeURL()), http.StatusSeeOther)
+	http.Redirect(w, r, s.landingURL(localURL(r.PostForm.Get("next"))), http.StatusSeeOther)
 }
 
 // acceptInvitation sets the posted password, and signs the invited officer in.

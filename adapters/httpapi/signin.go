@@ -75,12 +75,16 @@ type unitChoice struct {
 // persona is an officer whom a demo visitor can play.
 type persona struct{ ID, Name string }
 
-// homeURL returns the default target of the redirect after signing in.
-func (s *server) homeURL() string {
-	if s.Pages != nil {
-		return "/"
+// landingURL returns the target of the redirect after signing in. next is the page that the user asked for, or "".
+// Unless they asked for a particular page, the console chooses their home page.
+func (s *server) landingURL(next string) string {
+	switch {
+	case s.Pages == nil:
+		return cmp.Or(next, "/sign-in")
+	case next == "", next == "/":
+		return "/?" + web.SignedInParameter
 	}
-	return "/sign-in"
+	return next
 }
 
 // mountSignIn registers the sign-in and password pages.
@@ -131,7 +135,7 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
-	http.Redirect(w, r, cmp.Or(next, s.homeURL()), http.StatusSeeOther)
+	http.Redirect(w, r, s.landingURL(next), http.StatusSeeOther)
 }
 
 func (s *server) signOut(w http.ResponseWriter, r *http.Request) {

@@ -135,7 +135,7 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
-	http.Redirect(w, r, cmp.Or(next, s.homeURL()), http.StatusSeeOther)
+	http.Redirect(w, r, s.landingURL(next), http.StatusSeeOther)
 }
 
 // signInByCallback starts a session for the officer whom the identity provider names. It returns the page to show next,

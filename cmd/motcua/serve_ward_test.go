@@ -112,7 +112,7 @@ func (w *wardStory) writeOwnProcedure() {
 	b.Click("Đúng: Lãnh đạo UBND")
 	b.Submit("Công bố và áp dụng")
 	b.Expect("Đã ghi cho 1 địa phương")
-	w.desk.Open(w.started["https_url"] + "/reception")
+	w.desk.Open(w.started["https_url"] + "/reception?procedure=")
 	w.desk.Submit("Xác nhận chỗ ở")
 	w.desk.Type("Họ tên người nộp", "Trần Thị Nở")
 	w.desk.Submit("Tiếp nhận, in")
@@ -157,6 +157,8 @@ func (w *wardStory) colleagueLeaves() {
 	w.desk.Open(w.started["https_url"])
 	w.desk.Expect("Tên đăng nhập")
 	w.acceptInvitation("mydt")
+	w.desk.Expect("Quầy một cửa")
+	w.desk.Submit("Việc của tôi")
 	w.desk.Expect("Trần Thị Nở")
 }
 

@@ -279,6 +279,9 @@ func (m *Move) triggeredBy(kinds ...TriggerKind) bool {
 	return m.After != nil && slices.Contains(kinds, m.After.Kind)
 }
 
+// IssuesReceipt reports whether the move or one of its branches issues a receipt.
+func (m *Move) IssuesReceipt() bool { return m.canIssue(Receipt) }
+
 // canIssue reports whether the move or one of its branches issues doc.
 func (m *Move) canIssue(doc IssuedDocument) bool {
 	return slices.Contains(m.Issues, doc) ||

@@ -128,6 +128,8 @@ type DistrictProcedure struct {
 	Unverified []string `json:"unverified"` // the points of its legal basis that no lawyer has confirmed
 	// MayOpen reports that the caller has a role that opens cases of it.
 	MayOpen bool `json:"-"`
+	// IsForPublic reports that its cases are applications from the public, and neither internal tasks nor confidential.
+	IsForPublic bool `json:"-"`
 }
 
 // Allowances are the time limits of a procedure that a district has tightened, by the name of

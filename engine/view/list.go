@@ -17,6 +17,16 @@ type Cases struct {
 	IsWorklist bool `json:"-"` // the page lists one officer's work
 }
 
+// Queue names the cases that wait for the same kind of work at the counter.
+type Queue string
+
+// The queues of the counter.
+const (
+	QueueApplications Queue = "applications" // filed online or left for a later check, and not accepted yet
+	QueueResults      Queue = "results"      // the applicant can collect the result or the refusal
+	QueueSupplements  Queue = "supplements"  // the case continues once the applicant has brought or done something
+)
+
 // ListedCase is a case in a list.
 type ListedCase struct {
 	Case
@@ -44,6 +54,8 @@ type ListedCase struct {
 	Lacks  []string `json:"-"`
 	// FollowUp are the unanswered findings that go to the caller, loops first, if the query selects cases by them.
 	FollowUp []Finding `json:"-"`
+	// Queue is what the case waits for at the counter, or "".
+	Queue Queue `json:"-"`
 	// Phone is how to reach the applicant. It is set like Applicant.
 	Phone string `json:"-"`
 	// Calendar is the district's.

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"time"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 )
@@ -69,6 +71,8 @@ type FormField struct {
 	Min      *string  `json:"min"`                 // the least date, time or amount allowed, written like the value, or null
 	Max      *string  `json:"max"`                 // the greatest date, time or amount allowed, written like the value, or null
 	MaxBytes int      `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
+	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
+	IsAwaited bool `json:"-"`
 }
 
 // Choice is a possible value of a field.
@@ -88,6 +92,9 @@ type Options struct {
 	Case string `json:"-"`
 	// Version is the version of the procedure that the case has, or would get.
 	Version int `json:"-"`
+	// ResultDue is the due date that the receipt of an opening would show if the case were accepted now. It is nil if there
+	// is none, if it depends on a value that is not filled in yet, or if the case was received earlier.
+	ResultDue *time.Time `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`
 	// Zone is the district's local time, in which the text shows times.

@@ -225,16 +225,12 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 // ReceiptEvent returns the event that issues the receipt of a new case: procedure.OpenEvent, or
 // else a move of its first state, or else "".
 func (p *Procedure) ReceiptEvent() string {
-	issues := func(mv *procedure.Move) bool {
-		return slices.Contains(mv.Issues, procedure.Receipt) ||
-			slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
-	}
-	if issues(p.Machine.Open) {
+	if p.Machine.Open.IssuesReceipt() {
 		return procedure.OpenEvent
 	}
 	for _, b := range p.Machine.Open.Branches {
 		if s := p.Machine.State(b.To); s != nil {
-			if i := slices.IndexFunc(s.Moves, issues); i >= 0 {
+			if i := slices.IndexFunc(s.Moves, (*procedure.Move).IssuesReceipt); i >= 0 {
 				return s.Moves[i].Event
 			}
 		}

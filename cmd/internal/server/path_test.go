@@ -127,7 +127,7 @@ func TestAServerUnderAPath(t *testing.T) {
 	must(t, err)
 	send(invitation.Address, "")
 	_, secret, _ := strings.Cut(invitation.Address, "?")
-	wantLocation(send(site+"/password", secret+"&password=quite+a+long+sentence"), "/")
+	wantLocation(send(site+"/password", secret+"&password=quite+a+long+sentence"), "/?signed-in")
 	wantLocation(send(site+"/sign-in", "login=an&password=quite+a+long+sentence&next=/../city"), "/city")
 
 	w := send(site+"/api/v1/cases", `{"procedure": "permit", "unit": "land", "values": {"owner": "A", "floors": "2"}}`)

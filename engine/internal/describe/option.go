@@ -93,6 +93,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 	doc := view.FormField{
 		Name: f.Name, Title: f.Title.In(c.Lang), Kind: f.Kind, Type: orNull(string(f.Type)), Need: f.Need, Given: f.Filled,
 		Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
+		IsAwaited: f.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, f.Name),
 	}
 	if _, isItem := casefile.ItemTitle(f.Name); isItem {
 		doc.Title = c.DocumentTitle(f.Name)
