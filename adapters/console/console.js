@@ -198,3 +198,14 @@ addEventListener("submit", (e) => {
   setTimeout(() => (stays ? (dirty = false) : enable(e.target, false))); // a download has saved the edits
 });
 addEventListener("pageshow", () => document.querySelectorAll("form").forEach((f) => enable(f, true)));
+
+// An open menu closes on a click elsewhere, and on Escape.
+document.addEventListener("click", (e) => {
+  for (const menu of document.querySelectorAll(".menu[open]")) menu.open = menu.contains(e.target);
+});
+document.addEventListener("keydown", (e) => {
+  const menu = document.querySelector(".menu[open]");
+  if (e.key !== "Escape" || !menu) return;
+  menu.open = false;
+  menu.querySelector("summary").focus();
+});

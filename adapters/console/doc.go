@@ -15,5 +15,6 @@
 // A page has a Go file and a template of the same name. Its handler is a method of
 // request that fills a page model (a struct whose name ends in Page) and renders it.
 // Templates refer to the fields of these models by name, so the compiler does not check
-// them.
+// them. All pages share one style sheet: a base that the sign-in uses too, followed by the files
+// of the folder style.
 package console

@@ -97,6 +97,7 @@ func (w *wardStory) reachItFromAnotherDesk() {
 	w.desk = browsertest.StartTrusting(w.T, root)
 	w.desk.Scripts(false)
 	w.acceptInvitation("halt")
+	w.desk.Click("Lê Thu Hà")
 	w.desk.Submit("Hướng dẫn")
 	w.desk.Inspect("guide")
 }
@@ -238,6 +239,7 @@ func (w *wardStory) acceptInvitation(login string) {
 }
 
 func (w *wardStory) signIn(login string) {
+	w.desk.Click(w.desk.Eval(`document.querySelector(".top summary").innerText`))
 	w.desk.Submit("Đăng xuất")
 	w.desk.Type("Tên đăng nhập", login)
 	w.desk.Type("Mật khẩu", wardPassword)
