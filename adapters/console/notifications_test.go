@@ -83,7 +83,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Inspect("lookup-sent")
 
 	b.Open(s.URL + "/")
-	b.Click("Nguyễn Văn An")
+	b.Click("Lê Thị Bình")
 	b.Submit("Thông báo")
 	b.Click("Mỗi sáng, các hồ sơ tôi phải xử lý")
 	b.Type("Ngôn ngữ của thông báo", "English")

@@ -154,7 +154,7 @@ func TestADecisionIsOneAct(t *testing.T) {
 	b.Open(s.URL + "/editor?lang=en&from=" + first)
 	b.Expect("draft of version 3", "Nothing has changed yet")
 	b.Type("Time, step 3", "4 days")
-	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .late") ? done() : setTimeout(look, 20); look() })`)
+	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .danger") ? done() : setTimeout(look, 20); look() })`)
 	b.Expect("6 steps with a sum of 7 ngày làm việc, more than", "Compared with version 1")
 	b.Submit("How many recent cases")
 	b.Expect("0 of 1 case would have been late")
