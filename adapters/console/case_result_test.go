@@ -59,6 +59,8 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	act.check(err)
 	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Documents: map[string]string{"draft": file.ID}})
 	act.check(err)
+	confirmation := func() response { return act.post("chi", "/many", url.Values{"case": {act.selected(number)}}) }
+	act.expect(confirmation(), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`, `value="sign"`)
 	act.expect(act.get("chi", "/"), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`)
 	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, "<h2>Kết quả</h2>", "<dt>Dự thảo")
 	act.move(number, "chi", "send_back")
@@ -66,6 +68,7 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	desk := act.get("chi", "/")
 	act.expect(desk, http.StatusOK, "Lê Thị Bình: trình từ chối. “Gần trường học”")
 	act.expectNone(desk, "Đọc dự thảo")
+	act.expectNone(confirmation(), `value="sign`, `value="refuse`) // a refusal is signed on its own
 }
 
 // The head reads both drafts before confirming, and each entry keeps its own file until the document is erased.

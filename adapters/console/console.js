@@ -14,7 +14,9 @@ for (const button of document.querySelectorAll("[data-copy]")) {
 document.addEventListener("keydown", (e) => {
   if (e.target.matches("input, textarea, select") || e.ctrlKey || e.metaKey || e.altKey) return;
   const rows = [...document.querySelectorAll(".work li[id]")];
-  const row = document.activeElement.closest(".work li[id]") ?? document.querySelector(".work li:target"), at = rows.indexOf(row);
+  const row = document.activeElement.closest(".work li[id]"), at = rows.indexOf(row);
+  const startsSearch = e.target === document.body && document.querySelector("main.desk") && /^[\p{L}\d]$/u.test(e.key);
+  if (startsSearch) return document.querySelector("[type=search]").focus(); // which then receives the character
   const keys = {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
     ArrowUp: () => rows[Math.max(at - 1, 0)]?.focus(),
@@ -55,7 +57,8 @@ const updateBar = () => {
 
   for (const button of bar.querySelectorAll("[data-offer]")) {
     button.hidden = !isCommon(button.value);
-    button.textContent = offers[0]?.[button.value] || button.textContent;
+    const title = offers[0]?.[button.value];
+    if (title) button.textContent = `${title} (${offers.length})`;
   }
   const assign = bar.querySelector("[data-assign]");
   if (assign) {

@@ -70,7 +70,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	r.Checkbox = newRowCheckbox(c, isSelected)
 	r.Draft = b.draftLinks(c)
 	b.addMove(&r, c)
-	if claim := findOption(c.Next, engine.Claim); claim != nil && claim.Possible {
+	if claim := findOption(c.Next, engine.Claim); deref(claim).Possible && *c.Why != view.WhyHeld {
 		r.Second = b.deskButton(c, claim)
 	}
 	return r
@@ -95,8 +95,10 @@ func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	switch option := usualOption(c); {
 	case c.Confirms: // the case page has the reason and the preview
 		r.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
-	case isQuestioned || needsOnlyAnswer(c):
-		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#signs"}
+	case isQuestioned:
+		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#question"}
+	case needsOnlyAnswer(c):
+		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
 	case option != nil:
 		if r.Move = b.deskButton(c, option); r.Move.FormURL == "" && len(option.Fields) > 0 {
 			r.ExtrasURL = b.formURL(c, option)

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -137,8 +136,8 @@ func TestTenCasesAreSignedInThreeActions(t *testing.T) {
 		hasScripts          bool
 		all, onward, commit string
 	}{
-		{"vi", true, "Chọn tất cả", "Ký", "Ký"},
-		{"en", true, "Select all", "Sign", "Sign"},
+		{"vi", true, "Chọn tất cả", "Ký (10)", "Ký"},
+		{"en", true, "Select all", "Sign (10)", "Sign"},
 		{"en", false, "Select all", "Continue", "Sign"},
 	} {
 		name := fmt.Sprint(x.lang, "-", x.hasScripts)
@@ -151,21 +150,29 @@ func TestTenCasesAreSignedInThreeActions(t *testing.T) {
 			b.TabTo(x.all)
 			b.Press("Space")
 			b.Inspect("work-" + name)
-			pressInBar(b, x.onward)
+			b.TabTo(x.onward)
+			b.Press("Enter")
 			b.Expect("Owner 1 ", "Owner 10")
 			b.Inspect("work-confirm-" + name)
 			act.expectSigned(0)
-			pressInBar(b, x.commit)
+			b.TabTo(x.commit)
+			b.Press("Enter")
 			act.expectSigned(10)
 		})
 	}
 }
 
-// pressInBar presses a button under the list by keyboard. The rows may have buttons of the same name.
-func pressInBar(b *browsertest.Browser, name string) {
-	b.Eval(`[...document.querySelectorAll(".cases :is(a, button)")].pop().focus()`)
-	b.TabTo(name)
-	b.Press("Enter")
+func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {
+	act := newFixture(t)
+	numbers := act.fileForSignature(2)
+	act.move(numbers[0], "chi", "claim")
+	act.load(strings.Replace(wardFile, "officers: {chi:", "officers: {dao: [signer], chi:", 1) +
+		`leave: [{officer: chi, from: "2026-11-17", to: "2026-11-20", substitute: dao}]`)
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	all := act.selected(numbers[0]) + " chi," + act.selected(numbers[1])
+	act.expect(act.get("dao", "/"), http.StatusOK, `name="all" value="`+all+`"`)
+	act.expect(act.post("dao", "/many", url.Values{"all": {all}, "do": {"sign"}, "confirmed": {"1"}}), http.StatusSeeOther)
+	act.expectSigned(2)
 }
 
 func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
@@ -181,12 +188,38 @@ func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
 	b, address := act.browse(new("binh"))
 	b.Open(address + "/?lang=en")
 	b.Click("Select 261116-0001")
-	b.Expect("Selected cases: 1 Sign Claim Clear the selection")
+	b.Expect("Selected cases: 1 Sign (1) Claim (1) Clear the selection")
 	b.Click("Select 261116-0002")
 	b.Expect("Selected cases: 2 These cases have no action in common. Clear the selection")
 	b.Click("Clear the selection")
 	if strings.Contains(b.Text(), "Selected cases") {
 		t.Error("the bar stays without a selection")
+	}
+}
+
+// The one action is Enter. Namesakes need no further click, because each row has the holder and the due date.
+func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
+	act := newFixtureWith(t, tenDayPermit)
+	act.move(act.fileCase("Ngô Thu"), "binh", "claim")
+	act.move(act.fileCase("Ngô Nam"), "an", "submit")
+	b, address := act.browse(new("an"))
+	for lang, want := range map[string][]string{
+		"vi": {"Lê Thị Bình Một cửa", "Lãnh đạo chưa ai nhận", "Hạn trả 01/12"},
+		"en": {"Lê Thị Bình Desk", "Leaders not claimed", "Result due 01/12"},
+	} {
+		search := func(text string) {
+			b.Open(address + "/?lang=" + lang)
+			b.Press(text)
+			b.Press("Enter")
+		}
+		search("ngo thu")
+		b.Expect("Ngô Thu", "Lê Thị Bình")
+		if got := b.Eval("location.pathname"); got != "/cases/xa-a-261116-0001" {
+			t.Errorf("a single match leads to %s", got)
+		}
+		search("ngo")
+		b.Expect(want...)
+		b.Inspect("search-" + lang)
 	}
 }
 
