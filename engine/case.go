@@ -132,8 +132,38 @@ func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, cont
 	return name, contact, nil
 }
 
+// askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is in
+// another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
+func (c *call) askingOffice(ctx context.Context, d *describe.Case) (string, error) {
+	parent := d.File.Parent
+	switch {
+	case parent.Case == "":
+		return "", nil
+	case !c.answers(ctx, parent.District):
+		return c.registry.LastTitle(parent.District).In(d.Lang), nil
+	case parent.District != d.File.District:
+		return c.registry.DistrictTitle(ctx, parent.District).In(d.Lang), nil
+	}
+	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(parent.District, parent.Case))
+	if err != nil && !errors.Is(err, store.ErrCorrupt) {
+		return "", tenant.Wrap(err)
+	}
+	for i := range entries {
+		for _, request := range entries[i].ChildRequests {
+			if request.ID == d.File.ID {
+				return d.UnitTitle(entries[i].Holder.Unit), nil
+			}
+		}
+	}
+	return "", nil
+}
+
 // addChildren adds the child cases, and says which relatives the caller may see.
 func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) (err error) {
+	doc.AskingOffice, err = c.askingOffice(ctx, d)
+	if err != nil {
+		return err
+	}
 	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
 		if doc.IsParentVisible, err = c.isVisible(ctx, d, node.CaseKey(parent.District, parent.Case)); err != nil {
 			return err

@@ -185,6 +185,10 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if err := l.AddJournal(ctx, item.own); err != nil {
 		return err
 	}
+	doc.AskingOffice, err = l.askingOffice(ctx, item.own)
+	if err != nil {
+		return err
+	}
 	doc.Latest = item.own.Latest()
 	doc.Lacks = item.own.Progress().Lacks
 	doc.Ending = item.own.Ending()

@@ -66,7 +66,7 @@ func (req *request) showSample() error {
 	if err != nil {
 		return err
 	}
-	page := req.newListPage(district, &found)
+	page := req.newListPage(&found)
 	page.layout = req.newLayout(req.say("A sample of cases"), "/audit")
 	page.Heading = found.Sample.Message().In(req.lang)
 	return req.render(http.StatusOK, "case_list.html", page)

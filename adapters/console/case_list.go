@@ -42,7 +42,7 @@ func (req *request) search() error {
 		}
 		// Pages begin with the latest openings, so that the first one has the open cases.
 		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
-		page = req.newListPage(district, &found)
+		page = req.newListPage(&found)
 		if len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
 			return req.redirect(page.Rows[0].URL)
 		}
@@ -87,7 +87,7 @@ func (req *request) showCaseList() error {
 	if district != "" && district != req.home.District {
 		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
-	page := req.newListPage(district, &found)
+	page := req.newListPage(&found)
 	page.layout = req.newLayout(heading, "/city")
 	page.Heading = heading
 	if page.Total = max(total, len(page.Rows)); found.Next == nil && !params.Has("after") {
@@ -148,7 +148,7 @@ func (req *request) showCasesOf(officer string) error {
 	if err != nil {
 		return err
 	}
-	page := req.newListPage(req.home.District, &found)
+	page := req.newListPage(&found)
 	page.Heading = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer))
 	page.Total = len(page.Rows)
 	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
@@ -163,7 +163,7 @@ func (req *request) showFollowUps() error {
 	if err != nil {
 		return err
 	}
-	page := req.newListPage(req.home.District, &found)
+	page := req.newListPage(&found)
 	for i := range page.Rows {
 		row := &page.Rows[i]
 		row.Findings = found.Cases[i].FollowUp
@@ -185,7 +185,7 @@ func (req *request) listCases(district string, q engine.Query) (view.Cases, erro
 }
 
 // newListPage returns the rows of what listCases found, and the link to the next page.
-func (req *request) newListPage(district string, found *view.Cases) (page listPage) {
+func (req *request) newListPage(found *view.Cases) (page listPage) {
 	for i := range found.Cases {
 		page.Rows = append(page.Rows, req.newCaseRow(&found.Cases[i]))
 	}

@@ -75,6 +75,9 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	if c.Settled != nil && c.ResultDue == nil {
 		row.Due = req.say("Settled on %s", cal.Zone().Format(*c.Settled, "{date}"))
 	}
+	if c.AskingOffice != "" {
+		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", c.AskingOffice)})
+	}
 	if n := deref(c.Latest.Handover).Return; n > 0 {
 		row.Tags = append(row.Tags, rowTag{req.say("row::Sent back %d {time|times}", n), "warning"})
 	}

@@ -58,7 +58,7 @@ func (req *request) showCountedCases() error {
 	if end < len(keys) {
 		found.Next = new(strconv.Itoa(end))
 	}
-	page := req.newListPage(district, &found)
+	page := req.newListPage(&found)
 	page.layout = req.newLayout(heading, "/city")
 	page.Heading = heading
 	page.Total = len(keys)

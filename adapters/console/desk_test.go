@@ -66,7 +66,7 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 	act.move(number, "an", "claim")
-	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
+	for _, address := range []string{"/", "/city", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
 		act.expect(row, http.StatusOK, `class="warning">Chậm bước 6 ngày`, "Hạn trả 01/12")
 		act.expectNone(row, "Quá hạn", "danger")
@@ -110,6 +110,28 @@ func TestTheWorkListHasTabsAndPages(t *testing.T) {
 	for _, address := range []string{"/?from=20", "/?from=999", "/?do=send_back&case=" + numbers[21]} {
 		act.expectRows(act.get("chi", address), numbers[21])
 	}
+}
+
+func TestARequestIsARowWithTheAskingOfficeAndItsOwnDueDate(t *testing.T) {
+	act := newFixtureWith(t, strings.NewReplacer(
+		"      measure:", "      consult: {title: Hỏi | Consult, to: consulting}\n      measure:",
+		"  supplement:\n", `  consulting:
+    owner: desk
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 4 working days
+    opens: {leaders: {at: signer, within: 3 working days}}
+    moves:
+      answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
+  supplement:
+`).Replace(tenDayPermit))
+	number := act.fileCase("Lý Thu")
+	act.move(number, "an", "consult")
+	act.check(act.RunOnce(t.Context()))
+	act.expect(act.get("chi", "/"), http.StatusOK, "1 việc đang chờ", ">Một cửa hỏi</span>", "Hạn trả 19/11")
+	waiting := act.get("an", "/?tab=waiting")
+	act.expect(waiting, http.StatusOK, "Chờ nơi khác 1")
+	act.expectRows(waiting, number)
 }
 
 func TestACaseThatChangedIsNotSignedWithTheRest(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -40,7 +42,8 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 		}
 		return all
 	}
-	var source string
+	claim := casefile.BuiltinTitle(engine.Claim) // the engine names this button
+	source := `"` + claim.VI + `" "` + claim.EN + `" `
 	for _, literal := range stringLiteral.FindAllString(read("*.go")+read("*.html"), -1) {
 		message, _ := strconv.Unquote(literal) // "" for what only looks like a literal
 		text := i18n.T(i18n.Msg(message))
