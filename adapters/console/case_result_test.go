@@ -68,7 +68,8 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	desk := act.get("chi", "/")
 	act.expect(desk, http.StatusOK, "Lê Thị Bình: trình từ chối. “Gần trường học”")
 	act.expectNone(desk, "Đọc dự thảo")
-	act.expectNone(confirmation(), `value="sign`, `value="refuse`) // a refusal is signed on its own
+	act.expect(confirmation(), http.StatusOK, `value="sign_refusal"`, "“Gần trường học”")
+	act.expectNone(confirmation(), `value="sign"`, "Đọc dự thảo")
 }
 
 // The head reads both drafts before confirming, and each entry keeps its own file until the document is erased.

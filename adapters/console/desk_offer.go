@@ -34,8 +34,8 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 	return offer, principal
 }
 
-// isBulkEvent reports whether an option can be sent to several cases as it is. A refusal, and any other ending without a
-// result, must be considered case by case.
+// isBulkEvent reports whether an option can be sent to several cases as it is. A move that carries the case's own
+// reason cannot, and an ending without a result must be considered case by case.
 func isBulkEvent(c *view.Case, option *view.Option) bool {
 	if needsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
 		return false
