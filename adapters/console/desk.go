@@ -13,7 +13,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -168,7 +167,6 @@ func (req *request) sortWork(work []view.ListedCase) map[string][]*view.ListedCa
 
 // tabOf returns the tab that lists a case of the user's work, or "" if the counter lists it.
 func (req *request) tabOf(c *view.ListedCase) string {
-	awaitsApplicant := !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant)
 	switch why := *c.Why; {
 	case c.Confirms:
 		return toDoTab
@@ -176,7 +174,7 @@ func (req *request) tabOf(c *view.ListedCase) string {
 		return explainTab
 	case why == view.WhyReturned:
 		return unitTab
-	case why == view.WhyWaiting && awaitsApplicant && req.canReceive():
+	case why == view.WhyWaiting && c.Queue != "" && req.canReceive():
 		return ""
 	case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
 		return waitingTab
