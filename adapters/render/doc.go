@@ -4,7 +4,7 @@
 //
 //   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
 //     the same for a value of unknown type, and [ChatMessage] shortens the daily report for a chat group.
-//   - [Timeline] draws the path of a case in SVG.
+//   - [Timeline] draws the picture of a case in SVG, and [TimelineFacts] says the same in words.
 //   - [ReportCSV], [InspectionCSV], [CoverageCSV] and [Workbook] write files for a spreadsheet.
 //   - [QRCode] encodes a link in SVG.
 //   - [Printer] and [CSV] let a front end write its own tables in the same style.

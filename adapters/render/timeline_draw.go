@@ -69,8 +69,10 @@ type drawing struct {
 	axis   *timeAxis
 	lanes  []view.TimelineLane // those that are shown
 	shown  []int               // the index in lanes for each of Timeline.Lanes
+	bands  []span              // the room of each lane that is shown
 	across span                // of all lanes
 	bars   []bar
+	beside []laneText
 }
 
 // bar is a segment or a request with its place.
@@ -81,13 +83,13 @@ type bar struct {
 	isRequest     bool
 }
 
-// chooseLanes merges the lanes with the least time if there are too many. The responsible unit and the present holder
+// chooseLanes merges the lanes with the least time if there are too many. The responsible unit and the last holder
 // always keep their own.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
 	holder := d.t.Segments[len(d.t.Segments)-1].Lane
 	rank := func(i int) int {
-		if all[i].IsResponsible || i == holder && !d.t.Now.IsZero() {
+		if all[i].IsResponsible || i == holder {
 			return 0
 		}
 		return 1
@@ -116,14 +118,8 @@ func (d *drawing) chooseLanes() {
 	}
 }
 
-// band returns the room of the i-th lane that is shown.
-func (d *drawing) band(i int) span {
-	pitch := d.across.length() / len(d.lanes)
-	return span{d.across.start + i*pitch, d.across.start + (i+1)*pitch}
-}
-
 // centre returns the middle line of one of Timeline.Lanes.
-func (d *drawing) centre(lane int) int { return d.band(d.shown[lane]).middle() }
+func (d *drawing) centre(lane int) int { return d.bands[d.shown[lane]].middle() }
 
 func (d *drawing) box(along, across span) box {
 	if d.isUpright {
@@ -152,7 +148,7 @@ func (d *drawing) drawBackground() {
 		d.rect("t-overdue", d.box(between(d.axis.position(d.t.Due), end), d.across), 0)
 	}
 	for i := range d.lanes {
-		d.line("t-track", d.box(d.axis.span, around(d.band(i).middle(), 0)))
+		d.line("t-track", d.box(d.axis.span, around(d.bands[i].middle(), 0)))
 	}
 	d.drawAxis()
 	for _, loop := range d.t.Loops {

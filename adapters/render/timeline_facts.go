@@ -68,7 +68,7 @@ func (n narrator) describeExcess(lane view.TimelineLane) string {
 	case lane.Used - lane.Allowed:
 		return n.say("timeline::%s over", n.duration(lane.Excess))
 	}
-	return n.say("timeline::step late by %s", n.duration(lane.Excess))
+	return n.say("timeline::%s over in a step", n.duration(lane.Excess))
 }
 
 func (n narrator) describeLoop(loop view.TimelineLoop) string {

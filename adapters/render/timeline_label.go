@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -16,36 +17,40 @@ func (d *drawing) layOutRows() {
 		names[i] = d.laneName(lane, lane.Title, maxNameWidth, 2)
 		nameWidth = max(nameWidth, names[i].width())
 	}
-	d.across = span{datesHeight, datesHeight + len(d.lanes)*laneHeight}
+	d.divide(span{datesHeight, datesHeight + len(d.lanes)*laneHeight}, slices.Repeat([]int{laneHeight}, len(d.lanes)))
 	d.axis = newTimeAxis(d.t, d.cal, span{nameWidth + 28, d.width - totalsWidth - 12})
 	d.page = box{span{0, d.width}, span{0, d.across.end + lineHeight + 10}}
 	totals := span{d.width - totalsWidth, d.width - 2}
 	heading := d.say("timeline::Used")
 	for i, lane := range d.lanes {
-		d.write(names[i], box{span{2, nameWidth + 2}, d.band(i)}, alignStart)
+		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
 		total := d.duration(lane.Used)
 		if lane.Allowed > 0 {
 			total += " / " + d.duration(lane.Allowed)
 			heading = d.say("Used / allowed")
 		}
 		lines := wrap("t-strong", total, totals.length(), 1)
-		lines = append(lines, wrap("t-late", d.describeExcess(lane), totals.length(), 2)...)
-		d.write(lines, box{totals, d.band(i)}, alignEnd)
+		class := "t-note"
+		if lane.IsResponsible {
+			class = "t-late"
+		}
+		lines = append(lines, wrap(class, d.describeExcess(lane), totals.length(), 2)...)
+		d.write(lines, box{totals, d.bands[i]}, alignEnd)
 	}
 	d.write(wrap("t-note", heading, totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
 }
 
 // layOutColumns sizes an upright drawing, and writes the name and the time of each lane above it.
 func (d *drawing) layOutColumns() {
-	d.across = span{datesWidth, d.width}
-	room := d.band(0).length() - 2
+	d.divide(span{datesWidth, d.width}, mapSlice(d.lanes, columnWidth))
 	var names, totals []label
 	var nameHeight, totalHeight int
-	for _, lane := range d.lanes {
+	for i, lane := range d.lanes {
+		room := d.bands[i].length() - 2
 		name := d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
 		class := "t-note"
 		if lane.Excess > 0 {
-			class = "t-late"
+			class = "t-late t-small"
 		}
 		total := wrap(class, d.duration(lane.Used), room, 2)
 		if lane.Allowed > 0 {
@@ -61,8 +66,34 @@ func (d *drawing) layOutColumns() {
 	d.axis = newTimeAxis(d.t, d.cal, span{top, top + length})
 	d.page = box{span{0, d.width}, span{0, d.axis.end + lineHeight + 12}}
 	for i := range d.lanes {
-		d.write(names[i], box{d.band(i), span{nameHeight - names[i].height(), nameHeight}}, alignMiddle)
-		d.write(totals[i], box{d.band(i), span{nameHeight, nameHeight + totals[i].height()}}, alignMiddle)
+		d.write(names[i], box{d.bands[i], span{nameHeight - names[i].height(), nameHeight}}, alignMiddle)
+		d.write(totals[i], box{d.bands[i], span{nameHeight, nameHeight + totals[i].height()}}, alignMiddle)
+	}
+}
+
+// columnWidth returns the room that a lane needs in an upright drawing, so that no word of its name is cut.
+func columnWidth(lane view.TimelineLane) int {
+	const narrowest, widest = 62, 90
+	width := narrowest
+	for word := range strings.FieldsSeq(cmp.Or(lane.Short, lane.Title)) {
+		width = max(width, textWidth("t-small", word)+2)
+	}
+	return min(width, widest)
+}
+
+// divide gives each lane the room that it needs, and shares out evenly what is left over or lacking.
+func (d *drawing) divide(across span, needs []int) {
+	d.across = across
+	spare := across.length()
+	for _, need := range needs {
+		spare -= need
+	}
+	start := across.start
+	for i, need := range needs {
+		share := spare / (len(needs) - i)
+		d.bands = append(d.bands, span{start, start + need + share})
+		start += need + share
+		spare -= share
 	}
 }
 
@@ -70,6 +101,9 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 	class := "t-strong"
 	if lane.IsResponsible {
 		class = "t-late"
+	}
+	if d.isUpright {
+		class += " t-small"
 	}
 	name := wrap(class, title, room, maxLines)
 	if lane.IsAsked {
@@ -95,6 +129,9 @@ func (d *drawing) drawAxis() {
 		isLabelled := slices.ContainsFunc(t.labels, func(text i18n.Text) bool {
 			return d.labelAxis(label{{"t-note", text.In(d.lang)}}, t.span)
 		})
+		if !isLabelled && t.length() >= minStretch { // a narrow day borrows room from its neighbours
+			d.labelAxis(label{{"t-note", t.labels[len(t.labels)-1].In(d.lang)}}, around(t.middle(), 0))
+		}
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}
@@ -155,38 +192,37 @@ func (d *drawing) labelLoops() {
 			region.x.start = max(region.x.start, datesWidth)
 		}
 		d.writeNear(region, frame.x.middle(), frame.y.start, "t-badge", long, short)
+		d.obstacles = append(d.obstacles, frame.edges()...)
 	}
 }
 
-// labelBars labels the pauses and excesses first, so that they get the room, and then the steps and requests.
+// labelBars labels the excesses first, so that they get the room, and then the steps, requests and waits.
 func (d *drawing) labelBars() {
 	for _, b := range d.bars {
 		excess := span{b.overFrom, b.along.end}
-		switch {
-		case b.Kind == view.SegmentPaused:
-			withLength := b.Title + ", " + d.duration(d.cal.Between(b.From, b.To))
-			if !d.labelBeside(b, b.along, "t-note", withLength) {
-				d.labelBeside(b, b.along, "t-note", b.Title)
-			}
-		case d.isUpright:
-			d.labelBeside(b, excess, "t-late", d.say("Over its time"))
-		default:
+		if d.isUpright {
+			d.labelBeside(b, excess, "t-late t-small", d.say("Over its time"))
+		} else {
 			d.labelInside(b, excess, "t-on-excess", d.say("Held beyond the time allowed"), d.say("Over its time"))
 		}
 	}
-	beside := map[int]string{} // the last title that was written beside each lane, which is not repeated
 	for _, b := range d.bars {
 		along := span{b.along.start, b.overFrom}
+		clause, _, _ := strings.Cut(b.Title, ", ") // the title of a step is often a list of duties
+		length := d.duration(d.cal.Between(b.From, b.To))
 		switch {
 		case b.Kind == view.SegmentPaused:
-		case d.isUpright, b.Kind != view.SegmentHeld:
-			if beside[b.Lane] != b.Title && d.labelBeside(b, along, "t-note", b.Title) {
-				beside[b.Lane] = b.Title
-			}
+			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
+		case b.Kind == view.SegmentWaiting:
+			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
+		case b.Kind == view.SegmentListed, d.isUpright:
+			d.labelBeside(b, along, "t-note", clause)
 		case b.isRequest:
 			d.labelInside(b, along, "t-note", b.Title)
+		case b.OverAt.IsZero():
+			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
-			d.labelInside(b, along, "t-on-bar", b.Title)
+			d.labelInside(b, along, "t-on-bar", b.Title, clause)
 		}
 	}
 }
@@ -210,11 +246,33 @@ func (d *drawing) labelInside(b bar, along span, class string, texts ...string) 
 	}
 }
 
-// labelBeside writes a text next to a part of a bar, and reports whether there was room for all of it.
-func (d *drawing) labelBeside(b bar, along span, class, text string) bool {
+// laneText is a text that stands beside a bar in a lane.
+type laneText struct {
+	lane int
+	text string
+}
+
+// labelBeside writes the first text that has room next to a part of a bar. The bars of a lane do not repeat a text.
+func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) {
+	for _, text := range texts {
+		if b.Kind == view.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
+			return
+		}
+		if d.writeBeside(b, along, class, text) {
+			d.beside = append(d.beside, laneText{b.Lane, text})
+			return
+		}
+	}
+}
+
+// writeBeside reports whether there was room for the whole text. The label of a pause may be longer than its line.
+func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 	if !d.isUpright {
 		l := label{{class, text}}
-		region := box{around(along.middle(), max(along.length()/2, l.width()+3*minStretch)), b.across.grow(lineHeight + 10)}
+		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
+		if b.Kind == view.SegmentPaused {
+			region.x = along.grow(l.width() + 2*minStretch)
+		}
 		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
 		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
 	}
@@ -223,7 +281,7 @@ func (d *drawing) labelBeside(b bar, along span, class, text string) bool {
 	}
 	for _, room := range []int{150, 100, 64, 44} {
 		l := wrap(class, text, room, 3)
-		across := b.across.grow(l.width() + 2*labelPadding + 2)
+		across := b.across.grow(l.width() + 2*labelPadding + d.barRadius + 4)
 		across.start = max(across.start, datesWidth)
 		if !l.isTruncated() && d.writeNear(box{across, along}, b.across.end, along.middle(), "", l) {
 			return true

@@ -85,7 +85,9 @@ func (s *search) requestStint(asked *history.Entry, request *casefile.ChildReque
 	if int(asked.Seq) < len(s.Entries) {
 		after = s.Entries[asked.Seq].Before
 	}
-	if after.Wait == procedure.WaitsForChild {
+	// The limit of the waiting step binds the office only if the case stayed there until the answer.
+	hasMovedOn := slices.ContainsFunc(s.Entries[asked.Seq:], func(e history.Entry) bool { return e.Kind.ChangesState() && e.At.Before(x.to) })
+	if after.Wait == procedure.WaitsForChild && !hasMovedOn {
 		x.limit = s.visitAllowance(asked.Machine, after)
 	}
 	s.chargeToOffice(asked.Machine, &x, asked, request)

@@ -292,7 +292,7 @@ func (b *timelineBuilder) addCause(cause *finding.StepUse) {
 	default:
 		b.Cause.Summary = c.say("%s: %s over", unit, view.WorkingSpan(cause.Excess(), day))
 	}
-	b.Heading = c.say("A step was late at %s", b.Cause.Summary)
+	b.Heading = c.say("A step took too long at %s", b.Cause.Summary)
 	if b.use.IsLate {
 		b.Heading = c.say("The time was lost at %s", b.Cause.Summary)
 	}
