@@ -294,25 +294,26 @@ func (b *cityBuilder) tile(f *view.FamilyCount) tile {
 		Title:  f.Family.Title().In(b.lang), Tone: "warning",
 	}
 	total := b.doc.Total()
+	overdue := 0
+	if b.doc.IsCurrent() {
+		overdue = total.ResultOverdue
+	}
 	switch {
 	case f.IsOmitted:
 		t.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
 		t.Tone = "muted"
-		t.Note = b.say("See each district")
+		t.Note = b.say("Could not be checked")
+		if len(b.doc.Districts) > 1 {
+			t.Note = b.say("See each district")
+		}
 	case t.N == 0:
 		t.Tone = "success"
 		t.Note = b.say("Nothing found")
-	case f.Family == finding.Delay:
-		overdue := 0
-		if b.doc.IsCurrent() {
-			overdue = total.ResultOverdue
-		}
-		if overdue+total.Late() > 0 {
-			t.Tone = "danger"
-		}
+	case f.Family == finding.Delay && overdue+total.Late() > 0:
+		t.Tone = "danger"
 		t.Note = b.delayNote(overdue, total.Late(), t.N)
 	case len(f.Indicators) > maxTileIndicators:
-		t.Note = strings.Join(f.Indicators[:maxTileIndicators], " · ") + " …"
+		t.Note = strings.Join(f.Indicators[:maxTileIndicators], " · ") + "…"
 	default:
 		t.Note = strings.Join(f.Indicators, " · ")
 	}
@@ -329,7 +330,7 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 		parts = append(parts, b.say("tile::%d settled late", settledLate))
 	}
 	if rest := all - overdue - settledLate; rest > 0 {
-		parts = append(parts, b.say("%d held up at a step", rest))
+		parts = append(parts, b.say("tile::%d other", rest))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -337,6 +338,7 @@ func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
 // followUpRow returns the row of a late case, which says who has already sent a reminder.
 func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
 	row := b.newCaseRow(c)
+	row.Duty = "" // a leader needs the holder and the cause, and the card is narrow
 	row.Move = b.followUpMove(c)
 	if row.Move != nil && row.System != "" { // the button takes the place in which a row names its system
 		row.Tags = append(row.Tags, rowTag{Text: row.System})

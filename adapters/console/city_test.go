@@ -92,7 +92,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p.expect(p.get("an", "/cases?family=buck-passing&period=2026-11"), 200, "<b>0 hồ sơ</b>")
 	p.expect(p.get("an", "/cases?family=office-habits"), 200, "<b>0 đơn vị</b>")
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 trong 4 hồ sơ xong đúng hạn", "1 đang quá hạn, 1 xong quá hạn")
-	p.expectNone(p.get("an", "/city"), "Biểu dương")
+	p.expectNone(p.get("an", "/city"), "2/2 đúng hạn")
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026"} {
 		p.followFigures("an", address, 6)
 		p.followFigures("an", address+"&details", 8)
@@ -243,7 +243,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
 	p.followFigures("dung", "/city?period=2026", 10)
 	p.followFigures("dung", "/city?period=2026&details", 17)
-	p.expectNone(p.get("dung", "/city?period=2026"), "Biểu dương")
+	p.expectNone(p.get("dung", "/city?period=2026"), "2/2 đúng hạn")
 	for range 8 {
 		p.workIn("xa-h", "submit", "sign")
 	}

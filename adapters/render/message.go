@@ -129,7 +129,10 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		if c.IsStepLate() {
 			urgency, note = view.StepLate, standing.Due
 		}
-		m.add(urgency, holder, c.Number, cmp.Or(deref(c.Inherited).Message, deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
+		if c.Inherited != nil {
+			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
+		}
+		m.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
 	}
 	for urgency, cases := range [][]view.Case{view.DueToday: v.DueToday, view.DueTomorrow: v.DueNext} {
 		for i := range cases {

@@ -2,6 +2,8 @@ package finding
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -27,9 +29,14 @@ func LossOf(h *History) (unit string, lost time.Duration) {
 	if d.isExcused {
 		return d.unit, 0
 	}
-	for _, step := range s.timeUsed(s.stints(), time.Time{}, end, nil) {
-		if step.unit == d.unit && step.isOver() {
-			lost += step.excess()
+	use := TimeUseOf(h)
+	steps := use.Steps
+	for _, id := range slices.Sorted(maps.Keys(use.Requests)) {
+		steps = append(steps, use.Requests[id])
+	}
+	for _, step := range steps {
+		if step.Unit == d.unit {
+			lost += step.Excess()
 		}
 	}
 	if lost == 0 && end.After(d.until) {

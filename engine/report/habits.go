@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"math"
 	"slices"
@@ -41,6 +42,10 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	found, err := readOrReuse(o, district, true, func() ([]finding.OfficeFinding, int, error) {
 		return o.findHabits(ctx, s)
 	})
+	if errors.Is(err, store.ErrCorrupt) {
+		family.IsOmitted = true
+		return nil
+	}
 	if err != nil {
 		return tenant.Wrap(err)
 	}

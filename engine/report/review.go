@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -154,6 +155,10 @@ func (o *overview) review(ctx context.Context, district string) (reviews []descr
 	}
 	listErr := o.Each(ctx, district, query, func(own *describe.Case, _ *describe.ExternalCase) bool {
 		err = o.AddJournal(ctx, own)
+		if errors.Is(err, store.ErrCorrupt) { // the audit reports it, and one case must not take the overview with it
+			err = nil
+			return true
+		}
 		if err != nil {
 			return false
 		}

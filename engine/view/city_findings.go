@@ -26,7 +26,7 @@ type FamilyCount struct {
 	Units []UnitHabits
 	// Indicators are the titles of the indicators that found something.
 	Indicators []string
-	// IsOmitted reports that there are too many districts to look for the family.
+	// IsOmitted reports that the family was not looked for, because there are too many districts or a log is corrupt.
 	IsOmitted bool
 }
 
@@ -44,17 +44,12 @@ type UnitHabits struct {
 type TimeLost struct {
 	ID, Title string
 	Time      time.Duration
-	Days      int // Time in full working days, rounded
+	Workday   time.Duration // the length of a full working day
 	Cases     []CaseKey
 }
 
-// Amount returns the time in days, or in hours if it is too short to be rounded to days.
-func (t TimeLost) Amount() i18n.Text {
-	if t.Days < 2 {
-		return describeHours(t.Time)
-	}
-	return i18n.T("%d {day|days}", t.Days)
-}
+// Amount describes the time: "3.5 days".
+func (t TimeLost) Amount() i18n.Text { return WorkingSpan(t.Time, t.Workday) }
 
 // MostLost returns the three units or districts that lost the most time.
 func (v City) MostLost() []TimeLost { return v.Lost[:min(len(v.Lost), 3)] }

@@ -88,9 +88,13 @@ func (t *Timeline) Workday(cal *calendar.Calendar) time.Duration {
 	if len(t.Segments) == 0 {
 		return workday
 	}
+	return WorkdayFrom(cal, cal.DateOf(t.Segments[0].From))
+}
+
+// WorkdayFrom returns the length of a full working day in the fortnight that starts on a date.
+func WorkdayFrom(cal *calendar.Calendar, first calendar.Date) time.Duration {
 	const fortnight = 14 // longer than any holiday
 	var longest time.Duration
-	first := cal.DateOf(t.Segments[0].From)
 	for d := first; d < first+fortnight; d++ {
 		longest = max(longest, cal.Between(cal.Midnight(d), cal.Midnight(d+1)))
 	}

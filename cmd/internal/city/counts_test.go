@@ -123,7 +123,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	must(t, err)
 
 	var want view.AuditFigures
-	var voided, reopened int
+	var voided, reopened, habits int
 	for _, district := range overview.Districts {
 		var remaining, received, children int
 		for _, month := range []view.Period{"2026-10", "2026-11", "2026-12", "2027-01"} {
@@ -136,6 +136,11 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 			children += d.Children.New
 			want.Settled += int64(b.onTime + b.late)
 			want.OnTime += int64(b.onTime)
+			for _, f := range d.Offices {
+				if finding.FamilyOf(f.Indicator) == finding.OfficeHabits {
+					habits++
+				}
+			}
 			for _, unit := range d.Corrections {
 				voided += unit.Voided
 				reopened += unit.Reopened
@@ -161,7 +166,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 		t.Errorf("%s\nthe audit has %+v, the reports %+v", verdict.Verdict.EN, got, want)
 	}
 	merged := len(verdict.Figures) - len(overview.Districts)
-	if children := overview.Total().Children; min(voided, reopened, children, merged) == 0 {
-		t.Errorf("the city proves too little: %d voids, %d reopenings, %d child cases, %d merged districts", voided, reopened, children, merged)
+	if children := overview.Total().Children; min(voided, reopened, children, merged, habits) == 0 {
+		t.Errorf("the city proves too little: %d voids, %d reopenings, %d child cases, %d merged districts, %d habits", voided, reopened, children, merged, habits)
 	}
 }

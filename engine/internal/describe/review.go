@@ -1,8 +1,6 @@
 package describe
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -132,23 +130,10 @@ func (d *District) TimeLost(reviews []Review, last calendar.Date, byUnit bool) [
 		}
 		i := indexOrLen(all, func(x view.TimeLost) bool { return x.ID == id })
 		if i == len(all) {
-			all = append(all, view.TimeLost{ID: id, Title: title})
+			all = append(all, view.TimeLost{ID: id, Title: title, Workday: view.WorkdayFrom(d.Calendar(), last)})
 		}
 		all[i].Time += r.Lost
 		all[i].Cases = append(all[i].Cases, r.Case)
 	}
-	for i := range all {
-		all[i].Days = int(math.Round(all[i].Time.Hours() / d.fullDay(last).Hours()))
-	}
 	return all
-}
-
-// fullDay returns the working time of the longest day in the four weeks up to a date.
-func (d *District) fullDay(last calendar.Date) time.Duration {
-	cal := d.Calendar()
-	var longest time.Duration
-	for day := last - 27; day <= last; day++ {
-		longest = max(longest, cal.Between(cal.Midnight(day), cal.Midnight(day+1)))
-	}
-	return cmp.Or(longest, 24*time.Hour)
 }
