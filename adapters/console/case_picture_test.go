@@ -105,5 +105,8 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 	if got.Cause == nil || got.Cause.Summary != "Một cửa: quá 1 ngày" {
 		t.Errorf("the cause is %+v", got.Cause)
 	}
-	act.pictures("an", "/cases/"+number)
+	user := "an"
+	b, site := act.browse(&user)
+	b.Open(site + "/cases/" + number)
+	b.Inspect("picture-reopened")
 }

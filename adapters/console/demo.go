@@ -50,7 +50,7 @@ func (req *request) showDemo() error {
 		layout:  req.newPublicLayout(req.say("A sample city")),
 		Story:   story,
 		Facts:   story.Facts(req.lang),
-		Picture: req.newPicture(&story.CaseDetail),
+		Picture: req.drawPicture(&story.CaseDetail, ""),
 		Holder:  demoRole{District: story.District, Officer: holder, Next: caseURL(story.Number)},
 		Roles:   slices.DeleteFunc(roles, func(r demoRole) bool { return r.Officer == "" }),
 	}

@@ -49,7 +49,7 @@ func (n narrator) period(from, to time.Time) string {
 }
 
 func (n narrator) laneTitle(lane view.TimelineLane) string {
-	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::was asked")+")")
+	return lane.Title + textIf(lane.IsAsked, " ("+n.say("timeline::asked")+")")
 }
 
 func (n narrator) describeLane(lane view.TimelineLane) string {

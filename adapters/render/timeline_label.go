@@ -49,7 +49,7 @@ func (d *drawing) layOutColumns() {
 		room := d.bands[i].length() - 2
 		name := d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
 		class := "t-note"
-		if lane.Excess > 0 {
+		if lane.IsResponsible {
 			class = "t-late t-small"
 		}
 		total := wrap(class, d.duration(lane.Used), room, 2)
@@ -107,7 +107,7 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 	}
 	name := wrap(class, title, room, maxLines)
 	if lane.IsAsked {
-		name = append(name, wrap("t-note", d.say("timeline::was asked"), room, 1)...)
+		name = append(name, wrap("t-note", d.say("timeline::asked"), room, 1)...)
 	}
 	return name
 }
@@ -153,10 +153,10 @@ func (d *drawing) labelAxis(l label, along span) bool {
 		size, across, align = l.height(), span{1, datesWidth}, alignStart
 	}
 	if along.length() == 0 {
-		along = along.grow(size/2 + 8)
+		along = along.grow(size/2 + 1)
 	}
-	room := d.box(along, across)
-	return !room.overlapsAny(d.labels) && d.write(l, room, align)
+	isCrowded := d.box(around(along.middle(), size/2+3), across).overlapsAny(d.labels)
+	return !isCrowded && d.write(l, d.box(along, across), align)
 }
 
 // labelMoment writes the label of a line below a wide drawing, or beside the line in an upright one.
@@ -215,10 +215,11 @@ func (d *drawing) labelBars() {
 			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
 		case b.Kind == view.SegmentWaiting:
 			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
-		case b.Kind == view.SegmentListed, d.isUpright:
-			d.labelBeside(b, along, "t-note", clause)
+		case b.isRequest && d.isUpright: // between parallel bars, a label could belong to either
 		case b.isRequest:
 			d.labelInside(b, along, "t-note", b.Title)
+		case b.Kind == view.SegmentListed, d.isUpright:
+			d.labelBeside(b, along, "t-note", clause)
 		case b.OverAt.IsZero():
 			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
@@ -271,7 +272,7 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 		l := label{{class, text}}
 		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
 		if b.Kind == view.SegmentPaused {
-			region.x = along.grow(l.width() + 2*minStretch)
+			region.x = around(along.middle(), max(along.length()/2, l.width()+2*minStretch))
 		}
 		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
 		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
