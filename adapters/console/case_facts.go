@@ -108,9 +108,9 @@ func (req *request) dutyLabel(c *view.CaseDetail) string {
 
 func (req *request) dueFact(c *view.CaseDetail) caseFact {
 	now := c.AsOf.At
-	fact := caseFact{Label: req.say("Due to the applicant"), HasProof: len(c.Dues) > 0}
+	fact := caseFact{Label: req.say("The applicant's due date"), HasProof: len(c.Dues) > 0}
 	if c.Parent != nil {
-		fact.Label = req.say("Due to the office that asked")
+		fact.Label = req.say("The request's due date")
 	}
 	switch {
 	case c.Settled != nil:

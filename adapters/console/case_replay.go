@@ -51,6 +51,7 @@ func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
 	// The picture runs up to the present, so that its axis is the same for every entry.
 	whole := *c
 	whole.Timeline.ViewedAt = past.AsOf.At
+	whole.Timeline.Heading = req.say("The whole case, including what happened later")
 	p.Picture = req.newPicture(&whole)
 	return req.render(http.StatusOK, "case.html", p)
 }

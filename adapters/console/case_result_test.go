@@ -289,6 +289,7 @@ func TestThePartsOfAnInterlinkedCaseAreNamedAndCompleted(t *testing.T) {
 	page := act.get("em", "/cases/"+opened.Number)
 	act.expect(page, http.StatusOK, "126/2026/KS", "<dt>Đăng ký thường trú</dt>", "<dt>Cấp thẻ bảo hiểm y tế</dt>")
 	act.expectNone(page, "record-answer")
+	act.expect(act.get("em", "/cases/"+opened.Number+".1"), http.StatusOK, ` đề nghị, cho hồ sơ <a href="/cases/`+opened.Number+`">`)
 }
 
 // A case that had no receipt, such as an internal task, has nobody to collect its result.

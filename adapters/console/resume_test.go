@@ -163,8 +163,7 @@ func TestAReopeningKeepsItsFiles(t *testing.T) {
 	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>")
 	input.Set("kept.drawing", act.kept(page))
 	act.correct("binh", page, number, engine.Reopen, input)
-	act.expect(act.press("an", act.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK)
-	act.expect(act.get("an", "/cases/"+number+"?journal"), http.StatusOK, "đã đủ giấy tờ được yêu cầu")
+	act.expect(act.press("an", act.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "Đã đủ giấy tờ được yêu cầu")
 	act.expect(act.get("binh", "/cases/"+number+"/correct?field=drawing"), http.StatusOK, "Đang ghi: <b>ban-ve.pdf</b>")
 }
 

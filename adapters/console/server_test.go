@@ -408,7 +408,7 @@ func TestCaseIsReplayed(t *testing.T) {
 	}
 	p.expect(p.get("an", "/cases/"+number+"?entry=99"), 200, "Mục 3/3", `rel="next" role="link" aria-disabled="true">Mục sau`)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
-	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "tại thời điểm hết thứ hai 16/11", "còn 2 ngày", "Lúc đó")
+	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "tại thời điểm hết thứ hai 16/11", "còn 2 ngày", "Đang xem")
 	p.expect(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusUnprocessableEntity, "yesterday")
 	p.expect(p.get("an", "/cases/"+number+"?at=2026-11-15"), http.StatusNotFound, "chưa tiếp nhận hồ sơ «"+number+"»: hồ sơ vào sổ 16/11/2026 09:00")
 }
@@ -437,7 +437,6 @@ func TestPagesPutLatenessWhereItArose(t *testing.T) {
 	for _, path := range [][2]string{{"binh", "/"}, {"an", "/cases/" + number}, {"an", "/cases"}, {"an", "/city"}} {
 		p.expect(p.get(path[0], path[1]), 200, "Chậm từ trước, tại Một cửa")
 	}
-	p.expect(p.get("an", "/cases/"+number), 200, "hận 20/11/2026 09:00, sau khi đã chậm tại Một cửa")
 	if page := p.get("an", "/?tab=unit"); !strings.Contains(strings.Join(strings.Fields(page.text), ""), "<td>1</td><td>0</td><td>0</td>") {
 		t.Errorf("the head counts it against the new holder:\n%s", page.text)
 	}

@@ -63,7 +63,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 	for _, got := range w.looks[w.index] {
 		for _, marker := range valuesIn(got.body) {
 			c := w.cases[w.step().get("case")]
-			if !slices.Contains(readable, marker) && (c == nil || strings.TrimSuffix(got.address, "?journal") != "/cases/"+c.ID || !slices.Contains(undoneValues(w, by, c), marker)) {
+			if !slices.Contains(readable, marker) && (c == nil || got.address != "/cases/"+c.ID || !slices.Contains(undoneValues(w, by, c), marker)) {
 				w.fail("%s is shown %s at %s, but by no case", by, marker, got.address)
 			}
 		}
