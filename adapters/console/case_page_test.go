@@ -59,6 +59,20 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	p.expectNone(lines, ask)
 }
 
+// The desk and then the leaders leave a case untouched for two weeks each.
+func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	p.move(number, "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
+	lines := p.get("an", "/cases/"+number).section("findings")
+	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Lãnh đạo (người đứng đầu: Phạm Chi); Một cửa (người đứng đầu: Nguyễn Văn An)")
+	if n := strings.Count(lines.text, `class="tag`); n != 1 {
+		t.Errorf("two delays take %d lines", n)
+	}
+}
+
 func TestTheCasePageInABrowser(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
