@@ -249,7 +249,7 @@ func (w *wardStory) signIn(login string) {
 // promise returns the headline of the open dossier, which says when it is due.
 func (w *wardStory) promise() string {
 	w.desk.Open(w.started["https_url"] + w.paperwork)
-	return w.desk.Eval(`document.querySelector("h1").innerText`)
+	return w.desk.Eval(`document.querySelector(".facts > :last-child").innerText`)
 }
 
 // choosePassword fills in an invitation, with the code of an authenticator app if that is required.
