@@ -24,7 +24,7 @@ func TestLeaderAsksAndAccepts(t *testing.T) {
 	p.expect(p.get("binh", address), http.StatusOK, "Lãnh đạo chỉ đạo", ": <q>Trình trong hôm nay</q>")
 
 	p.press("chi", p.get("chi", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao chưa trình?"}})
-	p.expect(p.get("binh", "/"), http.StatusOK, `#signs">Giải trình</a>`)
+	p.expect(p.get("binh", "/"), http.StatusOK, `#question">Giải trình</a>`)
 	p.press("binh", p.get("binh", address), number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
 
 	page := p.get("chi", address)
@@ -46,7 +46,7 @@ func TestLeaderReassignsALateCase(t *testing.T) {
 	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "binh", "claim")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
-	const explain, link = `#signs">Giải trình</a>`, `href="/reassign?from=binh"`
+	const explain, link = `#findings">Giải trình</a>`, `href="/reassign?from=binh"`
 	desk := p.get("binh", "/")
 	if p.expect(desk, http.StatusOK, "Có dấu hiệu cần giải trình"); strings.Contains(desk.text, explain) {
 		t.Error("the button is not the work")
@@ -74,7 +74,7 @@ func TestAnExplanationIsTypedOnce(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
 	address := "/cases/" + number
 	p.press("an", p.get("an", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao trễ?"}})
-	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#signs">Giải trình</a>`)
+	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#question">Giải trình</a>`)
 	page := p.get("binh", address)
 	if _, question, _ := strings.Cut(page.text, `id="question"`); strings.Count(question, "<textarea") != 1 {
 		t.Errorf("the link does not lead to one form:\n%s", question)
