@@ -1,17 +1,11 @@
 package console_test
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"html"
-	"image"
-	"image/color"
-	"image/draw"
-	"image/png"
-	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -19,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -36,10 +29,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-var (
-	update = flag.Bool("update", false, "take the picture of the README again")
-	album  = flag.String("pictures", "", "a folder for pictures of the pages, to be looked at")
-)
+var album = flag.String("pictures", "", "a folder for pictures of the pages, to be looked at")
 
 // pictures saves screenshots of each page on a phone, a desktop and a wall screen, if a
 // folder for them is given.
@@ -199,8 +189,8 @@ func TestTheDeskOfASampleWard(t *testing.T) {
 // heredoc matches a YAML file that the tutorial creates.
 var heredoc = regexp.MustCompile(`(?s)cat > (\w+\.yaml) <<'END'\n(.*?)END\n`)
 
-// The picture at the top of the README is the page of the tutorial's case CAFE-2.
-func TestPictureOfTheReadme(t *testing.T) {
+// The page of the tutorial's case CAFE-2 shows its loop.
+func TestThePageOfTheTutorialsCase(t *testing.T) {
 	const docs = "../../cmd/motcua/docs/"
 	p := &fixture{t: t}
 	tutorial, err := os.ReadFile(docs + "tutorial.md")
@@ -246,54 +236,4 @@ func TestPictureOfTheReadme(t *testing.T) {
 		pages.ServeHTTP(w, r)
 	})
 	p.expect(p.get("bob", "/cases/"+opened.Number), http.StatusOK, `<p class="place">Riverside</p>`, "Street café permit", "back and forth")
-	if !*update {
-		return
-	}
-	// The picture leaves out what stands between the finding and the timeline, and all that follows.
-	const excerpt = `#signs form, .limited, h2:has(+ .limited), .how, .how ~ *, .foot { display: none !important; }`
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if filepath.Ext(r.URL.Path) != ".css" {
-			p.ServeHTTP(w, r)
-			return
-		}
-		style := httptest.NewRecorder()
-		p.ServeHTTP(style, r)
-		w.Header().Set("Content-Type", "text/css")
-		fmt.Fprint(w, style.Body, excerpt)
-	}))
-	defer s.Close()
-	file, err := filepath.Abs(docs + "pictures/case.png")
-	p.check(err)
-	browse(t, s.URL+"/cases/"+opened.Number, "--hide-scrollbars", "--window-size=1200,850", "--screenshot="+file)
-	p.check(shrink(file))
-	if info, err := os.Stat(file); err != nil || info.Size() > 100_000 {
-		t.Errorf("the picture is not there, or too large: %v, %v", info, err)
-	}
-}
-
-// shrink reduces a picture to its most frequent colours, and so to a third of its size.
-func shrink(file string) error {
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	full, err := png.Decode(bytes.NewReader(b))
-	if err != nil {
-		return err
-	}
-	count := map[color.Color]int{}
-	for y := range full.Bounds().Dy() {
-		for x := range full.Bounds().Dx() {
-			count[full.At(x, y)]++
-		}
-	}
-	colours := slices.SortedFunc(maps.Keys(count), func(a, b color.Color) int { return count[b] - count[a] })
-	painted := image.Rect(0, 0, full.Bounds().Dx(), full.Bounds().Dy()-112) // Chromium counts its tool bars into the window
-	small := image.NewPaletted(painted, colours[:min(len(colours), 64)])
-	draw.Draw(small, small.Bounds(), full, image.Point{}, draw.Src)
-	var out bytes.Buffer
-	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small); err != nil {
-		return err
-	}
-	return os.WriteFile(file, out.Bytes(), 0o600)
 }

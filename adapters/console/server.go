@@ -52,6 +52,7 @@ type Config struct {
 	// client, and anybody can read the case that it returns.
 	DemoStory func(context.Context, *engine.Client) (*view.Story, error)
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
+	// The bar links to the first screen, so set DemoStory too.
 	DemoClock DemoClock
 	// Log receives a record for each page that fails, without personal data. If it is nil,
 	// nothing is logged.

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,56 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The text lists at most maxOverdue cases, and gives each district a column only if there are
-// at most maxDistrictColumns.
-const (
-	maxOverdue         = 20
-	maxDistrictColumns = 4
-)
+// maxOverdue is how many cases the text lists.
+const maxOverdue = 20
 
-// cityText returns the results, the worst loop and the overdue cases with their holders. If the overview
-// has a census, the text also has the counts by outcome and by state, and the journals of the cases with
-// the most handovers.
+// cityText returns the results, the worst loop and the overdue cases with their holders.
 func cityText(v view.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(v.Missing, lang))
-	if v.States != nil {
-		p.writeDistricts(&v)
-		p.writeStates(&v)
-		p.Line("")
-	}
 	p.writeResults(&v)
 	p.writeOverdue(&v)
-	if v.Travelled != nil {
-		p.Line("\n%s", p.Say("Most handovers:"))
-	}
-	for i, t := range v.Travelled {
-		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
-		p.Line("%s", p.Say("   changed hands %s, returned %s, %s",
-			p.Say("%d {time|times}", t.Handovers),
-			p.Say("%d {time|times}", t.Returns), p.Say("%d {entry|entries}", len(t.Journal))))
-		p.writeJournal(t.Journal, t.Zone)
-	}
 	return p.String()
-}
-
-func (p *Printer) writeDistricts(v *view.City) {
-	p.Line("\n%s", p.Say("Cases by district:"))
-	sum := v.Total()
-	sum.Title = p.Say("total")
-	rows := [][]string{{
-		"", p.Say("all"), p.Say("working"), p.Say("waiting"), p.Say("suspended"),
-		p.Say("overdue"), p.Say("done"), p.Say("city::refused"), p.Say("city::withdrawn"), p.Say("other"),
-	}}
-	for _, d := range v.Districts {
-		rows = append(rows, districtCells(&d))
-	}
-	p.Table("  ", 1, append(rows, districtCells(&sum))...)
-}
-
-func districtCells(n *view.DistrictCount) []string {
-	counts := []int{n.Cases, deref(n.Working), deref(n.Waiting), deref(n.Suspended), n.ResultOverdue, n.Done, n.Refused, n.Withdrawn, n.Other}
-	return append([]string{n.Title}, mapSlice(counts, FormatCount)...)
 }
 
 func (p *Printer) writeResults(v *view.City) {
@@ -173,48 +132,6 @@ func (p *Printer) trendSheet(v *view.City) sheet {
 		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
 	})
 	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
-}
-
-// writeStates counts open cases by state, with a column per district if there are few.
-func (p *Printer) writeStates(v *view.City) {
-	p.Line("\n%s", p.Say("Open cases by state:"))
-	open := slices.DeleteFunc(slices.Clone(v.States), func(s view.StateCount) bool { return s.Outcome != nil })
-	slices.SortStableFunc(open, func(x, y view.StateCount) int {
-		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
-	})
-	heads := []string{"", ""}
-	wide := len(v.Districts) <= maxDistrictColumns
-	for _, d := range v.Districts {
-		if wide {
-			heads = append(heads, d.Title)
-		}
-	}
-	rows := [][]string{append(heads, p.Say("total"), p.Say("overdue"))}
-	last := ""
-	for i := 0; i < len(open); {
-		cells := []string{truncate(open[i].ProcedureTitle, 40), truncate(open[i].Title, 40)}
-		if open[i].Procedure == last {
-			cells[0] = ""
-		}
-		last = open[i].Procedure
-		sum := 0
-		overdue := 0
-		state := open[i].State
-		for _, d := range v.Districts {
-			n := 0
-			if i < len(open) && open[i].Procedure == last && open[i].State == state && open[i].District == d.District {
-				n = open[i].Cases
-				overdue += open[i].Overdue
-				i++
-			}
-			sum += n
-			if wide {
-				cells = append(cells, FormatCount(n))
-			}
-		}
-		rows = append(rows, append(cells, FormatCount(sum), FormatCount(overdue)))
-	}
-	p.Table("  ", 2, rows...)
 }
 
 func (p *Printer) writeOverdue(v *view.City) {

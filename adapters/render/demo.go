@@ -8,9 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// demoText describes the simulation, then the city.
+// demoText tells the story of one case, and then sums up the city.
 func demoText(d view.Demo, lang i18n.Lang) string {
 	p := NewPrinter(lang)
+	if d.Story != nil {
+		p.writeStory(d.Story)
+	}
 	day := func(t time.Time) string { return calendar.Vietnam.Zone().Format(t, "{date}") }
 	p.Line("%s", p.Say("A sample city: %d districts, %d weeks, from %s to %s, seed %d.",
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed))
@@ -20,5 +23,39 @@ func demoText(d view.Demo, lang i18n.Lang) string {
 	}
 	p.Line("%s", p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused.",
 		d.Cases, children, d.Entries, d.Accepted, d.Refused))
-	return p.String() + cityText(d.City, lang)
+	p.Line("")
+	p.writeDemoDistricts(d.Districts)
+	return p.String()
+}
+
+// writeStory writes what the first screen of the demo shows, with the handovers in place of the picture.
+func (p *Printer) writeStory(s *view.Story) {
+	p.Line("%s", s.Headline(p.Lang))
+	p.Line("%s, %s\n", s.Heading(), s.Number)
+	var facts [][]string
+	for _, f := range s.Facts(p.Lang) {
+		facts = append(facts, []string{f.Question + ":", f.Answer})
+		if f.Detail != "" {
+			facts = append(facts, []string{"", f.Detail})
+		}
+	}
+	p.Table("  ", 2, facts...)
+	p.Line("")
+	var moves [][]string
+	for _, e := range s.Handovers() {
+		moves = append(moves, []string{s.Zone.Format(e.At, "{day}"), e.By, e.Brief.Action, "→ " + deref(e.Holder).UnitTitle})
+	}
+	if len(moves) > 0 {
+		p.Table("  ", 4, moves...)
+		p.Line("")
+	}
+}
+
+func (p *Printer) writeDemoDistricts(districts []view.DistrictCount) {
+	rows := [][]string{{p.Say("District"), p.Say("Cases"), p.Say("Still open"), p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop")}}
+	for _, d := range districts {
+		counts := []int{d.Cases, d.Open, d.ResultOverdue, d.StepLate, d.Circulating}
+		rows = append(rows, append([]string{d.Title}, mapSlice(counts, FormatCount)...))
+	}
+	p.Table("  ", 1, rows...)
 }

@@ -31,8 +31,8 @@ func demoCmd(a *app) *cobra.Command {
 		Use:   "demo",
 		Short: a.Say("Simulate a few weeks of work in a small city"),
 		Long: a.Say(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
-summary shows the cases by district and state, the overdue cases with their holders, and the three
-cases that changed hands most often. The same seed gives the same output. All names are invented.
+summary begins with one case that was passed round: who holds it, and where the time was lost. The
+figures of each district follow. The same seed gives the same output. All names are invented.
 
 The city runs in memory. To keep it, name a new file or an empty PostgreSQL database with --db; this
 command ignores MOTCUA_DB. The city's files then go to the attachments of that database.
@@ -73,6 +73,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
+	town.StoryAt = town.End()
 	stats, err := town.Run(ctx)
 	if bar.Done(); err != nil {
 		return err
@@ -88,6 +89,10 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })
 	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
+	doc.Story, err = city.ChooseStory(ctx, operator)
+	if err != nil {
+		return err
+	}
 	logs, err := st.Districts(ctx)
 	if err != nil {
 		return err
@@ -101,13 +106,13 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	if err := d.Print(doc); err != nil || d.JSON {
 		return err
 	}
-	d.printNextSteps(&summary)
+	d.printNextSteps(doc.Story)
 	return nil
 }
 
 // printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
 // the city is kept.
-func (d *demo) printNextSteps(summary *view.City) {
+func (d *demo) printNextSteps(story *view.Story) {
 	a, dbFlag := d.app, " --db city.db"
 	switch {
 	case !d.keep:
@@ -120,8 +125,8 @@ func (d *demo) printNextSteps(summary *view.City) {
 		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Try next:"))
 	}
 	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", dbFlag)
-	if len(summary.Travelled) > 0 {
-		fmt.Fprintf(a.Err, "  motcua case show %s%s\n", summary.Travelled[0].Number, dbFlag)
+	if story != nil {
+		fmt.Fprintf(a.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
 	}
 	fmt.Fprintf(a.Err, "  motcua audit replay%s\n", dbFlag)
 }

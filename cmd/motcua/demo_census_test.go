@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -120,7 +119,7 @@ func TestACensusOfACity(t *testing.T) {
 	check(err)
 	an := eng.As(engine.Identity{District: "ward", Officer: "an"})
 	chi := eng.As(engine.Identity{District: "ward", Officer: "chi"})
-	open := func(events ...string) string {
+	open := func(events ...string) {
 		t.Helper()
 		opened, err := an.OpenCase(ctx, engine.Opening{Procedure: "permit"})
 		check(err)
@@ -135,10 +134,9 @@ func TestACensusOfACity(t *testing.T) {
 			_, err = actor.Do(ctx, opened.Case, command)
 			check(err)
 		}
-		return opened.Case
 	}
-	signed := open("pass", "sign")
-	circling := open("pass", "back", "pass", "back", "pass", "back")
+	open("pass", "sign")
+	open("pass", "back", "pass", "back", "pass", "back")
 	open("consult")
 	open("withdraw")
 	check(eng.RunOnce(ctx))
@@ -156,20 +154,6 @@ func TestACensusOfACity(t *testing.T) {
 	}
 	if sum := city.Total(); *city.Children != 1 || *sum.Working != 2 || *sum.Waiting != 2 || sum.Open != 4 {
 		t.Errorf("%d children, %d working, %d waiting, %d open", *city.Children, *sum.Working, *sum.Waiting, sum.Open)
-	}
-	if most := city.Travelled; len(most) != 3 || most[0].ID != circling || most[0].Handovers != 6 || most[0].Returns == 0 || most[1].ID != signed {
-		t.Errorf("travelled: %+v", most)
-	}
-}
-
-// A return that the loop policy refused moved nothing.
-func TestARefusedReturnIsNoHandover(t *testing.T) {
-	there, back := casefile.Handover{From: "a", To: "b"}, casefile.Handover{From: "b", To: "a", ReturnNumber: 1, Reverses: 2}
-	handovers, returns := countHandovers([]casefile.Entry{
-		{Kind: casefile.Opened}, {Kind: casefile.Moved, Handover: there}, {Kind: casefile.RefusedByPolicy, Handover: back}, {Kind: casefile.Moved, Handover: back},
-	})
-	if handovers != 2 || returns != 1 {
-		t.Errorf("%d handovers, %d returns, want 2 and 1", handovers, returns)
 	}
 }
 

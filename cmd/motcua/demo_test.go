@@ -56,7 +56,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 	}
 	for _, want := range []string{
 		"Thành phố mẫu: 2 địa phương, 1 tuần, từ 30/11/2026 đến 04/12/2026, mã khởi tạo 7.\n",
-		"phuong-hoan-kiem", "Hồ sơ đang giải quyết theo trạng thái:", "uá hạn", "\n1. ", "\n2. ", "\n3. ",
+		"Ai đang giữ:", "Thời gian mất ở đâu:", "Phường Hoàn Kiếm",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("nothing says %q:\n%s", want, first)
@@ -64,10 +64,30 @@ func TestDemoRepeatsItself(t *testing.T) {
 	}
 }
 
+// The city has a clock of its own, so the demo tells the same story today and in 200 days.
+func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
+	_, out, errs := run("", "demo", "--lang", "en")
+	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
+		t.Errorf("want the story first, and at most 30 lines:\n%s%s", out, errs)
+	}
+	for _, want := range []string{"Who holds it now: Trần Văn Sang", "Where the time was lost: Leaders of the Committee"} {
+		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+			t.Errorf("nothing says %q:\n%s", want, out)
+		}
+	}
+	t.Setenv(envClockShift, "4800h")
+	if _, later, _ := run("", "demo", "--lang", "en"); later != out {
+		t.Errorf("in 200 days it prints:\n%s", later)
+	}
+}
+
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "Cases by district:", "overdue", "Most handovers:"} {
+	for _, want := range []string{"A sample city: 2 districts", "Who holds it now:", "Overdue now", "Step late"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}
@@ -104,16 +124,11 @@ func testDatabaseIsSound(t *testing.T, db string, doc *view.Demo) {
 	for _, d := range doc.Districts {
 		sum -= d.Cases
 	}
-	if doc.Cases == 0 || sum != 0 || len(doc.Travelled) != 3 || doc.DB == nil || *doc.DB != db {
-		t.Errorf("%d cases, %d more in states than in districts, %d travelled", doc.Cases, sum, len(doc.Travelled))
+	if doc.Cases == 0 || sum != 0 || doc.Story == nil || doc.DB == nil || *doc.DB != db {
+		t.Errorf("%d cases, %d more in states than in districts, story %v", doc.Cases, sum, doc.Story)
 	}
 	if all := doc.Total(); *all.Working+*all.Waiting+*all.Suspended != all.Open || *doc.Children == 0 || len(doc.Overdue) != all.Overdue {
 		t.Errorf("%d children, %d listed as overdue, %+v", *doc.Children, len(doc.Overdue), all)
-	}
-	for i, c := range doc.Travelled {
-		if c.Handovers == 0 || len(c.Journal) != int(c.Seq) || i > 0 && c.Handovers > doc.Travelled[i-1].Handovers {
-			t.Errorf("travelled case %d has %d handovers and %d of %d entries", i+1, c.Handovers, len(c.Journal), c.Seq)
-		}
 	}
 	if len(doc.Overdue) == 0 {
 		t.Error("nothing is overdue")

@@ -265,7 +265,7 @@ func TestAnOverviewHasNoCensus(t *testing.T) {
 	c.MustDo(ids.idle, "consult", "an", Monday.Add(2*time.Hour))
 	Must(t, c.RunOnce(t.Context()))
 	doc := overviewOf(t, c.AsOfficer("ward", "an"))
-	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || doc.Travelled != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
+	if text := render.Text(doc, "en"); doc.Children != nil || doc.States != nil || !strings.Contains(text, "Now: 0 cases overdue, 0 with a late step, 1 in a loop.") {
 		t.Errorf("an officer gets %+v\n%s", doc, text)
 	}
 }

@@ -48,9 +48,6 @@ type City struct {
 	Overdue []OverdueCase `json:"overdue"`
 	// States are sorted by district, procedure and state. They are omitted without a census.
 	States []StateCount `json:"states,omitempty"`
-	// Travelled are the three cases with the most handovers, among the thousand with the longest
-	// journals. They are omitted without a census.
-	Travelled []TravelledCase `json:"travelled,omitempty"`
 
 	// ResultOverdue and StepLate are the cases behind the districts' figures of those names. The most urgent of each
 	// district come first.
@@ -203,14 +200,6 @@ type OverdueCase struct {
 
 	// Calendar is the district's.
 	Calendar *calendar.Calendar `json:"-"`
-}
-
-// TravelledCase is a case that changed hands often.
-type TravelledCase struct {
-	Case
-	Handovers int     `json:"handovers"` // how often it changed hands
-	Returns   int     `json:"returns"`   // how often that was a return
-	Journal   []Entry `json:"journal"`   // all its entries
 }
 
 // Total adds up Districts. It has no id and no title.

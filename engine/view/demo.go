@@ -19,6 +19,7 @@ type Demo struct {
 	Accepted int            `json:"accepted"` // commands
 	Refused  int            `json:"refused"`
 	Refusals []RefusalCount `json:"refusals"` // the most frequent first
+	Story    *Story         `json:"story"`    // the case that the text begins with; null if no case is open
 	City
 	ActiveDistricts int `json:"-"` // districts that received cases of their own
 }

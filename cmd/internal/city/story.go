@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -90,17 +90,17 @@ type storyMove struct {
 //i18n:keep sample
 var (
 	storyOpening = storyMove{9, 8, 20, "", map[string]string{"owner_name": "Trần Thị Mai", "floors": "7"}}
-	storyOpinion = storyMove{7, 11, 0, "agree", nil} // of the fire police
+	storyOpinion = storyMove{7, 9, 10, "agree", nil} // of the fire police
 	storyMoves   = []storyMove{
 		{9, 11, 20, "accept", nil},
-		{8, 10, 5, "checked", map[string]string{"near_infrastructure": "false"}},
-		{8, 16, 10, "inspected", nil},
-		{7, 15, 0, "submit", nil},
+		{8, 10, 35, "checked", map[string]string{"near_infrastructure": "false"}},
+		{7, 10, 0, "inspected", nil},
+		{7, 13, 5, "submit", nil},
 		{6, 10, 30, "send_back", map[string]string{engine.Reason: "Làm rõ chỉ giới xây dựng phía mặt ngõ"}},
-		{6, 15, 15, "submit", nil},
+		{6, 14, 15, "submit", nil},
 		{2, 10, 10, "send_back", map[string]string{engine.Reason: "Đối chiếu lại chiều cao công trình với quy hoạch"}},
-		{2, 14, 40, "submit", nil},
-		{1, 13, 30, "send_back", map[string]string{engine.Reason: "Ghi thêm mật độ xây dựng vào dự thảo giấy phép"}},
+		{2, 14, 10, "submit", nil},
+		{1, 14, 45, "send_back", map[string]string{engine.Reason: "Ghi thêm mật độ xây dựng vào dự thảo giấy phép"}},
 	}
 )
 
@@ -142,12 +142,14 @@ func (m storyMove) play(p *process) {
 	p.wait(15)
 	p.claimIfUnclaimed()
 	p.waitUntil(m.timeIn(p.district))
-	p.claimIfUnclaimed() // the case may have moved on by itself
-	isMove := func(_ site, _ *procedure.State, mv *procedure.Move) bool { return mv.Event == m.event }
-	p.mustMake(isMove, p.omitOptional, func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) })
+	actor, onBehalfOf := p.actor()
+	options := p.allowed(actor, onBehalfOf)
+	i := slices.IndexFunc(options, func(o casefile.Option) bool { return o.Event == m.event })
+	p.require(i >= 0)
+	p.require(p.move(&options[i], actor, onBehalfOf, p.omitOptional, func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) }))
 }
 
-// claimIfUnclaimed gives an unclaimed case to the last available officer of its role. Units list their heads first.
+// claimIfUnclaimed gives the case to the last available officer of its role, because units list their heads first.
 func (p *process) claimIfUnclaimed() {
 	holder := p.latest.Holder
 	officers := p.availableOfficers(holder.Unit, holder.Role)

@@ -49,6 +49,9 @@ func TestTheScriptedCaseIsOverdueAndInALoopOnAnyDate(t *testing.T) {
 			if story.Applicant != "Trần Thị Mai" || !story.ResultOverdue || !isInLoop || story.Returns() != 3 || story.Holder.Unit != "do-thi" {
 				t.Errorf("%s In a loop: %t. Held by %s.", story.Headline("en"), isInLoop, story.Holder.Label())
 			}
+			if slices.ContainsFunc(story.Timeline.Segments, func(s view.TimelineSegment) bool { return s.Kind == view.SegmentWaiting }) {
+				t.Error("the picture has a wait, although the fire police answered before the site visit ended")
+			}
 		})
 	}
 }

@@ -100,6 +100,11 @@ func (b *timelineBuilder) addSegment(s view.TimelineSegment, route history.Route
 			last.To = s.To
 			return
 		}
+		if last.Kind == view.SegmentWaiting && last.Lane == s.Lane && last.From.Equal(s.From) { // the answers had already come
+			s.Returned = last.Returned
+			*last = s
+			return
+		}
 		s.Returned = route.IsReturn() || route == history.Forwarded && s.Lane < last.Lane
 	}
 	b.Segments = append(b.Segments, s)

@@ -1,0 +1,27 @@
+package view_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestAStoryCountsNoReturnThatWasRefusedOrUndone(t *testing.T) {
+	there := &view.Handover{From: "a", To: "b"}
+	back := &view.Handover{From: "b", To: "a", Return: 1}
+	var story view.Story
+	story.Number = "A-1"
+	story.ResultOverdue = true
+	story.Journal = []view.Entry{
+		{Seq: 1, Kind: casefile.Opened},
+		{Seq: 2, Kind: casefile.Moved, Handover: there},
+		{Seq: 3, Kind: casefile.RefusedByPolicy, Handover: back},
+		{Seq: 4, Kind: casefile.Moved, Handover: back},
+		{Seq: 5, TakesBack: 4, Handover: there},
+		{Seq: 6, Kind: casefile.Moved, Handover: back},
+	}
+	if got := story.Headline("en"); got != "Case A-1 was sent back 1 time and is overdue." || len(story.Handovers()) != 2 {
+		t.Errorf("%d handovers: %s", len(story.Handovers()), got)
+	}
+}
