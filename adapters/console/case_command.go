@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -55,14 +56,16 @@ func (req *request) postCommand() error {
 	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
 		return err
 	}
+	done := url.Values{"done": {result.Number}, "seq": {strconv.FormatInt(result.Entry.Seq, 10)}}
 	if tab, ok := strings.CutPrefix(form.Get("from"), fromCounter); ok {
-		return req.redirect(counterURLAfter(&result, tab))
+		done.Set("tab", tab)
+		return req.redirect(buildURL("/reception", done))
 	}
 	to := caseURL(result.Number)
 	if form.Get("from") == "desk" {
 		to = "/"
 	}
-	return req.redirect(to + "?" + url.Values{"done": {result.Number}, "seq": {strconv.FormatInt(result.Entry.Seq, 10)}}.Encode())
+	return req.redirect(to + "?" + done.Encode())
 }
 
 // claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move. The
@@ -161,7 +164,12 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	if e.Handover != nil && e.Holder != nil {
 		text += req.say(", handed to %s", e.Holder.UnitTitle)
 	}
-	return newCaseBanner(c, text+":")
+	notice := newCaseBanner(c, text+":")
+	issuesReceipt := func(entry view.Entry) bool { return slices.Contains(entry.Slips, procedure.Receipt) }
+	if issuesReceipt(*e) || e.Kind == casefile.Corrected && slices.ContainsFunc(c.Journal, issuesReceipt) {
+		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
+	}
+	return notice
 }
 
 // doOnce executes a command idempotently, so that a double click has one effect. If the

@@ -181,9 +181,11 @@ func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, opti
 				f.Choices = append(f.Choices, correctable{x.Title, currentValue(c, x.Name), correctURL(c.Number, x.Name)})
 			}
 		}
-		if f.IsOpen = f.Field != ""; !f.IsOpen {
+		if f.Field == "" { // a link that names no field opens the choice of a value
+			f.IsOpen = f.IsOpen && !given.Has("field") && kind.replaces == casefile.ValueField
 			return f, nil
 		}
+		f.IsOpen = true
 	}
 	if !f.IsOpen {
 		given = nil

@@ -141,6 +141,9 @@ const refresh = async (address, request) => {
   return page;
 };
 
+// After a search at the counter, typing begins the next one.
+document.querySelector(".counter-search [autofocus]")?.select();
+
 // The due date at the counter follows the form. Without this, a button updates it.
 const opening = document.querySelector("form.opening");
 opening?.addEventListener("change", async () => {

@@ -5,13 +5,11 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,12 +24,23 @@ type counterPage struct {
 	Found    []caseRow
 	HasMore  bool // the search found more cases than Found has
 	Queue    counterQueue
-	// IsReady reports that the user has begun nothing yet, so the search field has the focus.
+	// IsReady reports that the user has begun nothing yet, so the form is only a suggestion.
 	IsReady bool
 }
 
+// FocusesMatch reports whether the first of several procedures that a search found has the focus.
+func (p *counterPage) FocusesMatch() bool {
+	return p.Query != "" && len(p.Matches) > 1 && p.Found == nil
+}
+
+// FocusesSearch reports whether the search field has the focus, because nothing else waits for input.
+func (p *counterPage) FocusesSearch() bool {
+	hasForm := p.Chosen.Value != "" || len(p.Found) > 0 && p.Found[0].Form != nil
+	return p.IsReady || !hasForm && !p.FocusesMatch()
+}
+
 // counterRows is the most cases that a list at the counter shows at once.
-const counterRows = 6
+const counterRows = 5
 
 // fromCounter begins the field "from" of a move that is made at the counter. The name of the open tab follows.
 const fromCounter = "counter/"
@@ -48,9 +57,12 @@ func (req *request) showHome() error {
 }
 
 func (req *request) showCounter() error {
-	notice, err := req.counterBanner()
+	notice, err := req.deskBanner()
 	if err != nil {
 		return err
+	}
+	if notice != nil && notice.Undo != nil {
+		notice.Undo.From = fromCounter + req.r.FormValue("tab")
 	}
 	p, err := req.newCounterPage(notice)
 	if err != nil {
@@ -107,31 +119,6 @@ func (req *request) newCounterPage(notice *banner) (p *counterPage, err error) {
 	return p, err
 }
 
-// counterBanner confirms the move that the user has just made, and offers to undo it or to print its receipt.
-func (req *request) counterBanner() (*banner, error) {
-	notice, err := req.deskBanner()
-	if notice == nil || notice.URL == "" {
-		return nil, err
-	}
-	params := req.r.URL.Query()
-	if notice.Undo != nil {
-		notice.Undo.From = fromCounter + params.Get("tab")
-	}
-	if params.Has("receipt") {
-		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
-	}
-	return notice, err
-}
-
-// counterURLAfter returns the address of the counter that confirms a move.
-func counterURLAfter(result *engine.Result, tab string) string {
-	params := url.Values{"done": {result.Number}, "seq": {strconv.FormatInt(result.Entry.Seq, 10)}, "tab": {tab}}
-	if slices.Contains(result.Entry.Issued, procedure.Receipt) {
-		params.Set("receipt", "")
-	}
-	return buildURL("/reception", params)
-}
-
 // counterFormURL returns the address of the counter with the form of a move open.
 func counterFormURL(number, event, tab string) string {
 	return buildURL("/reception", url.Values{"case": {number}, "do": {event}, "tab": {tab}})
@@ -178,7 +165,7 @@ func (req *request) searchAtCounter(p *counterPage) error {
 		first.Move.Primary = true
 		return nil
 	}
-	first.Form, err = req.counterForm(found[0], first.Move.Event, p.Queue.Name)
+	first.Form, err = req.newRowForm(found[0], first.Move.Event, fromCounter+p.Queue.Name)
 	return err
 }
 
@@ -194,28 +181,10 @@ func (req *request) addCase(p *counterPage, ref string, form *moveForm) error {
 		return err
 	}
 	if form == nil {
-		form, err = req.counterForm(listed, req.r.URL.Query().Get("do"), p.Queue.Name)
+		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), fromCounter+p.Queue.Name)
 	}
 	p.Found[0].Form = form
 	return err
-}
-
-// counterForm returns the form of a move with the user's draft, or nil if they cannot make that move.
-func (req *request) counterForm(c *view.ListedCase, event, tab string) (*moveForm, error) {
-	option := findOption(c.Next, event)
-	if option == nil || !option.Possible {
-		return nil, nil
-	}
-	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
-	form.From = fromCounter + tab
-	if req.isElsewhere(form.receivedFor) { // a desk keeps no drafts in another district
-		return form, req.loadForm(form, c.ID, "", nil)
-	}
-	draft, err := req.savedDraft(c.ID, event)
-	if err != nil {
-		return nil, err
-	}
-	return form, req.loadForm(form, c.ID, "", draft)
 }
 
 // The buttons of the counter are the procedures that the district received most often lately.

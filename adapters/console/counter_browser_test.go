@@ -164,6 +164,8 @@ func TestCounterWorksByKeyboardWithoutScripts(t *testing.T) {
 	b.Inspect("counter-plain")
 	press("Tiếp nhận, in", "Enter")
 	b.Expect("Mai Thi Hoa", "17 giờ 00, thứ sáu ngày 04/12/2026")
+	press("Sửa sai sót", "Enter")
+	b.Expect("Họ tên người yêu cầu")
 
 	b.Open(home)
 	press("Chờ bổ sung", "Enter")
@@ -222,6 +224,7 @@ func TestCounterTabsAndButtons(t *testing.T) {
 	c.expect(c.press("em", results, c.ready, "note", nil), http.StatusUnprocessableEntity, "Quầy một cửa", `name="value.reason"`)
 	called := c.press("em", results, c.ready, "note", url.Values{"value.reason": {"Hẹn chiều nay"}})
 	c.expect(called, http.StatusOK, `aria-current="page">Chờ trả kết quả 1`, "Hẹn chiều nay")
+	c.expect(c.get("em", "/reception?q=giay+phep+ruou"), http.StatusOK, `name="procedure" value="alcohol-retail-licence"`)
 	c.expect(c.get("em", "/reception?q=zzz"), http.StatusOK, "Không có thủ tục hay hồ sơ nào")
 
 	button := regexp.MustCompile(`class="act quiet" href="/reception\?procedure=([a-z-]+)`)

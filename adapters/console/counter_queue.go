@@ -75,7 +75,11 @@ func (req *request) newCounterQueue() (q counterQueue, err error) {
 	}
 	q.Rows, err = req.newCounterRows(cases[skip:until], q.Name)
 	for i := range q.Rows {
-		q.Rows[i].Anchor = "queued-" + q.Rows[i].Anchor // the main card may have the same case
+		row := &q.Rows[i]
+		row.Anchor = "queued-" + row.Anchor                                               // the main card may have the same case
+		if c := cases[skip+i]; c.Settled != nil && c.ResultDue == nil && row.Tone == "" { // the duty has the date that matters
+			row.Left, row.Due = "", ""
+		}
 	}
 	return q, err
 }

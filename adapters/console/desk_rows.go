@@ -155,15 +155,8 @@ func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 		return b.open, nil
 	}
 	q := b.r.URL.Query()
-	option := findOption(c.Next, q.Get("do"))
-	if b.open != nil || q.Get("case") != c.Number || option == nil || !option.Possible {
+	if b.open != nil || q.Get("case") != c.Number {
 		return nil, nil
 	}
-	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
-	form.From = "desk"
-	given, err := b.savedDraft(c.ID, form.Event)
-	if err != nil {
-		return nil, err
-	}
-	return form, b.loadForm(form, c.ID, "", given)
+	return b.newRowForm(c, q.Get("do"), "desk")
 }

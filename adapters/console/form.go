@@ -142,6 +142,22 @@ func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Value
 	return err
 }
 
+// newRowForm returns the form of a move for the row of a case, with the user's draft, or nil if they cannot make that
+// move. from names the page, as in [moveButton].
+func (req *request) newRowForm(c *view.ListedCase, event, from string) (*moveForm, error) {
+	option := findOption(c.Next, event)
+	if option == nil || !option.Possible {
+		return nil, nil
+	}
+	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+	form.From = from
+	draft, err := req.savedDraft(c.ID, event)
+	if err != nil {
+		return nil, err
+	}
+	return form, req.loadForm(form, c.ID, "", draft)
+}
+
 // findOption returns the option for an event, or nil.
 func findOption(options []view.Option, event string) *view.Option {
 	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Event == event }); i >= 0 {

@@ -145,6 +145,6 @@ type banner struct {
 	Since     []view.Entry // the entries that others have added in the meantime
 	Lines     []string     // the refusals of a bulk action
 	Undo      *moveButton
-	// ReceiptURL is set if the move has issued a receipt.
+	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
 	ReceiptURL string
 }

@@ -274,23 +274,40 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	return form, err
 }
 
-// choose selects a procedure by its name, its title, or a part of the title that is
-// unique.
+// choose finds procedures by their name, by a part of their title or, failing that, by words of the title in any
+// order. It selects a single match.
 func (p *reception) choose(input string, among []view.Choice) {
 	folded := i18n.Fold(input)
-	p.Matches = nil
+	var byPart, byWords []view.Choice
 	for _, c := range among {
-		if c.Value == input || i18n.Fold(c.Title) == folded {
-			p.Matches = []view.Choice{c}
+		title := i18n.Fold(c.Title)
+		if c.Value == input || title == folded {
+			byPart = []view.Choice{c}
 			break
 		}
-		if strings.Contains(i18n.Fold(c.Title), folded) {
-			p.Matches = append(p.Matches, c)
+		if strings.Contains(title, folded) {
+			byPart = append(byPart, c)
+		} else if hasWords(c.Title, input) {
+			byWords = append(byWords, c)
 		}
 	}
-	if p.Chosen = (view.Choice{}); len(p.Matches) == 1 && folded != "" {
+	p.Matches = byPart
+	if byPart == nil {
+		p.Matches = byWords
+	}
+	p.Chosen = view.Choice{}
+	if len(p.Matches) == 1 && folded != "" {
 		p.Chosen = p.Matches[0]
 	}
+}
+
+// hasWords reports whether a title has each of the words, which are separated by spaces.
+func hasWords(title, words string) bool {
+	inTitle := map[string]bool{}
+	for word := range strings.FieldsSeq(title) {
+		inTitle[i18n.Fold(word)] = true
+	}
+	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
 }
 
 // postReception opens a case and, unless the user chose to check it later, also makes
@@ -327,7 +344,7 @@ func (req *request) postReception() error {
 		}
 	}
 	opened, err := competent.client.OpenCase(req.ctx(), o)
-	if isRefusal(err) || competent != req && errors.Is(err, engine.ErrNotFound) {
+	if isRefusal(err) || competent != req && (errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)) {
 		return req.renderRefusedOpening(o.Procedure, err)
 	}
 	if err != nil {

@@ -228,3 +228,10 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 		t.Errorf("the reception that checks a case at once leads to %q", to)
 	}
 }
+
+// The clerk chooses the competent ward within the form, so a wrong choice must not lose what they have typed.
+func TestCounterKeepsTheFormThatAnotherWardCannotTake(t *testing.T) {
+	act := newReceivingWards(t)
+	form := url.Values{"procedure": {"permit"}, "district": {"far"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}}
+	act.expect(act.post("near:binh", "/reception", form), http.StatusForbidden, `value="Đỗ Minh"`, `class="notice fault"`)
+}

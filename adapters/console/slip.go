@@ -77,7 +77,7 @@ func (req *request) showSlip() error {
 			return err
 		}
 		if deref(findOption(c.Next, engine.Correct)).Possible {
-			p.CorrectURL = correctURL(c.Number, "")
+			p.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
 		}
 		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {
 			p.Next = new(newMoveButton(&c.Case, option))
