@@ -101,10 +101,12 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Values: map[string]string{"reason": "Rút nhầm"}})
 	act.check(err)
 	act.move(number, "chi", engine.Confirm)
-	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-27")
-	if got.Cause == nil || got.Cause.Summary != "Một cửa: quá 1 ngày" {
-		t.Errorf("the cause is %+v", got.Cause)
+	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26", "Lãnh đạo 26-27")
+	if got.Cause != nil || got.Lanes[0].Used.Round(time.Second) != 9*time.Hour {
+		t.Errorf("want 9 hours at the desk, and no cause while the case is on time: %+v", got)
 	}
+	// Once it is overdue, the gap is lost time. The leaders use up their own 14 hours on Wednesday at 17:00.
+	act.expectPath(240, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-240 over at 56")
 	user := "an"
 	b, site := act.browse(&user)
 	b.Open(site + "/cases/" + number)

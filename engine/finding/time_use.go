@@ -45,10 +45,14 @@ func (u *StepUse) Excess() time.Duration {
 // TimeUseOf measures the whole history of a case.
 func TimeUseOf(h *History) TimeUse {
 	s := search{History: h}
-	use := TimeUse{Requests: map[string]StepUse{}}
+	d, isLate := s.firstDelay()
+	use := TimeUse{IsLate: isLate, Requests: map[string]StepUse{}}
 	steps := s.timeUsed(s.stints(), time.Time{}, s.Until, nil)
 	steps = slices.DeleteFunc(steps, func(t *stepTime) bool { return t.debt != owedByHolder && t.debt != owedInGap })
 	for _, t := range steps {
+		if t.debt == owedInGap && !isLate { // a gap is not a step, so it is a delay only if the case became late
+			t.overAt = time.Time{}
+		}
 		use.Steps = append(use.Steps, t.use())
 	}
 	for i := range s.Entries {
@@ -61,8 +65,6 @@ func TimeUseOf(h *History) TimeUse {
 			}
 		}
 	}
-	d, isLate := s.firstDelay()
-	use.IsLate = isLate
 	if !isLate {
 		d.stepTime = furthestOver(steps)
 	}
