@@ -68,7 +68,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:   cmp.Or(s.Holder.OfficerLabel(), p.Say("Not claimed")),
 		Detail:   s.Holder.UnitTitle,
 	}
-	due := StoryFact{Question: p.Say("The applicant’s due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
+	due := StoryFact{Question: p.Say("The applicant's due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
 	if s.ResultDue != nil {
 		due.Answer = Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
