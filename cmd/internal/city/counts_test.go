@@ -40,7 +40,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// checkMonth compares a district's report, overview and workbook rows for one month.
+// checkMonth compares a district's report, overview and workbook rows for one month or quarter.
 func checkMonth(t *testing.T, client report.Client, month view.Period) (balance, view.DistrictReport) {
 	first, last, _ := month.Dates()
 	doc, err := client.Report(t.Context(), view.ReportQuery{From: first.String(), To: last.String()})
@@ -123,7 +123,7 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 	must(t, err)
 
 	var want view.AuditFigures
-	var voided, reopened, habits int
+	var voided, reopened int
 	for _, district := range overview.Districts {
 		var remaining, received, children int
 		for _, month := range []view.Period{"2026-10", "2026-11", "2026-12", "2027-01"} {
@@ -136,11 +136,6 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 			children += d.Children.New
 			want.Settled += int64(b.onTime + b.late)
 			want.OnTime += int64(b.onTime)
-			for _, f := range d.Offices {
-				if finding.FamilyOf(f.Indicator) == finding.OfficeHabits {
-					habits++
-				}
-			}
 			for _, unit := range d.Corrections {
 				voided += unit.Voided
 				reopened += unit.Reopened
@@ -166,7 +161,36 @@ func TestEveryOutputHasTheSameCounts(t *testing.T) {
 		t.Errorf("%s\nthe audit has %+v, the reports %+v", verdict.Verdict.EN, got, want)
 	}
 	merged := len(verdict.Figures) - len(overview.Districts)
-	if children := overview.Total().Children; min(voided, reopened, children, merged, habits) == 0 {
-		t.Errorf("the city proves too little: %d voids, %d reopenings, %d child cases, %d merged districts, %d habits", voided, reopened, children, merged, habits)
+	if children := overview.Total().Children; min(voided, reopened, children, merged) == 0 {
+		t.Errorf("the city proves too little: %d voids, %d reopenings, %d child cases, %d merged districts", voided, reopened, children, merged)
+	}
+}
+
+// The overview finds the habits of a later quarter as the report does, although it skips the beginning of the log.
+func TestTheOverviewFindsTheHabitsOfTheReport(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
+	ctx := t.Context()
+	framework, err := report.Framework("")
+	must(t, err)
+	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: city.World, Seed: 21, Weeks: 18, Rate: 50}
+	town, err := city.New(ctx, config, city.HabitDistricts(framework, ""))
+	must(t, err)
+	_, err = town.Run(ctx)
+	must(t, err)
+	must(t, town.Engine.RunOnce(ctx))
+	overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{})
+	must(t, err)
+
+	for _, period := range []view.Period{"2026-Q4", "2027-Q1"} {
+		habits := 0
+		for _, district := range overview.Districts {
+			_, d := checkMonth(t, report.For(town.Engine.Operator().Within(district.District)), period)
+			habits += len(d.Offices)
+		}
+		if habits == 0 {
+			t.Errorf("%s has no habit, and proves nothing", period)
+		}
 	}
 }
