@@ -65,7 +65,11 @@ func (req *request) showCountedCases() error {
 	page.Hidden = end - start - len(page.Rows)
 	if family != nil {
 		for i := range page.Rows {
-			page.Rows[i].Findings = family.Findings[found.Cases[i].ID]
+			row, c := &page.Rows[i], &found.Cases[i]
+			row.Findings = family.Findings[c.ID]
+			if len(row.Findings) == 0 && !c.ResultOverdue { // nothing else puts a case into a family
+				row.Tags = append(row.Tags, rowTag{Text: req.say("Settled late"), Tone: "danger"})
+			}
 		}
 	}
 	return req.render(http.StatusOK, "case_list.html", page)

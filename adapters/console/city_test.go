@@ -162,6 +162,7 @@ func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
 		"2 đã xong nhưng quá hạn", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
 	p.followFigures("an", "/city?details", 14)
 	p.expect(p.get("an", "/city"), 200, "2 đang quá hạn, 2 xong quá hạn")
+	p.expect(p.get("an", "/cases?family=delay"), 200, "<b>4 hồ sơ</b>", "Xong quá hạn")
 	p.followFigures("an", "/city", 6)
 
 	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
