@@ -104,13 +104,17 @@ func TestCounterJobsTakeFewActions(t *testing.T) {
 					t.Errorf("%s takes %s actions, want %s", name, got, want)
 				}
 			}
-			find := func(text string) {
+			write := func(text string) {
+				b.Eval("new Promise(requestAnimationFrame)") // a page sets its focus when it is first drawn
 				b.Press(text)
+			}
+			find := func(text string) {
+				write(text)
 				b.Press("Enter")
 			}
 			job("receiving an application", "4", func() {
 				b.Submit(word("Cấp giấy xác nhận tình trạng hôn nhân", "Certificate of marital status"))
-				b.Press("Mai Thi Hoa")
+				write("Mai Thi Hoa")
 				b.Click(word("Kết hôn", "Marriage"))
 				b.Click(word("Tờ khai", "Declaration"))
 				b.Expect(word("Hẹn trả 17:00 thứ sáu 04/12", "Result due 17:00 Friday 4 Dec"))
