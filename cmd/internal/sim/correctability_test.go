@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -41,19 +42,7 @@ func checkVersion(w *world, label string) {
 	if isOverridden || c.Parent != nil || w.answersFor(c.District).District != c.District {
 		return
 	}
-	received := c.Opened
-	// A replacement inherits time limits that may have run out, so their entries can precede the stated receipt.
-	afterOpening := slices.IndexFunc(c.Journal, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != casefile.Engine })
-	for i, e := range c.Journal {
-		// A receipt that is stated with the opening chooses the version even before a head confirms it.
-		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
-		if e.Kind == casefile.ReceivedEarlier || isPending {
-			received = *e.Correction.Stated
-		}
-	}
-	if c.Follows != nil && c.Received.Before(received) && isVoided(w.cases[w.labels[*c.Follows]]) {
-		received = *c.Received // a replacement counts from the receipt of the voided case
-	}
+	received := receiptOf(w, c)
 	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
 	w.check(err)
 	// Going back to an earlier version withdraws the later one, whose cases the earlier one then takes.
@@ -65,6 +54,30 @@ func checkVersion(w *world, label string) {
 	if versionIn(&then, c.Procedure) != c.Version && !wentBack {
 		w.fail("case %s has version %d, but version %d was in force at its receipt", label, c.Version, versionIn(&then, c.Procedure))
 	}
+}
+
+// receiptOf returns the receipt that chooses the version of a case. A replacement counts from the receipt of the voided
+// case, but not from that of a case which the voided one merely followed.
+func receiptOf(w *world, c *view.CaseDetail) time.Time {
+	received := c.Opened
+	// A replacement inherits time limits that may have run out, so their entries can precede the stated receipt.
+	afterOpening := slices.IndexFunc(c.Journal, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != casefile.Engine })
+	for i, e := range c.Journal {
+		// A receipt that is stated with the opening chooses the version even before a head confirms it.
+		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
+		if e.Kind == casefile.ReceivedEarlier || isPending {
+			received = *e.Correction.Stated
+		}
+	}
+	if c.Follows == nil || !isVoided(w.cases[w.labels[*c.Follows]]) {
+		return received
+	}
+	voided := w.cases[w.labels[*c.Follows]]
+	inherited := *c.Received
+	if voided.Follows != nil {
+		inherited = calendar.Later(inherited, receiptOf(w, voided))
+	}
+	return calendar.Sooner(received, inherited)
 }
 
 // standing is what a mistake must not change.
