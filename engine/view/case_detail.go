@@ -86,7 +86,7 @@ type CaseDetail struct {
 	// for an applicant.
 	Settled *time.Time `json:"settled"`
 	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
-	AskingOffice string `json:"-"`
+	AskingOffice string `json:"asking_office,omitempty"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the picture of the case: who had it, and where the time was lost.

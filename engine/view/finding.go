@@ -36,7 +36,7 @@ type Finding struct {
 	// Respondents is Asked as people read it: a unit is followed by the head who answers for it now.
 	Respondents []string `json:"respondents,omitempty"`
 	// RespondentIDs are the ids of the officers and heads whom Respondents names.
-	RespondentIDs []string `json:"-"`
+	RespondentIDs []string `json:"respondent_ids,omitempty"`
 }
 
 // Item groups all findings of a case into one item for review under the most serious finding. One

@@ -55,7 +55,7 @@ type Option struct {
 	// IsSpent reports that nobody can make the move any more. It is listed to say why.
 	IsSpent bool `json:"spent,omitempty"`
 	// IsApology reports that the move issues an apology with a new date.
-	IsApology bool `json:"-"`
+	IsApology bool `json:"apology,omitempty"`
 }
 
 // FormField is one input of a form.
@@ -72,7 +72,7 @@ type FormField struct {
 	Max      *string  `json:"max"`                 // the greatest date, time or amount allowed, written like the value, or null
 	MaxBytes int      `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
 	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
-	IsAwaited bool `json:"-"`
+	IsAwaited bool `json:"awaited,omitempty"`
 }
 
 // Choice is a possible value of a field.
