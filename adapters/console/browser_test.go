@@ -149,8 +149,10 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	}))
 	defer s.Close()
 	out := browse(t, s.URL+"/frames", "--dump-dom")
-	if said := regexp.MustCompile(`CONSOLE.*`).FindString(out); said != "" {
-		t.Error(said)
+	for _, said := range regexp.MustCompile(`CONSOLE.*`).FindAllString(out, -1) {
+		if !strings.Contains(said, "Autofocus processing was blocked") { // only one of the frames can have the focus
+			t.Error(said)
+		}
 	}
 	found := regexp.MustCompile(`(/\S*) (\d+) over (-?\d+);`).FindAllStringSubmatch(out, -1)
 	if typed := regexp.MustCompile(`typed: Line 23, column 59: to\.`).FindString(out); typed == "" {

@@ -191,7 +191,7 @@ func (p *reception) arrange(form *moveForm) {
 		switch {
 		case f.Input == "file":
 			p.Documents = append(p.Documents, f)
-		case f.IsYesOrNo && f.Optional:
+		case f.Optional && (f.IsYesOrNo || f.Name == "officer"):
 			p.Circumstances = append(p.Circumstances, f)
 		case len(f.Choices) > 0:
 			for i := range f.Choices {

@@ -50,6 +50,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 			{District: "d1", Unit: "leader", Cases: 1, Late: 1, Worked: 33 * time.Hour},
 		},
 		ResultOverdue: map[string]int{"expert": 1},
+		Delaying:      map[string]bool{"expert": true},
 		Queues: []finding.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Overdue: 1, Since: at("10/03/2026 09:00"),
