@@ -335,6 +335,7 @@ func (w *world) prepareCommand(s step) *write {
 		form := pageForm(command.formBody)
 		form.Set("do", command.Event)
 		form.Set("base", c.Base)
+		form.Set("despite", "on") // the page would first warn of a document that is still missing
 		wr.path, wr.body, wr.header = address, form, nil
 	}
 	return wr
