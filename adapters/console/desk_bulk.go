@@ -92,12 +92,12 @@ func (req *request) postBulk() error {
 	return req.confirmBulk(selection, event)
 }
 
-// bulkPage lists the selected cases with their drafts, and asks for a confirmation.
+// bulkPage lists the selected cases with their drafts, and asks for a confirmation. Its form sends only the cases that
+// it lists: one that has left the work list may still have its base, so the engine would not refuse it.
 type bulkPage struct {
 	layout
 	Notice  *banner
 	Rows    []caseRow
-	Changed []selectedCase // they are sent with the rest, so that the engine says why it refuses them
 	Bulk    bulkForm
 	BackURL string
 }
@@ -122,7 +122,6 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 	}
 	page := bulkPage{
 		layout:  req.newLayout(title, "/"),
-		Changed: changed,
 		Bulk:    req.newBulkForm(offer, team),
 		BackURL: buildURL("/", req.deskPosition()),
 	}

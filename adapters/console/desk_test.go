@@ -142,13 +142,25 @@ func TestACaseThatChangedIsNotSignedWithTheRest(t *testing.T) {
 	act.move(numbers[1], "an", "submit")
 	page := act.post("chi", "/many", form)
 	act.expectRows(page, numbers[0])
-	act.expect(page, http.StatusOK, "vừa có thay đổi", `value="`+form["case"][1]+`"`)
+	act.expect(page, http.StatusOK, "vừa có thay đổi", "261116-0002")
+	act.expectNone(page, `value="`+numbers[1])
 	act.expectSigned(0)
 
-	form.Set("confirmed", "1")
+	form.Set("confirmed", "1") // as if the case had changed after the confirmation page was shown
 	row := act.row(act.post("chi", "/many", form), numbers[1])
 	act.expect(row, http.StatusPreconditionFailed, `value="`+act.selected(numbers[1])+`" checked`, `<small class="danger">`)
 	act.expectSigned(1)
+}
+
+func TestAConfirmationSendsNoCaseThatItDoesNotList(t *testing.T) {
+	act := newFixture(t)
+	own := act.fileCase("Lý Thu")
+	others := act.fileCase("Mai Thị Hoa")
+	act.move(others, "an", "claim")
+	page := act.post("binh", "/many", url.Values{"case": {act.selected(own), act.selected(others)}})
+	act.expectRows(page, own)
+	act.expect(page, http.StatusOK, act.selected(own))
+	act.expectNone(page, act.selected(others))
 }
 
 // The three actions are Space and twice Enter. Tab only stands for moving the pointer.
