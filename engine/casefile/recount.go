@@ -175,6 +175,9 @@ func (r *recounter) step(e *Entry) error {
 // change notes a change of a timer that has not been applied yet.
 func (r *recounter) change(e *Entry, change *TimerChange) {
 	run := r.run(r.c.Timer(change.Timer))
+	if e.Opening != nil { // the case has no timers yet, but the opening may change one that it has just inherited
+		run = r.run(e.Opening.Predecessor.clock(change.Timer))
+	}
 	switch {
 	case change.Kind == TimerStart:
 		next := &recordedRun{seq: e.Seq, timer: Timer{Run: change.Run}, calendar: e.Calendar}
