@@ -70,7 +70,11 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 // readStory returns nil for a child case, a confidential case, or one that has ended since it was listed.
 func readStory(ctx context.Context, client *engine.Client, id string) (*view.Story, error) {
 	c, err := client.Case(ctx, id)
-	if err != nil || c.Parent != nil || len(c.Readers) > 0 || c.Holder == nil {
+	if err != nil || c.Parent != nil || c.Holder == nil {
+		return nil, err
+	}
+	definition, err := client.Procedure(ctx, c.Procedure, c.Version)
+	if err != nil || definition.Confidential {
 		return nil, err
 	}
 	return &view.Story{CaseDetail: c}, nil
