@@ -5,7 +5,9 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -147,6 +149,8 @@ func (req *request) export() error {
 	if !ok || req.Export == nil {
 		return errNoPage
 	}
+	web.LiftTimeLimit(req.ctx())
+	_ = http.NewResponseController(req.w).SetWriteDeadline(time.Now().Add(exportTimeout)) // not every connection supports deadlines
 	req.w.Header().Set("Content-Type", "application/octet-stream")
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+cmp.Or(district, "motcua")+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, district, req.lang); err != nil {
@@ -155,3 +159,6 @@ func (req *request) export() error {
 	}
 	return nil
 }
+
+// exportTimeout limits a download for auditors, which may cover many years.
+const exportTimeout = time.Hour

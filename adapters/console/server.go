@@ -212,6 +212,9 @@ type errorPage struct {
 
 // describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
 func (req *request) describeError(err error) (status int, message string) {
+	if web.IsOutOfTime(req.ctx()) {
+		return http.StatusServiceUnavailable, web.TookTooLong.In(req.lang)
+	}
 	_, status = web.Classify(err)
 	message = req.say("The server failed, and nothing was recorded. Please try again.")
 	if status < http.StatusInternalServerError || web.IsHold(err) {

@@ -94,6 +94,9 @@ func (req *request) setUp() error {
 		}
 		return err
 	}
+	if req.r.ContentLength != 0 { // the form may have lists, and the link stands for a sign-in
+		_ = http.NewResponseController(req.w).SetReadDeadline(time.Now().Add(time.Minute)) // not every connection supports deadlines
+	}
 	s.client = client.In(req.lang)
 	s.page = setupPage{
 		layout: req.newPublicLayout(req.say("Set up")), Action: buildURL("/setup", url.Values{"link": {s.link}, "attempt": {s.attempt}}),

@@ -75,6 +75,7 @@ func mountDownload(s *server, op huma.Operation) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer attachment.Close()
 			r, w := humago.Unwrap(ctx)
+			web.LiftTimeLimit(c.ctx())
 			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(attachmentTimeout)) // not every connection supports deadlines
 			h := w.Header()
 			h.Set("Content-Type", attachment.Type)

@@ -25,9 +25,10 @@ import (
 
 // Limits on request bodies, other than attachments.
 const (
-	maxBodyBytes = 1 << 20
-	maxJSONDepth = 16
-	bodyTimeout  = 10 * time.Second
+	maxBodyBytes      = 1 << 20
+	maxAnonymousBytes = 16 << 10 // without a sign-in
+	maxJSONDepth      = 16
+	bodyTimeout       = 10 * time.Second
 )
 
 // readBody buffers and checks the body before huma parses it, so that oversized, slow or
@@ -36,7 +37,11 @@ const (
 func (c *call) readBody(isJSON bool) error {
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
-	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBodyBytes))
+	limit := int64(maxBodyBytes)
+	if c.caller.District == "" {
+		limit = maxAnonymousBytes
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, limit))
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}

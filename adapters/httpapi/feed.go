@@ -15,6 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -218,6 +219,7 @@ func mountFeed(s *server, op huma.Operation) {
 // right, an epoch begins, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
 	ctx := c.ctx()
+	web.LiftTimeLimit(c.ctx())
 	control := http.NewResponseController(w)
 	k := tailKey{district, start.Epoch, c.lang}
 	position := start.Position

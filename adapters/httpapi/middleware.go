@@ -113,6 +113,11 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		state, began := new(requestState), time.Now()
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
+		if r.Method == http.MethodGet { // a change is not interrupted, because its caller would not know how far it got
+			ctx, stop := web.WithTimeLimit(r.Context())
+			defer stop()
+			r = r.WithContext(ctx)
+		}
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 		var err error
 		if state.caller, err = s.identify(r); err != nil {
@@ -122,6 +127,9 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		if state.caller, err = addActingFor(r, state.caller); err != nil {
 			s.writeError(w, r, err)
 			return
+		}
+		if state.caller.District == "" && r.ContentLength != 0 { // a handler allows more once it has checked a code or a link
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
 		}
 		next.ServeHTTP(w, r)
 	})

@@ -47,6 +47,11 @@ func (c *call) toProblem(err error) *wire.Problem {
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		return c.refusalProblem(refused.Detail)
 	}
+	if web.IsOutOfTime(c.ctx()) {
+		p := newProblem(web.CodeUnavailable, c.lang)
+		p.Detail = web.TookTooLong.In(c.lang)
+		return p
+	}
 	code, _ := web.Classify(err)
 	p := newProblem(code, c.lang)
 	if lost, ok := errors.AsType[*engine.LostError](err); ok {

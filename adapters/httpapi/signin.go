@@ -233,13 +233,10 @@ func displayNames(rosters engine.Officers, who engine.Identity, lang i18n.Lang) 
 	return cmp.Or(roster.People[who.Officer].Name, who.Officer), roster.Title.In(lang)
 }
 
-// maxFormBytes limits the sign-in and password forms.
-const maxFormBytes = 16 << 10
-
 // parseForm parses the posted form. On failure it writes the error response and returns
 // false.
 func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
-	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
+	r.Body = http.MaxBytesReader(w, r.Body, maxAnonymousBytes)
 	err := r.ParseForm()
 	if err == nil {
 		return true

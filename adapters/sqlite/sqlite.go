@@ -25,6 +25,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -51,6 +52,8 @@ type Store struct {
 	copy    store.Copy // the file's mark as a copy; guarded by writeLock
 	wall    func() time.Time
 	place   place // unset in a reader and in a view
+
+	isSuspect atomic.Bool // a statement has met damage since the file was last checked
 
 	writeLock chan struct{} // a mutex that can be waited for with a context
 
@@ -94,7 +97,7 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	if s.isView {
 		return translate(do(&tx{ctx: ctx, s: s}))
 	}
-	return translate(s.transact(ctx, func(w *tx, _ *sql.Tx) error { return do(w) }))
+	return s.observe(s.transact(ctx, func(w *tx, _ *sql.Tx) error { return do(w) }))
 }
 
 // transact runs do in a transaction, and commits it unless do fails or panics. The caller holds the write lock.
@@ -196,9 +199,9 @@ func (s *Store) read(ctx context.Context, statement string, run func(*sqlx.Stmt)
 	}
 	st, err := s.statement(ctx, source, statement)
 	if err != nil {
-		return translate(err)
+		return s.observe(err)
 	}
-	return translate(run(st))
+	return s.observe(run(st))
 }
 
 // statementKey identifies a statement prepared on the readers' pool or on the writer's connection.

@@ -90,11 +90,15 @@ func (s *Server) addSources() {
 	}
 }
 
-// rescueFile returns an alert if the SQLite file is no longer in its place, and saves what the open file has.
+// rescueFile returns an alert if the SQLite file is damaged. It does so too if the file is no longer in its place, and
+// then saves what the open file has.
 func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 	file, err := s.backend.SQLite.Rescue(ctx)
 	if !errors.Is(err, sqlite.ErrDisplaced) { // other failures have alerts of their own
 		return nil, nil
+	}
+	if errors.Is(err, sqlite.ErrDamaged) {
+		return []view.Alert{s.damageAlert(err)}, nil
 	}
 	remedy := i18n.T("The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
 	if file != "" {
@@ -104,6 +108,19 @@ func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 		What: "write_file", Left: view.AtOnce, Remedy: remedy, Err: err,
 		Cause: i18n.T("The database file was deleted, moved or replaced, so nothing more can be saved."),
 	}}, nil
+}
+
+// damageAlert returns the alert about a damaged SQLite file. Every backup was verified before it got its name.
+func (s *Server) damageAlert(err error) view.Alert {
+	backup := i18n.T("the newest backup")
+	if newest := s.backups.newest.Load(); newest != nil {
+		backup = i18n.Verbatim(filepath.Base(*newest))
+	}
+	return view.Alert{
+		What: "write_file", Left: view.AtOnce, Err: err,
+		Cause:  i18n.T("The database file is damaged, so nothing more can be saved."),
+		Remedy: i18n.T("Ask the operator to stop the server, move the database (also -wal and -shm) to another folder and keep it, and run motcua restore with %v.", backup),
+	}
 }
 
 // refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was

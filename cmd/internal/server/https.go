@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 	"golang.org/x/crypto/acme/autocert"
+	"golang.org/x/net/netutil"
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/i18n"
@@ -89,7 +90,7 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (_ *HTTPSL
 	if err != nil {
 		return nil, err
 	}
-	l := &HTTPSListener{Listener: tcp, site: strings.TrimSuffix(s.PublicURL, "/"), accepted: make(chan net.Conn)}
+	l := &HTTPSListener{Listener: netutil.LimitListener(tcp, maxConnections), site: strings.TrimSuffix(s.PublicURL, "/"), accepted: make(chan net.Conn)}
 	if l.site == "" {
 		l.site, err = siteOf(tcp.Addr().(*net.TCPAddr).AddrPort())
 	}

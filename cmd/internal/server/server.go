@@ -18,8 +18,11 @@ import (
 
 	"github.com/VictoriaMetrics/metrics"
 
+	"golang.org/x/net/netutil"
+
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
@@ -74,7 +77,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	s := &Server{Engine: b.Engine, Log: log, backend: b, durations: metrics.NewSet()}
 	s.backups = Backups{
 		Folder: settings.Backups, Engine: b.Engine, Log: log,
-		Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) },
+		Write: s.writeBackup,
 	}
 	s.backups.since.Store(new(time.Now()))
 	s.totals.maxRest = time.Minute
@@ -126,6 +129,16 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	return s, err
 }
 
+// writeBackup writes a backup, unless the database file is damaged. A failed backup displaces no older one.
+func (s *Server) writeBackup(ctx context.Context, file string) error {
+	if s.backend.SQLite != nil {
+		if _, err := s.backend.SQLite.Rescue(ctx); errors.Is(err, sqlite.ErrDamaged) {
+			return err
+		}
+	}
+	return s.backend.Backup(ctx, file, backup.Options{})
+}
+
 // Limits of a request. A handler that needs longer, for papers or feeds, extends them with an
 // [http.ResponseController].
 const (
@@ -147,6 +160,8 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	web := s.newHTTPServer(s.public())
 	manage := s.newHTTPServer(s.management())
 	defer manage.Close()
+	takeTurnsWhenCrowded(web, maxConnections)
+	l = netutil.LimitListener(l, maxConnections)
 	if s.certificate != nil {
 		l = tls.NewListener(l, tlsConfig(s.certificate.get))
 	}
@@ -162,6 +177,9 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		var background sync.WaitGroup
 		background.Go(func() { s.backups.run(working) })
 		background.Go(func() { s.logAlerts(working) })
+		if s.backend.SQLite != nil {
+			background.Go(func() { _ = s.backend.SQLite.WatchFile(working) }) // rescueFile reports the damage
+		}
 		err := s.Engine.Run(working)
 		background.Wait()
 		if s.backend.SQLite != nil { // the file may have gone since the last check, and closing it would discard it
@@ -211,6 +229,7 @@ func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 		Handler: h, ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn),
 		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
+		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxStreams},
 	}
 }
 

@@ -1,0 +1,40 @@
+package server
+
+import (
+	"net"
+	"net/http"
+	"sync"
+)
+
+// Each public listener accepts maxConnections at a time, which bounds the memory that callers can occupy. One
+// connection of HTTP/2 carries up to maxStreams requests.
+const (
+	maxConnections = 4096
+	maxStreams     = 16
+)
+
+// takeTurnsWhenCrowded makes a server close its connections after each request, and close the idle ones, while it has
+// nearly as many as a limit allows. Otherwise callers could keep every connection for good, with a request now and then.
+func takeTurnsWhenCrowded(s *http.Server, limit int) {
+	var (
+		mu        sync.Mutex
+		open      int
+		isCrowded bool
+	)
+	s.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateActive || state == http.StateIdle {
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if state == http.StateNew {
+			open++
+		} else {
+			open--
+		}
+		if !isCrowded && open > limit*3/4 || isCrowded && open <= limit/2 {
+			isCrowded = !isCrowded
+			s.SetKeepAlivesEnabled(!isCrowded)
+		}
+	}
+}
