@@ -200,13 +200,14 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	defer db.Close()
 	var id, fileEdition int64
 	var tables []string
+	// Another process may be creating the file. If its tables are there, so is the id that is read after them.
+	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
+		return false, err
+	}
 	if err := db.GetContext(ctx, &id, "pragma application_id"); err != nil {
 		return false, err
 	}
 	if err := db.GetContext(ctx, &fileEdition, "pragma user_version"); err != nil {
-		return false, err
-	}
-	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
 	}
 	if id != applicationID && (id != 0 || !onlyBookkeeping(tables)) {
