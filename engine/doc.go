@@ -96,6 +96,8 @@
 //  8. Nothing is rewritten. Journals are append-only hash chains. They hold commitments to
 //     personal values; the values themselves are stored outside the chain. Each district's
 //     log and register are sealed by checkpoints that somebody else keeps.
+//  9. A request costs what it asks for. A page, report or API call reads only the cases that are open,
+//     or that were active in the period asked for. Work on the whole history runs in the background.
 //
 // # How the laws are tested
 //
@@ -110,6 +112,8 @@
 //     is changed, the audit fails or no figure, list or history changes (./test.sh seals).
 //   - The laws hold where features meet: a simulation mixes all operations with restarts, restores and
 //     failing peers, and checks its invariants from outside (./test.sh sim).
+//   - Cost does not grow with the history: every GET route reads as many rows after four quarters as
+//     after one, and the report of a period equals one that reads the whole log.
 //   - Deliberate misconduct is found, and similar honest work is not: simulated cities
 //     (motcua-lab simulate --score).
 //

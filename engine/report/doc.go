@@ -15,8 +15,10 @@
 //   - [Client.WorkLog] lists the work that one officer completed in a month.
 //   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
 //
-// Report, Inspect and WorkLog read the district's log from its beginning, so their cost grows with its history. To list
-// or read individual cases, use [engine.Client.Cases] and [engine.Client.Case].
+// Report, Inspect and WorkLog read the cases that are open or were active in the period, so their cost does not grow with
+// the years before it. Summaries only select those cases; every figure comes from journals. The whole log is read for a
+// period without a start, as of a past time, and while the summaries are rebuilt. To list or read individual cases, use
+// [engine.Client.Cases] and [engine.Client.Case].
 //
 // # Scope
 //

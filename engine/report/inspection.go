@@ -15,7 +15,7 @@ import (
 )
 
 // Inspect returns the cases of the client's district that had one kind of finding in a period, or that looped between
-// two units in that period. Like [Client.Report], it reads the journals and relies on no summary.
+// two units in that period. Like [Client.Report], it reads the journals of the period's cases.
 //
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
 // indicator or two different known units, or if the period is malformed or ends before it starts.

@@ -39,7 +39,7 @@ type OverviewQuery struct {
 	Period view.Period
 	// Urgent adds the cases that must be finished today or on the next working day, and lists up to 100 overdue cases
 	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
-	// district's log. Both apply only to the overview of a single district.
+	// period's journals. Both apply only to the overview of a single district.
 	Urgent, Rows bool
 	// Findings adds the families of findings and the time lost. It costs a read of the journals of the period's cases
 	// that are late or have a finding and, for up to four districts, of the logs of the period's quarters.

@@ -18,7 +18,8 @@ import (
 // districts on which the caller may report. A district that lacks the unit or the owner that the query names is left
 // out. The report quotes the answers to findings if the caller may read them.
 //
-// Report reads each district's log once from its beginning, and keeps only open cases and findings in memory.
+// Report reads the journals of the cases that are open, or were active between the start of the period's first quarter
+// and the end of the period. Without a start, it reads each district's whole log.
 //
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.

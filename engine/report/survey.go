@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
@@ -46,9 +44,6 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 		defer progress(0)
 	}
 	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
-		if err := c.ProjectDistrict(ctx, state.District); err != nil {
-			return nil, err
-		}
 		s.Survey.Register = surveyedRegister{State: state, survey: s}
 		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
 			return nil, tenant.Wrap(err)
@@ -103,8 +98,11 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 	if err != nil {
 		return err
 	}
+	q := logQueryOf(s, district)
+	q.withLater = true
+	q.withConfidential = s.Query.Procedure != "" && reach > engine.ReachNothing
 	n := 0
-	err = c.readLog(ctx, district, s.Query.Procedure != "" && reach > engine.ReachNothing, func(id uuid.UUID, entry *casefile.Entry) error {
+	err = c.readLog(ctx, q, func(id uuid.UUID, entry *casefile.Entry) error {
 		if n++; progress != nil && n%progressInterval == 0 {
 			progress(n)
 		}
@@ -116,40 +114,16 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 	return s.Finish()
 }
 
-// readLog is readEntries for the whole log of a district.
-func (c *call) readLog(ctx context.Context, district string, withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
-	return c.readEntries(ctx, c.Registry.Store.Log(ctx, district, 0), withConfidential, visit)
-}
-
-// readEntries visits the entries of a log. Every figure that is computed from a log reads it here, so this is where
-// confidential cases are left out.
-func (c *call) readEntries(ctx context.Context, log iter.Seq2[store.Record, error], withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
-	omitted := map[uuid.UUID]bool{}
-	for rec, err := range log {
-		if err != nil {
-			return err
-		}
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			return err
-		}
-		if entry.Opening != nil && !withConfidential { // no migration changes whether a case is confidential
-			m, err := c.Registry.Node.Machines.Get(ctx, entry.Opening.Identity)
-			if err != nil {
-				return err
-			}
-			if m.Confidential {
-				omitted[rec.Case] = true
-			}
-		}
-		if omitted[rec.Case] {
-			continue
-		}
-		if err := visit(rec.Case, &entry); err != nil {
-			return err
-		}
+// logQueryOf selects the cases of a log that the findings of a survey depend on. Habits are judged afresh in each quarter,
+// so it begins with the quarter in which the period begins.
+func logQueryOf(s *describe.Survey, district string) logQuery {
+	q := logQuery{district: district, to: s.To}
+	if !s.From.IsZero() {
+		cal := s.Calendar()
+		first, _, _ := view.QuarterOf(cal.DateOf(s.From)).Dates()
+		q.from = calendar.Sooner(cal.Midnight(first), s.To)
 	}
-	return nil
+	return q
 }
 
 // addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an

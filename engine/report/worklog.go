@@ -19,8 +19,7 @@ import (
 )
 
 // WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
-// month has the form "2026-12", or is "" for the current month. WorkLog reads the logs of the district and its
-// predecessors from their beginning.
+// month has the form "2026-12", or is "" for the current month.
 //
 // It needs the right [engine.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
@@ -69,11 +68,8 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 
 // completedWork returns the work that an officer completed in [from, to), according to the log of one district.
 func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []view.CompletedWork, err error) {
-	if err := c.ProjectDistrict(ctx, district); err != nil {
-		return nil, err
-	}
 	cases := map[uuid.UUID]bool{}
-	err = c.readLog(ctx, district, false, func(id uuid.UUID, entry *casefile.Entry) error {
+	err = c.readLog(ctx, logQuery{district: district, from: from, to: to}, func(id uuid.UUID, entry *casefile.Entry) error {
 		if describe.IsCompletedWork(entry, officer, from, to) {
 			cases[id] = true
 		}

@@ -128,6 +128,9 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
+	if done >= state.Changed { // the new records are only evidence, such as that of a token
+		return nil
+	}
 	cases := p.node.casesToCorrect
 	if p.past { // Due has returned every open case
 		cases = p.node.casesToRecount

@@ -1,0 +1,282 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// logSkew is how much earlier than the entry before it in the log a command may be dated.
+const logSkew = 24 * time.Hour
+
+// logQuery selects the cases of one district's log that were open, or got an entry, in a period.
+type logQuery struct {
+	district string
+	// from and to bound the period, both inclusive. A zero from selects the whole log.
+	from, to time.Time
+	// withLater adds the cases that were opened after the period, but on which its counts depend: those that are open
+	// now, and those that count from a receipt in the period or before it.
+	withLater        bool
+	withConfidential bool
+}
+
+// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. Every figure
+// that is computed from a log reads it here, so this is where confidential cases are left out.
+func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
+	if err := c.ProjectDistrict(ctx, q.district); err != nil {
+		return err
+	}
+	omitted := map[uuid.UUID]bool{}
+	return c.readRecords(ctx, q, func(rec store.Record) error {
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return err
+		}
+		if entry.Opening != nil && !q.withConfidential { // no migration changes whether a case is confidential
+			m, err := c.Registry.Node.Machines.Get(ctx, entry.Opening.Identity)
+			if err != nil {
+				return err
+			}
+			if m.Confidential {
+				omitted[rec.Case] = true
+			}
+		}
+		if omitted[rec.Case] {
+			return nil
+		}
+		return visit(rec.Case, &entry)
+	})
+}
+
+// readRecords visits the records of the selected cases, or the whole log if there are no summaries to select them by.
+func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Record) error) error {
+	r := periodReader{logQuery: q, store: c.Registry.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
+	hasSummaries, err := c.hasSummaries(ctx, q.district)
+	if err != nil {
+		return err
+	}
+	if q.from.IsZero() || !hasSummaries {
+		return r.stream(ctx, 1, endOfLog, visit)
+	}
+	unsummarised, err := c.Registry.Node.Unsummarised(ctx, q.district)
+	if err != nil {
+		return err
+	}
+	later, err := r.selectBySummaries(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.selectByRows(ctx, append(unsummarised, later...)); err != nil {
+		return err
+	}
+	return r.read(ctx)
+}
+
+// hasSummaries reports whether a log has usable summaries. It has none as of a past time, or while they are rebuilt.
+func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
+	logs, err := c.Registry.Node.Progress(ctx, district)
+	if err != nil || len(logs) == 0 || logs[0].Summarised == 0 {
+		return false, err
+	}
+	isObsolete, err := c.Registry.Node.HasObsoleteSummaries(ctx, logs[0])
+	return !isObsolete, err
+}
+
+// endOfLog is a position beyond every record.
+const endOfLog = math.MaxInt64
+
+// periodReader reads the cases of a logQuery. It streams the part of the log that was written in the period, and takes
+// their earlier and later records from their journals.
+type periodReader struct {
+	logQuery
+	store store.Store
+	visit func(store.Record) error
+	cases map[uuid.UUID]*selectedCase
+}
+
+// selectedCase is a case that a periodReader reads.
+type selectedCase struct {
+	opened time.Time
+	// isFiled is set if the case is known not to be a child, whose opening may be written long after its time.
+	isFiled bool
+	// length is the number of its records when it was selected, and visited the number that have been visited.
+	length, visited int64
+}
+
+// selectBySummaries selects the cases that are open or have changed since the period began. It returns the ended cases
+// that were opened after the period instead of selecting them, because a summary lacks the time of receipt.
+func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID, err error) {
+	// The second query includes open cases, so that it finds any that changes while the first is read.
+	for _, query := range []store.SummaryQuery{
+		{Status: store.Open, Order: store.ByDue},
+		{Changed: store.Span{From: r.from}, Order: store.ByChange},
+	} {
+		query.District = r.district
+		if !r.withLater {
+			query.Opened.Until = r.to.Add(calendar.Tick)
+		}
+		for s, err := range store.AllSummaries(ctx, r.store, query) {
+			if err != nil {
+				return nil, err
+			}
+			if s.Outcome != "" && s.Opened.After(r.to) {
+				later = append(later, s.Case)
+				continue
+			}
+			isFiled := !s.Group().IsChild() && !s.Group().IsConfidential()
+			r.cases[s.Case] = &selectedCase{opened: s.Opened, isFiled: isFiled, length: s.Seq}
+		}
+	}
+	return later, nil
+}
+
+// selectByRows selects among the cases that their summaries cannot decide.
+func (r *periodReader) selectByRows(ctx context.Context, ids []uuid.UUID) error {
+	for page := range slices.Chunk(ids, summaryPage) {
+		keys := make([]store.Key, len(page))
+		for i, id := range page {
+			keys[i] = store.Key{District: r.district, Case: id}
+		}
+		rows, err := r.store.Rows(ctx, keys)
+		if err != nil {
+			return err
+		}
+		for i, id := range page {
+			c, _, err := record.DecodeCase(&rows[i])
+			switch {
+			case err != nil: // the row is only a cache, so the journal decides
+				r.cases[id] = &selectedCase{length: math.MaxInt64}
+			case r.selects(c):
+				r.cases[id] = &selectedCase{opened: c.Opened, isFiled: c.Parent.Case == "", length: c.Seq}
+			}
+		}
+	}
+	return nil
+}
+
+// selects reports whether the query selects a case.
+func (q *logQuery) selects(c *casefile.Case) bool {
+	if !c.Opened.After(q.to) {
+		return !c.Ended() || !c.At.Before(q.from)
+	}
+	received := calendar.Sooner(c.Arrived, c.Predecessor.Receipt)
+	return q.withLater && (!c.Ended() || !received.After(q.to))
+}
+
+// read visits the records of the selected cases.
+func (r *periodReader) read(ctx context.Context) error {
+	id, first := r.firstFiled()
+	if first == nil {
+		return r.readJournals(ctx, endOfLog, func(*selectedCase) bool { return true })
+	}
+	start, err := r.openingPosition(ctx, id)
+	if err != nil {
+		return err
+	}
+	end, err := r.endPosition(ctx)
+	if err != nil {
+		return err
+	}
+	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(logSkew)) }
+	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
+		return err
+	}
+	if err := r.stream(ctx, start, end, r.visitIfNext); err != nil {
+		return err
+	}
+	return r.readJournals(ctx, endOfLog, func(c *selectedCase) bool { return c.visited < c.length })
+}
+
+// firstFiled returns the first selected case that was filed since the period began, or nil.
+func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
+	for id, c := range r.cases {
+		if !c.isFiled || c.opened.Before(r.from) {
+			continue
+		}
+		if first == nil || cmp.Or(c.opened.Compare(first.opened), slices.Compare(id[:], firstID[:])) < 0 {
+			firstID, first = id, c
+		}
+	}
+	return firstID, first
+}
+
+// endPosition returns the position of the first case that was opened after the period, or endOfLog.
+func (r *periodReader) endPosition(ctx context.Context) (int64, error) {
+	after := store.Span{From: r.to.Add(logSkew)}
+	next, err := r.store.Summaries(ctx, store.SummaryQuery{District: r.district, Opened: after, Limit: 1})
+	if err != nil || len(next) == 0 {
+		return endOfLog, err
+	}
+	return r.openingPosition(ctx, next[0].Case)
+}
+
+// openingPosition returns the position of a case's first record, or endOfLog if the case is newer than the call.
+func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64, error) {
+	for rec, err := range r.store.Journal(ctx, r.district, id, 0) {
+		return rec.Position, err
+	}
+	return endOfLog, nil
+}
+
+// stream visits the records at the positions in [start, end).
+func (r *periodReader) stream(ctx context.Context, start, end int64, visit func(store.Record) error) error {
+	for rec, err := range r.store.Log(ctx, r.district, start-1) {
+		if err != nil || rec.Position >= end {
+			return err
+		}
+		if err := visit(rec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// visitIfNext visits a record if it is the next one of a selected case.
+func (r *periodReader) visitIfNext(rec store.Record) error {
+	c := r.cases[rec.Case]
+	if c == nil || rec.Seq != c.visited+1 {
+		return nil
+	}
+	c.visited = rec.Seq
+	return r.visit(rec)
+}
+
+// readJournals visits the remaining records of some selected cases before a position, in the order of the log.
+func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted func(*selectedCase) bool) error {
+	var records []store.Record
+	for id, c := range r.cases {
+		if !isWanted(c) {
+			continue
+		}
+		var position int64
+		for rec, err := range r.store.Journal(ctx, r.district, id, c.visited) {
+			if err != nil {
+				return err
+			}
+			// A projected timer may have a lower position than an entry that was committed during the call.
+			position = max(position, rec.Position)
+			if position >= end {
+				break
+			}
+			rec.Position = position
+			records = append(records, rec)
+			c.visited = rec.Seq
+		}
+	}
+	slices.SortStableFunc(records, func(a, b store.Record) int { return cmp.Compare(a.Position, b.Position) })
+	for _, rec := range records {
+		if err := r.visit(rec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
