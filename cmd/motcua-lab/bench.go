@@ -39,6 +39,7 @@ or --callers. The same goes for --wards.`),
 			"  motcua-lab bench --subscriber --time 3s\n" +
 			"  motcua-lab bench --audit 100000\n" +
 			"  motcua-lab bench --life 8\n" +
+			"  motcua-lab bench --years 5 --program ./motcua\n" +
 			"  motcua-lab bench --store postgres --wards 3300 --program ./motcua\n" +
 			"  motcua-lab bench --city 6000000 --program ./motcua",
 		Args: cobra.NoArgs,
@@ -53,7 +54,7 @@ or --callers. The same goes for --wards.`),
 	f.Range(&o.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
 	f.Add(&o.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
 	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
-	f.Add(&o.Program, "--program FILE", "With --city or --wards, start this motcua program")
+	f.Add(&o.Program, "--program FILE", "With --city, --wards or --years, start this motcua program")
 	f.Range(&o.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
 	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
 	f.Add(&o.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
@@ -61,13 +62,20 @@ or --callers. The same goes for --wards.`),
 	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
 	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
 	f.Range(&o.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
+	f.Range(&o.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year") // the calendar begins in 2020
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
 		if o.City > 0 && !given("callers") {
 			callers = "4" // callers never pause, so four exceed the load of a city
 		}
-		serves := o.City > 0 || o.Wards > 0
+		if o.Years > 0 && given("db") {
+			return cli.BadInput("--years starts two databases of its own; leave out --db")
+		}
+		if o.Years > 0 && !given("cases") {
+			o.Cases = 5000
+		}
+		serves := o.City > 0 || o.Wards > 0 || o.Years > 0
 		if !serves && o.Audit == 0 && !o.Subscriber || given("districts") {
 			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err

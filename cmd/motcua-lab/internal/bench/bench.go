@@ -49,6 +49,9 @@ type Options struct {
 	// Life, if not 0, is the number of weeks for which the sample city is simulated on PostgreSQL; see LifeResult. It
 	// must be at least 2, and nothing else is then measured.
 	Life int
+	// Years, if not 0, is the length of a ward's history, at Cases a year, that Program serves beside one of a quarter; see
+	// YearsResult. It needs two temporary PostgreSQL servers, so URL must be "". Nothing else is then measured.
+	Years int
 	// Progress, if set, is called after each step.
 	Progress func(done, of int)
 }
@@ -82,6 +85,7 @@ type Report struct {
 	Country     []CountryResult    `json:"country,omitempty"`
 	Subscribers []SubscriberResult `json:"subscribers,omitempty"`
 	Life        *LifeResult        `json:"life,omitempty"`
+	Years       *YearsResult       `json:"years,omitempty"`
 }
 
 // Row is the result of one contender on one store: "ceiling", "engine", or "in-tx", which is the engine with a row of the
@@ -125,6 +129,10 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	steps := &progress{report: o.Progress, total: o.stepCount()}
 	if os.Getenv("GOGC") == "" {
 		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	}
+	if o.Years > 0 {
+		err := measureYears(ctx, o, &r)
+		return r, err
 	}
 	if o.Life > 0 {
 		return r, measureLife(ctx, o, &r)

@@ -43,7 +43,7 @@ func openDatabase(ctx context.Context, name string, o Options) (database, error)
 	if name == "sqlite" {
 		return newSQLiteDB()
 	}
-	p := &postgresDB{url: o.URL, isVirtual: o.Life > 0}
+	p := &postgresDB{url: o.URL, isVirtual: o.Life > 0 || o.Years > 0}
 	if err := p.start(ctx); err != nil {
 		p.close()
 		return nil, err

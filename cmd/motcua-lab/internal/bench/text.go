@@ -61,6 +61,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 		printCountry(p, &r.Country[i])
 	}
 	printSubscribers(p, r.Subscribers)
+	if r.Years != nil {
+		printYears(p, r.Years)
+	}
 	if r.Life != nil {
 		printLife(p, r.Life)
 	}
