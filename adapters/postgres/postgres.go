@@ -21,7 +21,7 @@
 //
 // # Setting up a server
 //
-// The guide cmd/motcua/docs/operations.md creates the database and three roles: the owner motcua, the
+// The guide cmd/motcua/docs/province.md creates the database and three roles: the owner motcua, the
 // application role motcua_app, and motcua_node for machines that never migrate.
 //
 // With the owner's URL the store migrates and then switches to motcua_app. With the URL of
