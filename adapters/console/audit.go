@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -22,6 +23,8 @@ type auditPage struct {
 	Audited         string        // the selected district
 	Result          *auditResult
 	Findings, Units []view.Choice // of the selected district, to look for cases by
+	// From and To are the period that the forms offer.
+	From, To calendar.Date
 	// IsAuditor adds the tools of auditors: seals, the replay of a case, samples and Exports.
 	IsAuditor bool
 	Exports   []exportLink
@@ -62,6 +65,10 @@ func (req *request) showAudit() error {
 		return err
 	}
 	p.layout = req.newLayout(req.say("Audit"), "/audit")
+	p.From, p.To, err = req.auditedPeriod()
+	if err != nil {
+		return err
+	}
 	all, err := req.client.Within("").Districts(req.ctx())
 	if err != nil {
 		return err

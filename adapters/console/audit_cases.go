@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -18,6 +19,31 @@ type inspectionPage struct {
 	TableURL string
 }
 
+// auditedPeriod returns the first and the last day of the period in the URL. By default it ends today, and begins with
+// the month in which it ends.
+func (req *request) auditedPeriod() (from, to calendar.Date, err error) {
+	to, err = req.dateParam("to", req.cal.DateOf(req.now))
+	if err != nil {
+		return 0, 0, err
+	}
+	first, _, _ := view.MonthOf(to).Dates()
+	from, err = req.dateParam("from", first)
+	return from, to, err
+}
+
+// dateParam returns the date in a parameter of the URL, or fallback if the parameter is empty.
+func (req *request) dateParam(name string, fallback calendar.Date) (calendar.Date, error) {
+	text := req.r.URL.Query().Get(name)
+	if text == "" {
+		return fallback, nil
+	}
+	day, ok := req.cal.Zone().ParseDate(text)
+	if !ok {
+		return 0, badDate(text)
+	}
+	return day, nil
+}
+
 // showInspection answers the forms of the audit page that look for cases, as a page or as a table.
 func (req *request) showInspection() error {
 	district, err := req.auditedDistrict()
@@ -25,8 +51,12 @@ func (req *request) showInspection() error {
 		return err
 	}
 	params := req.r.URL.Query()
+	from, to, err := req.auditedPeriod()
+	if err != nil {
+		return err
+	}
 	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), view.InspectionQuery{
-		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: params.Get("from"), To: params.Get("to"),
+		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: from.String(), To: to.String(),
 	})
 	if err != nil {
 		return err
@@ -47,7 +77,7 @@ func (req *request) showInspection() error {
 	return req.render(http.StatusOK, "audit_cases.html", p)
 }
 
-// showSample draws a sample of a district's cases.
+// showSample draws a sample of the cases that a district opened in a period.
 func (req *request) showSample() error {
 	district, err := req.auditedDistrict()
 	if err != nil {
@@ -62,13 +92,27 @@ func (req *request) showSample() error {
 			return err
 		}
 	}
-	found, err := req.client.Within(district).Cases(req.ctx(), engine.Query{Sample: &sample})
+	from, to, err := req.auditedPeriod()
+	if err != nil {
+		return err
+	}
+	zone, err := req.engine.Zone(req.ctx(), district)
+	if err != nil {
+		return err
+	}
+	query := engine.Query{Sample: &sample}
+	dates := engine.DateFilters{OpenedFrom: from.String(), OpenedUntil: to.String()}
+	if err := dates.Apply(&query, zone); err != nil {
+		return err
+	}
+	found, err := req.client.Within(district).Cases(req.ctx(), query)
 	if err != nil {
 		return err
 	}
 	page := req.newListPage(&found)
 	page.layout = req.newLayout(req.say("A sample of cases"), "/audit")
-	page.Heading = found.Sample.Message().In(req.lang)
+	page.Heading = req.say("%s; only cases opened from %s to %s", found.Sample.Message().In(req.lang),
+		zone.Format(query.Opened.From, "{date}"), zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}"))
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 

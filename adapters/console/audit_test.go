@@ -75,4 +75,17 @@ func TestAnInspectorFindsCasesFromThePage(t *testing.T) {
 	}
 	p.expect(p.get("an", "/audit/cases?finding=none"), http.StatusUnprocessableEntity)
 	p.expect(p.get("an", "/audit/sample?sample=5&seed=48213&entries=1"), 200, "Chọn trong 1 hồ sơ", round)
+
+	// In December, the pages leave November out unless they are asked for it.
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+	p.expect(p.get("an", "/audit"), 200, `value="2026-12-01"`, `value="2026-12-16"`)
+	for _, address := range []string{"/audit/cases?between=mot-cua&and=lanh-dao", "/audit/sample?sample=5&seed=1"} {
+		page := p.get("an", address)
+		p.expect(page, 200, "01/12/2026")
+		if strings.Contains(page.text, round) {
+			t.Errorf("%s lists a case of November", address)
+		}
+		p.expect(p.get("an", address+"&to=2026-11-16"), 200, round, "01/11/2026", "16/11/2026")
+		p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
+	}
 }
