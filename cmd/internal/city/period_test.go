@@ -1,0 +1,141 @@
+package city_test
+
+import (
+	"context"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// withoutCursors hides how far the logs are summarised, so that reports read them from position 1.
+type withoutCursors struct {
+	store.Store
+	wholeReads atomic.Int64
+}
+
+func (*withoutCursors) Cursors(context.Context, ...string) (map[string]map[string]int64, error) {
+	return nil, nil
+}
+
+func (s *withoutCursors) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	if after == 0 {
+		s.wholeReads.Add(1)
+	}
+	return s.Store.Log(ctx, district, after)
+}
+
+// Reading only the cases of a period changes no report, in a city with corrections, reopenings, migrations and mergers.
+func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
+	ctx := t.Context()
+	st := memory.New(memory.Config{Virtual: true})
+	framework, err := report.Framework("")
+	must(t, err)
+	files := slices.Concat(samples(t), []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts(), city.HabitDistricts(framework, ""))
+	town, err := city.New(ctx, city.Config{Store: st, Procedures: city.World, Seed: 21, Weeks: 7, Rate: 30}, files)
+	must(t, err)
+	_, err = town.Run(ctx)
+	must(t, err)
+	must(t, town.Engine.RunOnce(ctx))
+	requireKinds(t, st, casefile.Corrected, casefile.Voided, casefile.Reopened, casefile.ReceivedEarlier, casefile.Migrated)
+
+	hidden := &withoutCursors{Store: st}
+	whole, err := engine.Open(ctx, engine.Config{Store: hidden, Procedures: city.World, Calendars: procedures.Calendar})
+	must(t, err)
+	compare := func(query view.ReportQuery) {
+		got, err := report.For(town.Engine.Operator()).Report(ctx, query)
+		must(t, err)
+		hidden.wholeReads.Store(0)
+		want, err := report.For(whole.Operator()).Report(ctx, query)
+		must(t, err)
+		if hidden.wholeReads.Load() <= int64(len(want.Districts)) {
+			t.Fatal("the reference has not read the whole log of each district and of a predecessor")
+		}
+		compareAsJSON(t, query.From+" to "+query.To, got, want)
+	}
+	for _, query := range []view.ReportQuery{
+		{From: "2026-11-01", To: "2026-11-29"},
+		{From: "2026-12-01", To: "2026-12-08"},
+		{From: "2026-12-14", To: "2026-12-18", Network: true},
+		{From: "2026-12-28", To: "2027-01-05"},
+		{From: "2027-01-01", To: "2027-01-07"},
+		{From: "2027-01-11"},
+	} {
+		compare(query)
+	}
+
+	// The server has been off for months, so that timers are due which are in no summary.
+	must(t, st.Advance(ctx, town.End().AddDate(0, 3, 0)))
+	compare(view.ReportQuery{From: "2027-01-01", To: "2027-01-31"})
+	compare(view.ReportQuery{From: "2027-04-01"})
+	checkNoFindingAfterTheEnd(t, town.Engine.Operator())
+}
+
+// checkNoFindingAfterTheEnd checks that time alone gives an ended case no finding. A report selects such a case by its last
+// entry, so it would miss that finding.
+func checkNoFindingAfterTheEnd(t *testing.T, client *engine.Client) {
+	ended, err := client.Cases(t.Context(), engine.Query{Ended: true, Own: true})
+	must(t, err)
+	lastEntry := map[string]time.Time{}
+	for _, c := range ended.Cases {
+		lastEntry[c.ID] = c.At
+	}
+	doc, err := report.For(client).Report(t.Context(), view.ReportQuery{})
+	must(t, err)
+	for _, d := range doc.Districts {
+		for _, f := range d.Findings {
+			last, hasEnded := lastEntry[f.Case]
+			if hasEnded && f.At.After(last) {
+				t.Errorf("case %s ended on %v, but has the finding %s on %v", f.Case, last, f.Indicator, f.At)
+			}
+		}
+	}
+}
+
+// requireKinds fails unless the logs have an entry of each kind.
+func requireKinds(t *testing.T, st store.Store, kinds ...casefile.Kind) {
+	districts, err := st.Districts(t.Context())
+	must(t, err)
+	for _, d := range districts {
+		for rec, err := range st.Log(t.Context(), d.Name, 0) {
+			must(t, err)
+			_, entry, err := casefile.DecodeEntry(rec.Bytes)
+			must(t, err)
+			kinds = slices.DeleteFunc(kinds, func(k casefile.Kind) bool { return k == entry.Kind })
+		}
+	}
+	if len(kinds) > 0 {
+		t.Errorf("the city has no entries of the kinds %v", kinds)
+	}
+}
+
+// compareAsJSON reports the first line in which two responses differ.
+func compareAsJSON(t *testing.T, what string, got, want any) {
+	lines := func(doc any) []string {
+		text, err := json.MarshalIndent(doc, "", " ")
+		must(t, err)
+		return strings.Split(string(text), "\n")
+	}
+	gotLines, wantLines := lines(got), lines(want)
+	for i := range min(len(gotLines), len(wantLines)) { // only the last line is not indented, so neither is a prefix
+		if gotLines[i] != wantLines[i] {
+			t.Errorf("%s:\n%s\nbut the whole log gives\n%s", what, strings.Join(gotLines[max(0, i-15):i+1], "\n"), wantLines[i])
+			return
+		}
+	}
+}
