@@ -206,7 +206,7 @@ func (s *Store) checkStandby(ctx context.Context) error {
 
 var (
 	standbySilent = i18n.T("Nothing can be saved, because the database's synchronous standby does not answer.")
-	standbyRemedy = i18n.T("The operator restores the standby or its network. To work without it, clear synchronous_standby_names, and do not promote it afterwards.")
+	standbyRemedy = i18n.T("The operator restores the standby or its network.")
 	followTheLog  = i18n.T("The server's operator reads the server log, which names what to fix.")
 
 	noSynchronousStandby = view.Alert{
