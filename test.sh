@@ -11,6 +11,7 @@
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of seven
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
+#   ./test.sh failover the guide for a province on five containers, with a failover, a switchover and a restore; needs root or sudo
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 100 (MOTCUA_REWRITES), each attack on PostgreSQL too, and 10,000 changed cells (MOTCUA_CELLS)
 #   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
@@ -172,7 +173,7 @@ lint() {
   vet
   if has shellcheck; then
     say "shellcheck"
-    shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm}
+    shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm} cmd/motcua/testdata/failover.sh
   fi
   say "staticcheck"
   staticcheck -version 2>/dev/null | grep -qF "${staticcheck#v})" || go install -ldflags=-w "honnef.co/go/tools/cmd/staticcheck@$staticcheck"
@@ -314,6 +315,22 @@ sql_sum() {
 }
 ran_on_citus=adapters/postgres/testdata/citus.sum
 
+# failover installs the tools for containers here. Patroni, etcd and pgBackRest are installed inside the containers.
+failover() {
+  local tool as=()
+  [ "$(id -u)" = 0 ] || as=(sudo)
+  for tool in systemd-nspawn:systemd-container debootstrap:debootstrap ip:iproute2 pgrep:procps curl:curl jq:jq; do
+    if ! need "${tool%:*}" "${tool#*:}"; then
+      echo "the package ${tool#*:} is not installed, and may not be installed by this user" >&2
+      return 1
+    fi
+  done
+  say "a province under Patroni"
+  CGO_ENABLED=0 go build -o .cache/failover/motcua ./cmd/motcua
+  "${as[@]}" cmd/motcua/testdata/failover.sh .cache/failover/motcua
+  skip "Patroni's watchdog: containers have none"
+}
+
 bucket() {
   local installed=$PWD/.cache/seaweedfs
   PATH=$PATH:$installed/bin
@@ -411,7 +428,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | rows | nodes | citus | fuzz | bench) "$1" ;;
+  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | rows | nodes | citus | failover | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -1,5 +1,5 @@
 # The runs of test.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
-# citus is missing because the runners have no Citus, rows because they lack its sample tables, and bench because their speed varies.
+# rows is missing because the runners lack its sample tables, and bench because their speed varies.
 name: long
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, province, bucket, otel]
+        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, province, bucket, otel, failover, citus]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -27,6 +27,37 @@ jobs:
           go-version: 1.26.x
       - if: matrix.word == 'bucket'
         uses: mamba-org/setup-micromamba@v2
+      - if: matrix.word == 'failover'
+        name: Install the keys that sign Debian's packages
+        run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
+      - if: matrix.word == 'citus'
+        name: Start a coordinator and two workers
+        timeout-minutes: 10
+        run: |
+          sql() { docker exec --interactive "$1" psql --username postgres --set ON_ERROR_STOP=1; }
+          docker network create citus
+          port=6432
+          for host in coordinator worker1 worker2; do
+            docker run --detach --name $host --network citus --publish 127.0.0.1:$((port++)):5432 --env POSTGRES_HOST_AUTH_METHOD=trust \
+              citusdata/citus:13.2.0 -c wal_level=logical -c max_connections=300 -c citus.shard_count=8 -c citus.node_conninfo=sslmode=disable
+            until docker exec $host pg_isready --host 127.0.0.1; do sleep 1; done
+            sql $host <<'END'
+              create role motcua login in role pg_read_all_stats;
+              create role motcua_app login;
+              grant motcua_app to motcua;
+              create role motcua_node login in role motcua_app;
+              create database motcua owner motcua template template0 encoding 'UTF8';
+              \connect motcua
+              create extension citus;
+          END
+          done
+          sql coordinator <<'END'
+            \connect motcua
+            select citus_set_coordinator_host('coordinator', 5432);
+            select citus_add_node('worker1', 5432);
+            select citus_add_node('worker2', 5432);
+          END
+          echo 'MOTCUA_TEST_CITUS_DSN=postgres://motcua@127.0.0.1:6432/motcua?sslmode=disable' >> "$GITHUB_ENV"
       - run: ./test.sh ${{ matrix.word }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,0 +1,367 @@
+#!/usr/bin/env bash
+# Follows docs/province.md on five containers, each of which boots Debian 12 with systemd. While two servers take
+# commands, the primary loses its power, returns, and is switched over. Then the database is restored to a point in time.
+#
+# Usage, as root: failover.sh PROGRAM, where PROGRAM is a static build of motcua. "./test.sh failover" does that.
+#
+# The blocks of the guide run unchanged. The test fails if it has missed one, except for the watchdog's.
+# The machines' image is kept in /var/cache/motcua-failover; delete that folder to get newer packages.
+set -euo pipefail
+shopt -s inherit_errexit
+export LC_ALL=C.UTF-8
+
+program=$(realpath "$1")
+source=$(realpath "$(dirname "$0")/..")
+guide=$source/docs/province.md
+machines=(db1 db2 db3 app1 app2)
+servers=(app1 app2)
+max_outage=90 # seconds
+declare -A container
+desks=()
+
+say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
+
+fail() {
+  echo "FAILED: $*" >&2
+  exit 1
+}
+
+# await WHAT COMMAND... repeats the command until it succeeds.
+await() {
+  local deadline=$((SECONDS + 150))
+  until "${@:2}" >/dev/null 2>&1; do
+    [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting until $1"
+    sleep 1
+  done
+}
+
+## The guide
+
+# blocks [HEADING] prints the line numbers at which the blocks under a heading begin, or those of all blocks.
+blocks() {
+  awk -v wanted="${1:-}" 'sub(/^##+ /, "") { heading = $0 } /^```./ && (wanted == "" || heading == wanted) { print NR + 1 }' "$guide"
+}
+
+# block LINE prints the block that begins at a line.
+block() { sed -n "$1,\${/^\`\`\`/q;p}" "$guide"; }
+
+# follow HEADING [MACHINE] runs each block under a heading on the machines that its first line names.
+# MACHINE is for a block that leaves the choice to the reader.
+follow() {
+  local lines line hosts host
+  say "$1"
+  lines=$(blocks "$1")
+  [ -n "$lines" ] || fail "the guide has no commands under «$1»"
+  for line in $lines; do
+    hosts=$(sed -n "${line}p" "$guide" | grep -oE '(db|app)[0-9]') || hosts=$2
+    for host in $hosts; do
+      on "$host" "$(block "$line")" >"$work/output" 2>&1 || fail "province.md:$line on $host: $(tail -n 30 "$work/output")"
+    done
+    echo "$line" >>"$work/followed"
+  done
+}
+
+## The machines
+
+# build_image installs Debian and the guide's packages. That is the only step that needs the internet.
+build_image() {
+  local new
+  say "Install the packages"
+  mkdir -p "$(dirname "$image")"
+  new=$(mktemp -d "$image.XXXXXX")
+  chmod 755 "$new"
+  debootstrap --force-check-gpg --variant=minbase --include=systemd-sysv,dbus bookworm "$new" http://deb.debian.org/debian
+  chroot "$new" env -u TMPDIR DEBIAN_FRONTEND=noninteractive bash -ec "$installation"
+  mv -T "$new" "$image"
+}
+
+# create_machines gives each machine a disk and an address.
+create_machines() {
+  local host n=0
+  mount -t tmpfs run /run
+  ip link add name lan up type bridge
+  mkdir "$work"/{backups,attachments}
+  echo '127.0.0.1 localhost' >"$work/hosts"
+  for host in "${machines[@]}"; do
+    n=$((n + 1))
+    mkdir "$work/$host"{,.upper,.work}
+    mount -t overlay disk -o "lowerdir=$image,upperdir=$work/$host.upper,workdir=$work/$host.work" "$work/$host"
+    echo "$host" >"$work/$host/etc/hostname"
+    systemd-id128 new >"$work/$host/etc/machine-id"
+    echo "10.0.0.$n $host" >>"$work/hosts"
+    ip netns add "$host"
+    ip link add name "$host" master lan type veth peer name eth0 netns "$host"
+    ip -n "$host" address add "10.0.0.$n/24" dev eth0
+    ip -n "$host" link set eth0 up
+    ip -n "$host" link set lo up
+  done
+}
+
+# init_of MACHINE prints the id of the machine's first process.
+init_of() { pgrep --parent "${container[$1]}" --exact systemd; }
+
+# on MACHINE COMMANDS runs the commands there as root. The guide's restore reads the variable target.
+on() {
+  timeout 240 nsenter --all --target "$(init_of "$1")" \
+    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin MOTCUA_LANG=en target="${target:-}" bash -ec "cd; $2" </dev/null
+}
+
+boot() {
+  local group shared=backups
+  [[ $1 == db* ]] || shared=attachments
+  ip link set "$1" up
+  (
+    for group in "${groups[@]}"; do
+      mkdir "$group/$BASHPID"
+      echo "$BASHPID" >"$group/$BASHPID/cgroup.procs"
+    done
+    exec systemd-nspawn --boot --register=no --keep-unit --console=passive --link-journal=no --resolv-conf=off --directory "$work/$1" \
+      --network-namespace-path "/run/netns/$1" --bind-ro "$work/hosts:/etc/hosts" --bind "$work/$shared:/mnt/$shared" --quiet
+  ) >>"$work/$1.console" 2>&1 &
+  container[$1]=$!
+}
+
+await_boot() { await "$1 has booted" on "$1" 'systemctl is-active multi-user.target'; }
+
+# cut_power MACHINE disconnects the machine first, so that its peers get no notice of the closed connections.
+cut_power() {
+  ip link set "$1" down
+  kill -KILL "$(init_of "$1")"
+  wait "${container[$1]}" || true
+}
+
+# install_motcua MACHINE installs the files of the Debian package.
+install_motcua() {
+  install "$program" "$work/$1/usr/bin/motcua"
+  install -m 644 -t "$work/$1/usr/lib/systemd/system" "$source/release/motcua.service"
+  install -D -m 644 -t "$work/$1/etc/motcua" "$source/release/motcua.yaml"
+  install -m 600 -t "$work/$1/etc/motcua" "$source/release/environment"
+  install -D -m 644 -t "$work/$1/usr/share/doc/motcua/docs/deploy" "$source"/docs/deploy/*
+  on "$1" "set -- configure; $(cat "$source/release/postinst")"
+}
+
+show_logs() {
+  local host
+  for host in "${!container[@]}"; do
+    echo "-- $host"
+    on "$host" 'journalctl --no-pager --lines 30 -u etcd -u patroni -u motcua' || tail "$work/$host.console"
+  done
+}
+
+# member ROLE prints the database machine that has one of Patroni's roles: primary, sync or async.
+member() {
+  local host
+  for host in db1 db2 db3; do
+    if on app1 "curl -sf --max-time 3 --cacert /root/province/ca.crt https://$host:8008/$1" >/dev/null; then
+      echo "$host"
+      return
+    fi
+  done
+  return 1
+}
+
+has_two_standbys() {
+  local query="select string_agg(sync_state, ' ' order by sync_state) from pg_stat_replication where state = 'streaming'"
+  [ "$(on "$(member primary)" "runuser -u postgres -- psql -Atc \"$query\"")" = 'async sync' ] && member sync
+}
+
+## The work
+
+motcua() { on app1 ". /root/province/owner.sh; runuser -u motcua -- motcua $*"; }
+
+# open_case SERVER KEY prints the status of the response, and leaves its body in SERVER.json.
+open_case() {
+  nsenter --net="/run/netns/$1" curl -s --noproxy '*' --max-time 60 -o "$work/$1.json" -w '%{http_code}' http://localhost:8080/api/v1/cases \
+    -H "Authorization: Bearer $token" -H "Idempotency-Key: $2" --json '{
+      "procedure": "birth-registration",
+      "values": {"requester": "Nguyễn Văn A", "child_name": "Nguyễn Na"},
+      "documents": {"declaration": "on_paper"}
+    }' || true
+}
+
+# desk SERVER opens cases until the file "closed" exists. It repeats a command after a 503, and accepts no other error.
+desk() {
+  local key status
+  until [ -e "$work/closed" ]; do
+    key=$1-$EPOCHREALTIME
+    while true; do
+      sleep 0.2
+      status=$(open_case "$1" "$key")
+      [ "$status" = 503 ] || break
+    done
+    [[ $status == 20[01] ]] || fail "$1 responded with $status: $(cat "$work/$1.json")"
+    jq -er .number "$work/$1.json" >>"$work/acknowledged"
+    echo "$EPOCHREALTIME" >>"$work/$1.times"
+  done
+}
+
+has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
+
+# await_service waits until each server has acknowledged ten more commands.
+await_service() {
+  local host
+  for host in "${servers[@]}"; do
+    await "$host takes commands" has_lines "$work/$host.times" $(($(wc -l <"$work/$host.times") + 10))
+  done
+}
+
+open_desks() {
+  local host
+  rm -f "$work/closed"
+  desks=()
+  for host in "${servers[@]}"; do
+    : >"$work/$host.times"
+    desk "$host" &
+    desks+=($!)
+  done
+  await_service
+}
+
+# close_desks EVENT checks the cases, and reports the longest time in which one of the servers acknowledged nothing.
+close_desks() {
+  local pid outage
+  await_service
+  touch "$work/closed"
+  for pid in "${desks[@]}"; do
+    wait "$pid"
+  done
+  check_cases
+  outage=$(awk 'FNR > 1 && $1 - last > max { max = $1 - last } { last = $1 } END { printf "%.1f", max }' "$work"/*.times)
+  say "== $1: $outage seconds without service; all $(wc -l <"$work/acknowledged") acknowledged cases are present"
+  [ "${outage%.*}" -lt "$max_outage" ] || fail "the service must return within $max_outage seconds"
+}
+
+# check_cases checks that the database has exactly the acknowledged cases, that no number was ever issued twice,
+# and that the audit passes.
+check_cases() {
+  local twice
+  twice=$(sort "$work/acknowledged" "$work/discarded" | uniq -d)
+  [ -z "$twice" ] || fail "these numbers were issued twice: $twice"
+  motcua case list --json | jq -r '.cases[].number' | sort >"$work/stored"
+  sort "$work/acknowledged" | diff - "$work/stored" || fail "the acknowledged cases (<) differ from the stored ones (>)"
+  motcua audit replay >"$work/output" 2>&1 || fail "the audit: $(cat "$work/output")"
+}
+
+## The test
+
+set_up() {
+  local host
+  create_machines
+  for host in "${servers[@]}"; do
+    systemctl --quiet --root "$work/$host" mask etcd postgresql pgbackrest # all machines have the same image
+  done
+  for host in "${machines[@]}"; do
+    boot "$host"
+  done
+  for host in "${machines[@]}"; do
+    await_boot "$host"
+  done
+  for host in "${servers[@]}"; do
+    install_motcua "$host"
+  done
+  follow 'Create certificates and passwords'
+  for host in "${machines[@]}"; do
+    cp -rp "$work/app1/root/machines/$host" "$work/$host/root/province"
+  done
+  rm -r "$work/app1/root/machines"
+  follow 'Start etcd'
+  follow 'Configure Patroni'
+  sed -i 's/mode: required/mode: "off"/' "$work"/db?/etc/patroni/config.yml # as the guide says for containers
+  follow 'Start PostgreSQL'
+  follow 'Create the database'
+  follow 'Start motcua'
+  follow 'Schedule backups'
+  follow 'Make a backup'
+  token=$(motcua token new --as diep 2>/dev/null)
+  touch "$work/discarded"
+}
+
+lose_primary() {
+  local old
+  old=$(member primary)
+  open_desks
+  say "The primary $old loses its power"
+  cut_power "$old"
+  close_desks 'Failover'
+  open_desks
+  boot "$old"
+  await "$old is a standby" has_two_standbys
+  follow 'When a machine fails' "$old"
+  close_desks 'Return of the old primary'
+}
+
+switch_over() {
+  local old
+  old=$(member primary)
+  open_desks
+  follow 'Switch over' db1
+  await "$old is a standby" has_two_standbys
+  [ "$(member primary)" != "$old" ] || fail "$old is still the primary"
+  close_desks 'Switchover'
+}
+
+rebuild_standby() {
+  open_desks
+  follow 'Rebuild a standby' "$(member async)"
+  await 'the standby is rebuilt' has_two_standbys
+  close_desks 'Rebuilding'
+}
+
+# restore returns to the time in target, when the cases in the file "kept" existed. The only backup is older than
+# the failover and the switchover, so the recovery has to follow both.
+restore() {
+  local host
+  follow 'Restore to a point in time'
+  follow 'Start PostgreSQL'
+  follow 'Make a backup'
+  follow 'Record the restore'
+  grep -vxFf "$work/kept" "$work/acknowledged" >"$work/discarded"
+  cp "$work/kept" "$work/acknowledged"
+  check_cases
+  for host in "${servers[@]}"; do
+    [ "$(open_case "$host" early)" = 503 ] || fail "$host takes commands before the approval"
+    grep -q awaiting_approval "$work/$host.json" || fail "$host does not await approval: $(cat "$work/$host.json")"
+  done
+  say "== Restore: the $(wc -l <"$work/kept") earlier cases are present, the $(wc -l <"$work/discarded") later ones are gone, and approval is awaited"
+  follow 'Approve the restore'
+  open_desks
+  close_desks 'After the approval'
+}
+
+rehearse() {
+  local missed
+  trap '[ $? = 0 ] || show_logs' EXIT
+  set_up
+  lose_primary
+  switch_over
+  target=$(TZ=ICT-7 date '+%F %T.%6N+07')
+  cp "$work/acknowledged" "$work/kept"
+  rebuild_standby
+  restore
+  blocks 'Install the packages' >>"$work/followed" # by build_image
+  blocks 'Enable the watchdog' >>"$work/followed"
+  missed=$(comm -23 <(blocks | sort) <(sort -u "$work/followed"))
+  [ -z "$missed" ] || fail "the test does not run the blocks at these lines of province.md: $missed"
+}
+
+clean_up() {
+  rm -rf --one-file-system "$work"
+  find "${groups[@]}" -type d -delete
+}
+
+installation=$(block "$(blocks 'Install the packages')")
+image=/var/cache/motcua-failover/$(sha256sum <<<"$installation" | cut -c 1-12)
+[ -d "$image" ] || build_image
+work=${2:-$(mktemp -d /var/tmp/motcua-failover.XXXXXX)}
+# Each machine's systemd needs a control group of its own. A host with the old hierarchy has two trees for that.
+mapfile -t groups < <(findmnt -nro TARGET -t cgroup2; findmnt -nro TARGET -t cgroup -O name=systemd)
+groups=("${groups[@]/%//${work##*/}}")
+
+# The script starts itself again in new namespaces, so that no process, mount or network outlives it.
+if [ $# = 1 ]; then
+  trap clean_up EXIT
+  mkdir "${groups[@]}"
+  unshare --mount --net --pid --mount-proc --kill-child "$0" "$program" "$work"
+else
+  rehearse
+fi
