@@ -68,7 +68,7 @@
 //   - [github.com/motcua/motcua/engine/notification] notifies officers and applicants.
 //   - [github.com/motcua/motcua/engine/webhook] posts events to the webhooks of a district.
 //
-// The last two also work in the background, so each has a [Plugin] for Config.Plugins.
+// Packages audit, notification and webhook also work in the background, so each has a [Plugin] for Config.Plugins.
 //
 // To see how a command reaches the disk, read execute in do.go.
 //

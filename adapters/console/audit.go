@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -21,6 +22,10 @@ type auditPage struct {
 	Epochs          []string      // the breaks in the history of the audited district
 	Districts       []view.Choice // those that the user may audit
 	Audited         string        // the selected district
+	Job             view.AuditJob // the latest audit; zero if there is none
+	Requested       string        // the time of Job
+	IsPending       bool          // Job is queued or running
+	Reloads         bool          // the page reloads itself, so it has no fields to type in
 	Result          *auditResult
 	Findings, Units []view.Choice // of the selected district, to look for cases by
 	// From and To are the period that the forms offer.
@@ -47,22 +52,38 @@ type exportLink struct{ URL, Title, Description string }
 // exportExtensions maps the formats that Config.Export writes to file name extensions.
 var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
 
-// showAudit renders the audit page. It runs the audit only if the URL has ?now.
+// requestAudit asks for an audit, and leads to its progress.
+func (req *request) requestAudit() error {
+	district, err := req.auditedDistrict()
+	if err != nil {
+		return err
+	}
+	if _, err := audit.For(req.client.Within(district)).Request(req.ctx()); err != nil {
+		return err
+	}
+	return req.redirect(buildURL("/audit", url.Values{"district": {district}, "progress": {""}}))
+}
+
+// showAudit renders the audit page. With ?progress, the page reloads itself until the latest audit has ended.
 func (req *request) showAudit() error {
 	district, err := req.auditedDistrict()
 	if err != nil {
 		return err
 	}
-	p := auditPage{Audited: district}
-	if req.r.URL.Query().Has("now") {
-		var doc view.CaseAudit
-		doc, err = audit.For(req.client.Within(district)).Audit(req.ctx(), "")
-		p.Result = req.newAuditResult(&doc.Audit)
-	} else {
-		err = req.client.Within(district).Can(req.ctx(), engine.OpAudit, "") // the page is only a button and links
+	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
+	if errors.Is(err, engine.ErrNotFound) { // either the audit or the district
+		err = req.client.Within(district).Can(req.ctx(), engine.OpAudit, "")
 	}
 	if err != nil {
 		return err
+	}
+	p := auditPage{Audited: district, Job: job, IsPending: job.State == view.AuditQueued || job.State == view.AuditRunning}
+	if job.Audit != nil {
+		p.Result = req.newAuditResult(job.Audit)
+	}
+	if p.IsPending && req.r.URL.Query().Has("progress") {
+		p.Reloads = true
+		req.w.Header().Set("Refresh", "3")
 	}
 	p.layout = req.newLayout(req.say("Audit"), "/audit")
 	p.From, p.To, err = req.auditedPeriod()
@@ -78,6 +99,7 @@ func (req *request) showAudit() error {
 			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
 		}
 		if d.District == district {
+			p.Requested = view.FormatTime(job.RequestedAt, d.Zone)
 			p.Findings = d.Findings
 			for _, u := range d.Units {
 				p.Units = append(p.Units, view.Choice{Value: u.ID, Title: u.Title})

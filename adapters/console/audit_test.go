@@ -10,18 +10,30 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
+// audit presses the button on an audit page, lets the audit run, and returns the page with the result.
+func (p *fixture) audit(who, address string) response {
+	p.t.Helper()
+	p.post(who, address, nil)
+	p.check(p.RunOnce(p.t.Context()))
+	return p.get(who, address)
+}
+
 // An auditor or a head can audit the journal and gets the result in words.
 func TestJournalIsAuditedFromThePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "submit")
-	p.expect(p.get("an", "/audit"), 200, `href="/audit?now">Kiểm tra ngay</a>`, `<a href="/audit" aria-current="page">`)
-	p.expect(p.get("an", "/audit?now"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
+	p.expect(p.get("an", "/audit"), 200, `Kiểm tra ngay</button>`, `<a href="/audit" aria-current="page">`)
+	p.expect(p.post("binh", "/audit", nil), http.StatusForbidden)
+	p.post("an", "/audit", nil)
+	p.expect(p.get("an", "/audit?progress"), 200, "đang chờ bắt đầu", "<progress", "Ngừng cập nhật trang này")
+	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ", `action="/audit/cases"`)
+	p.expect(p.audit("an", "/audit"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
 		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
-	p.expectNone(p.get("an", "/audit?now"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
+	p.expectNone(p.audit("an", "/audit"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
 	audited, _ := newAdministered(t)
-	p.expect(audited.get("oanh", "/audit?now"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness")
+	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness")
 	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
 	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
@@ -31,7 +43,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // without any entry for it
 		t.Fatal(n, err)
 	}
-	p.expect(p.get("an", "/audit?now"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
+	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 }
 
 // Every page names the lost hours for a week, and the audit page for good.

@@ -115,7 +115,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "claim")
 	frames := "<!doctype html>"
-	pages := []string{"/", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?do=ask", "/cases/" + number + "?entry=2", "/audit?now", "/cases/" + number + "/receipt", "/cases/" + number + "/control_sheet", "/register", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/?tab=unit", "/editor?from=permit", "/editor/walk?from=permit"}
+	pages := []string{"/", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?do=ask", "/cases/" + number + "?entry=2", "/audit", "/cases/" + number + "/receipt", "/cases/" + number + "/control_sheet", "/register", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/?tab=unit", "/editor?from=permit", "/editor/walk?from=permit"}
 	p.pictures("an", pages...)
 	for _, page := range pages {
 		for _, width := range []int{390, 1366} {
@@ -184,7 +184,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	number := p.fileCase("Lê Văn Tám")
 	p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
-	pages := []string{"/", "/?tab=unit", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?entry=1", "/audit?now", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/lookup", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
+	pages := []string{"/", "/?tab=unit", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "/correct?field=owner", "/cases/" + number + "?entry=1", "/audit", "/reception?procedure=permit", "/cases?q=nguyen", "/city", "/procedures/permit", "/lookup", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/frames":

@@ -156,7 +156,7 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 		}
 	}
 	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "<h1>Đỗ Minh ", "0912 345 678")
-	p.expect(p.get(cityAuditor, "/audit?now"), http.StatusOK, "<b>2 mục</b>")
+	p.expect(p.audit(cityAuditor, "/audit"), http.StatusOK, "<b>2 mục</b>")
 	for _, form := range []url.Values{{"do": {"claim"}, "base": {p.base(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
 	}

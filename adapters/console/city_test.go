@@ -226,10 +226,10 @@ func TestCityOfManyDistricts(t *testing.T) {
 		t.Error("the overview of one district claims to leave out watched dossiers")
 	}
 	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Cần đôn đốc hôm nay")
-	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
-	for _, address := range []string{"/cases?q=van+tam&", "/audit?now=&", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
 		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
 	}
 

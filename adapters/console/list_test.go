@@ -121,7 +121,7 @@ func TestALateDossierOfAListIsRemindedOf(t *testing.T) {
 			t.Errorf("after %d days, the reminder is open: %v", day+1, isOpen)
 		}
 	}
-	act.expect(act.get("an", "/audit?now"), http.StatusOK, "Nhất quán")
+	act.expect(act.audit("an", "/audit"), http.StatusOK, "Nhất quán")
 }
 
 func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {

@@ -27,7 +27,7 @@ var (
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
 		"GET /reassign", "POST /reassign", "GET /resume/{token}", "GET /find", "GET /register",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
-		"GET /city", "GET /city/excel", "GET /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
+		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
 		"/procedures/{name}/adopt", "/decision", "/procedures/{name}/migrate",
 		"/editor", "POST /editor/check", "POST /editor/publish", "POST /editor/file", "/editor/annex", "/editor/walk",

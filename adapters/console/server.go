@@ -112,6 +112,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
 	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))                 // city.go
 	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go
+	mux.Handle("POST /audit", s.handle((*request).requestAudit))                     // audit.go
 	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))              // audit_cases.go
 	mux.Handle("GET /audit/sample", s.handle((*request).showSample))                 // audit_cases.go
 	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))                // audit.go

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
@@ -110,7 +111,7 @@ func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
 	st := &countingStore{Store: memory.New(memory.Config{Virtual: true})}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
-		Procedures: find, Attachments: &memory.Attachments{},
+		Procedures: find, Attachments: &memory.Attachments{}, Plugins: []engine.Plugin{audit.New()},
 	})
 	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)

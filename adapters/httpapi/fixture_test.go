@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -86,6 +87,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
+		Plugins:     []engine.Plugin{audit.New()},
 		Attachments: folder.NewAttachments(t.TempDir()),
 		Random:      rand.NewChaCha8([32]byte{}),
 		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },

@@ -109,8 +109,11 @@ func (o *operation) describe(s *server) huma.Operation {
 		BodyReadTimeout: -1, MaxBodyBytes: -1, // readBody enforces both limits
 		DefaultStatus: http.StatusOK, Responses: map[string]*huma.Response{"4XX": problem, "5XX": problem},
 	}
-	if o.id == "case-open" {
+	switch o.id {
+	case "case-open":
 		op.DefaultStatus = http.StatusCreated
+	case "audit-request":
+		op.DefaultStatus = http.StatusAccepted
 	}
 	if o.right == anybody {
 		op.Security = []map[string][]string{{}}

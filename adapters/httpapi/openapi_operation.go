@@ -81,8 +81,11 @@ var operationDescriptions = map[string]string{
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 
 	"report": "Analyses the district's journals over a period. A finding needs review and is not an accusation. Officers are never ranked.",
-	"district-audit": "Replays every entry from the register and the procedure, and compares the result and its hash with the stored entry. " +
-		"The status is 200 even if there is a discrepancy: check `ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
+	"audit-request": "Replays every entry from the register and the procedure, and compares the result and its hash with the stored entry. " +
+		"The audit runs in the background. While one is queued or running, the response describes that one.",
+	"audit-latest": "The status is 404 if no audit has been requested since the district was last restored or merged. " +
+		"Auditors share one latest audit. All other callers share another, which does not count confidential cases. " +
+		"The state is `done` even if there is a discrepancy: check `audit.ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
 	"seal-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
 	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its account. A seal (a signed checkpoint) reveals only how many " +
 		"entries and register records there are. Store `seal` together with the time at which you received it.",

@@ -58,6 +58,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	faultCodes := s.faultCodes()
 	return []closedSet{
 		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "view.Check"),
+		ofType("AuditState", "How far the audit of a district has come.", "view.AuditState"),
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
 		ofType("Language", "The language of a text.", "i18n.Lang"),

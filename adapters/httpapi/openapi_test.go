@@ -60,7 +60,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"work-log", "an", http.MethodGet, "/work-log", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},
-	{"district-audit", "chi", http.MethodGet, "/districts/xa-a/audit", ""},
+	{"audit-request", "chi", http.MethodPost, "/districts/xa-a/audits", ""},
+	{"audit-latest", "chi", http.MethodGet, "/districts/xa-a/audits/latest", ""},
 	{"case-audit", "chi", http.MethodGet, "/cases/xa-a-261116-0001/audit", ""},
 	{"seal-list", "an", http.MethodGet, "/seals", ""},
 	{"district-seal", "an", http.MethodGet, "/districts/xa-a/seal?since=1", ""},
@@ -114,6 +115,9 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
 		if s.body == "{receipt}" {
 			s.body = string(answers["case-receipt"].Response)
+		}
+		if s.operation == "audit-latest" {
+			check(t, w.RunOnce(t.Context()))
 		}
 		if s.operation == "approval-show" {
 			_, err = backup.BeginEpoch(t.Context(), w.Engine, "xa-a")

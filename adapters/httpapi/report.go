@@ -63,9 +63,12 @@ func (c *call) showCoverage(*struct{ wire.AsOfParam }) (doc view.Coverage, err e
 	return admin.For(c.client).Coverage(c.ctx())
 }
 
-func (c *call) auditDistrict(in *struct{ wire.DistrictParam }) (doc view.Audit, err error) {
-	whole, err := audit.For(c.within(in.District)).Audit(c.ctx(), "")
-	return whole.Audit, err
+func (c *call) requestAudit(in *struct{ wire.DistrictParam }) (view.AuditJob, error) {
+	return audit.For(c.within(in.District)).Request(c.ctx())
+}
+
+func (c *call) showLatestAudit(in *struct{ wire.DistrictParam }) (view.AuditJob, error) {
+	return audit.For(c.within(in.District)).Latest(c.ctx())
 }
 
 func (c *call) auditCase(in *struct{ wire.CaseParam }) (doc view.CaseAudit, err error) {

@@ -72,7 +72,8 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"overview":            {http.MethodGet, "/overview?district={district}", ""},
 	"report":              {http.MethodGet, "/reports/{district}", ""},
 	"report-cases":        {http.MethodGet, "/reports/{district}/cases?finding=ping-pong", ""},
-	"district-audit":      {http.MethodGet, "/districts/{district}/audit", ""},
+	"audit-request":       {http.MethodPost, "/districts/{district}/audits", ""},
+	"audit-latest":        {http.MethodGet, "/districts/{district}/audits/latest", ""},
 	"case-audit":          {http.MethodGet, "/cases/{case}/audit", ""},
 	"seal-list":           {http.MethodGet, "/seals", ""},
 	"district-seal":       {http.MethodGet, "/districts/xa-c/seal", ""},
@@ -128,6 +129,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
 	_, err := external.For(w.Operator().Within("xa-c")).Load(t.Context(), "", []externallist.List{{Day: calendar.DateOf(monday.Date()), File: "b"}})
 	check(t, err)
+	for _, who := range []string{"lan", "oanh"} { // so that each has a latest audit
+		w.send(t, "", http.MethodPost, "/api/v1/districts/xa-c/audits", "", w.sessionHeader(t, "xa-c", who))
+	}
 	digest := w.listDigest(t, "xa-c")
 	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()
 	roles := map[string]func(*engine.Right) engine.Reach{

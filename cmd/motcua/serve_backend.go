@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -47,12 +48,13 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	var clock *server.DemoClock
 	stopCity := func() {}
 	notifications, _ := s.Notifications(site) // the settings have been checked
+	background := append(plugins(notifications, s.WebhookSender()), audit.New())
 	if s.Demo {
 		bar := s.Progress(server.DemoWarmUpDays, s.Say("Building the sample city"))
 		clock = &server.DemoClock{}
 		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, AccessLog: log, Plugins: plugins(notifications, s.WebhookSender())}); err == nil {
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, AccessLog: log, Plugins: background}); err == nil {
 		if err = server.CheckNotSetUpAnew(ctx, s.Backups, s.DB, st); err == nil {
 			err = s.checkAttachments(ctx, eng, log)
 		}

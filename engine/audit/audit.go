@@ -36,23 +36,14 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 	if ref != "" {
 		return call.auditCase(ctx, ref)
 	}
-	district, err := call.DistrictFor(ctx, engine.OpAudit)
+	scope, err := call.scope(ctx)
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Registry.Logs(ctx, district)
+	s, err := scope.source(ctx, call.Host)
 	if err != nil {
 		return doc, err
 	}
-	s, err := call.newSource(ctx, logs)
-	if err != nil {
-		return doc, err
-	}
-	reach, err := call.Reach(ctx, engine.OpAuditExport, district)
-	if err != nil {
-		return doc, err
-	}
-	s.hidesConfidential = reach == engine.ReachNothing
 	doc.Audit, err = replay.Audit(s, nil)
 	return doc, tenant.Wrap(err)
 }
@@ -63,7 +54,7 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	if err != nil {
 		return doc, err
 	}
-	s, err := c.newSource(ctx, []string{k.District})
+	s, err := newSource(ctx, c.Host, []string{k.District})
 	if err != nil {
 		return doc, err
 	}

@@ -1,4 +1,4 @@
-// Package audit checks that the history in a store is intact, and proves it to others. It only reads.
+// Package audit checks that the history in a store is intact, and proves it to others. It changes no history.
 //
 // # Audits
 //
@@ -8,6 +8,8 @@
 //
 //   - [Client.Audit] audits one case or one district for a caller, while the engine is in use. [For] returns the
 //     [Client].
+//   - [Client.Request] has a district audited in the background, which needs the [Plugin]. [Client.Latest] returns the
+//     progress, and then the result.
 //   - [Store] audits a whole store, such as a backup, and needs no engine.
 //
 // # Seals

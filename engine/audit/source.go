@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/indicators"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -44,10 +45,24 @@ type storeSource struct {
 }
 
 // newSource returns a source for the given logs, up to where they end now.
-func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, error) {
-	all, err := c.Registry.Store.Districts(ctx)
+func newSource(ctx context.Context, h *feature.Host, logs []string) (*storeSource, error) {
+	all, err := h.Registry.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: c.Registry.Store, node: c.Registry.Node, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
+	return &storeSource{ctx: ctx, store: h.Registry.Store, node: h.Registry.Node, attachments: h.Config.Attachments, calendars: h.Config.Calendars, live: live}, tenant.Wrap(err)
+}
+
+// source returns a source for the lineage of the scope's district.
+func (s scope) source(ctx context.Context, h *feature.Host) (*storeSource, error) {
+	logs, err := h.Registry.Logs(ctx, s.District)
+	if err != nil {
+		return nil, err
+	}
+	source, err := newSource(ctx, h, logs)
+	if err != nil {
+		return nil, err
+	}
+	source.hidesConfidential = !s.ForAuditors
+	return source, nil
 }
 
 // takeUntil ends a sequence before the first element for which isPast returns true.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -114,7 +115,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
 	c.Engine, err = engine.Open(ctx, engine.Config{
 		Store: c.Store, Attachments: c.Attachments, Random: &lockedReader{from: rand.NewChaCha8(key)},
-		Procedures: c.Procedures, Calendars: procedures.Calendar,
+		Procedures: c.Procedures, Calendars: procedures.Calendar, Plugins: []engine.Plugin{audit.New()},
 	})
 	if err != nil {
 		return nil, err

@@ -50,3 +50,12 @@ func (w *world) invite(s step) {
 func (w *world) chooseNotifications(s step) {
 	w.change(s.with("by", s.get("officer")), http.MethodPut, "/notifications", map[string]any{"topics": []string{"reminder", "returned", "late"}, "language": "en"})
 }
+
+func drawAudit(_ *world, d dice, s step) (step, bool) {
+	return s.with("by", pick(d, cityAuditor, "chi")), true
+}
+
+// requestAudit has an auditor or a leader ask for an audit, which the background work then runs.
+func (w *world) requestAudit(s step) {
+	w.change(s, http.MethodPost, "/districts/"+wardA+"/audits", nil)
+}

@@ -58,6 +58,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"token", 1, drawToken, (*world).manageToken},
 		{"invite", 1, drawOfficer, (*world).invite},
 		{"choose", 1, drawOfficer, (*world).chooseNotifications},
+		{"audit", 1, drawAudit, (*world).requestAudit},
 		// peer_actions_test.go
 		{"webhook", 4, drawWebhook, (*world).manageWebhook},
 		{"receiver", 2, drawMode(up, down, busy, busy, rejecting), (*world).setReceiver},

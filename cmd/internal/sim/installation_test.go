@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
@@ -75,7 +76,7 @@ func (w *world) install(database string) (*installation, error) {
 	if len(faults) > 0 {
 		w.fail("the settings are wrong: %v", faults)
 	}
-	eng, st := w.openEngine(database, cli.Create, notification.New(notifications), webhook.New(webhook.Config{Sender: settings.WebhookSender()}))
+	eng, st := w.openEngine(database, cli.Create, audit.New(), notification.New(notifications), webhook.New(webhook.Config{Sender: settings.WebhookSender()}))
 	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) error {
 		_, err := newApp(database).Backup(ctx, eng, file, options)
 		return err

@@ -120,6 +120,10 @@ var (
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
 	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
 	Pause = declare("pause", Never, Nobody)
+	// AuditQueue holds the audits that are queued or running, under DISTRICT or DISTRICT/auditors.
+	AuditQueue = declare("audit-queue", Never, Nobody)
+	// AuditResult holds the last audit that has ended, under the same name. It refers to officers only by id.
+	AuditResult = declare("audit-result", Never, Nobody)
 	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
 	Subscribed = declare("subscribed", ToBackup, Nobody)
 	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines

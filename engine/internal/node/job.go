@@ -28,6 +28,8 @@ type Job struct {
 	// BeforeCases makes RunOnce call the job before it works on cases and calls handlers. By default the
 	// job is called afterwards, and sees their results.
 	BeforeCases bool
+	// OncePerPoll makes Run ignore again, so that a long queue of slow work does not look like one call that hangs.
+	OncePerPoll bool
 	// MaxInterval, if positive, replaces a poll interval that is longer.
 	MaxInterval time.Duration
 	// MaxCalls is how many of Run's calls may be in progress at a time; the default is 1. With more, a
@@ -71,6 +73,7 @@ func (n *Node) repeat(ctx context.Context, job Job, poll time.Duration) {
 			var err error
 			for again := true; again && err == nil && ctx.Err() == nil; {
 				again, err = job.Do(ctx)
+				again = again && !job.OncePerPoll
 			}
 			n.reportFailure(ctx, &failures, "", err, "a background job failed", "job", job.Name)
 		})

@@ -54,7 +54,7 @@ func TestSettleCallsJobsInOrderUntilNoneHasMore(t *testing.T) {
 
 func TestRunCallsEachJobAtItsOwnPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var plain, frequent, repeating, hanging, overlapping atomic.Int64
+		var plain, frequent, repeating, hanging, overlapping, queued atomic.Int64
 		hang := func(calls *atomic.Int64) func(context.Context) (bool, error) {
 			return func(ctx context.Context) (bool, error) {
 				calls.Add(1)
@@ -68,10 +68,11 @@ func TestRunCallsEachJobAtItsOwnPace(t *testing.T) {
 			Job{Do: func(context.Context) (bool, error) { plain.Add(1); return false, nil }},
 			Job{Do: func(context.Context) (bool, error) { frequent.Add(1); return false, nil }, MaxInterval: 10 * time.Second},
 			Job{Do: func(context.Context) (bool, error) { return repeating.Add(1)%2 == 1, nil }},
+			Job{Do: func(context.Context) (bool, error) { return queued.Add(1) < 99, nil }, OncePerPoll: true},
 		)
 		runFor(t, n, time.Minute, 4*time.Minute+time.Second)
-		got := []int64{hanging.Load(), overlapping.Load(), plain.Load(), frequent.Load(), repeating.Load()}
-		if want := []int64{1, 3, 5, 25, 10}; !slices.Equal(got, want) {
+		got := []int64{hanging.Load(), overlapping.Load(), plain.Load(), frequent.Load(), repeating.Load(), queued.Load()}
+		if want := []int64{1, 3, 5, 25, 10, 5}; !slices.Equal(got, want) {
 			t.Errorf("calls: %v, want %v", got, want)
 		}
 		if n.IsRunning() || logged.Len() > 0 {

@@ -1,0 +1,129 @@
+package audit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// progressInterval is how often a running audit stores its progress.
+const progressInterval = 5 * time.Second
+
+// Plugin makes an engine run the audits that [Client.Request] asks for, one at a time. Add it to the Plugins of
+// [engine.Config]. If an engine dies during an audit, another starts that audit again once the lease has run out.
+type Plugin struct{}
+
+// New returns the plugin. Several engines may share it.
+func New() *Plugin { return &Plugin{} }
+
+// Attach implements [engine.Plugin]. It writes nothing, and never fails.
+func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
+	w := &worker{Host: feature.HostOf(e)}
+	w.Registry.Node.AddJob(node.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
+	return nil
+}
+
+// worker runs the audits of one engine.
+type worker struct {
+	*feature.Host
+	busy sync.Mutex
+}
+
+// runNext runs the oldest audit that no other engine is running. A district that fails holds up no other.
+func (w *worker) runNext(ctx context.Context) (again bool, err error) {
+	if !w.busy.TryLock() {
+		return false, nil
+	}
+	defer w.busy.Unlock()
+	queue, err := kv.All[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore)
+	if err != nil {
+		return false, err
+	}
+	slices.SortStableFunc(queue, func(a, b kv.Decoded[storedJob]) int { return a.Value.RequestedAt.Compare(b.Value.RequestedAt) })
+	var failures error
+	for _, item := range queue {
+		s := item.Value.Scope
+		isDone, err := w.Registry.Node.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
+		if isDone && err == nil {
+			return true, failures
+		}
+		failures = errors.Join(failures, err)
+	}
+	return false, failures
+}
+
+// run takes an audit from the queue to its result. The caller holds the district's claim. An audit that is interrupted
+// stays in the queue.
+func (w *worker) run(ctx context.Context, s scope) error {
+	job, found, err := kv.Get[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore, s.name())
+	if !found { // another engine has finished it meanwhile
+		return err
+	}
+	verdict, err := w.replay(ctx, &job)
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case errors.Is(err, store.ErrUnavailable), errors.Is(err, engine.ErrUnavailable):
+		return err
+	case err != nil:
+		w.Config.Log.ErrorContext(ctx, "an audit could not be completed", "district", s.District, "error", err)
+		job.State = view.AuditFailed
+	default:
+		job.State = view.AuditDone
+		job.Audit = &verdict
+		job.Done, job.Total = verdict.Entries, verdict.Entries
+	}
+	return w.save(ctx, &job, kv.AuditQueue.Deletion(s.name()), kv.AuditResult.JSON(s.name(), job))
+}
+
+// save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
+func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) error {
+	queued, found, err := kv.Get[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
+	if !found || !maps.Equal(queued.Epochs, job.Epochs) {
+		return err
+	}
+	return kv.Write(ctx, w.Registry.Store, kv.WholeStore, items...)
+}
+
+// replay audits a job's district from the beginning, and keeps the job's progress up to date. A panic becomes an error,
+// because the job would otherwise bring down each server in turn.
+func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	var savedAt time.Time
+	report := func(done, of int64) {
+		if time.Since(savedAt) < progressInterval {
+			return
+		}
+		savedAt = time.Now()
+		job.Done = job.Total * done / of
+		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job)) // the audit can go on without showing progress
+	}
+	source, err := job.Scope.source(WithProgress(ctx, report), w.Host)
+	if err != nil {
+		return view.Audit{}, err
+	}
+	job.State = view.AuditRunning
+	job.Total = 0
+	for _, d := range source.live {
+		job.Total += d.Log
+	}
+	report(0, 1)
+	return replay.Audit(source, nil)
+}
