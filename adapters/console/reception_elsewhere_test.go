@@ -39,7 +39,7 @@ var (
 )
 
 // mountedRoutes returns the patterns that the console's source mounts, except that of the static files.
-func mountedRoutes(t *testing.T) (patterns []string) {
+func mountedRoutes(t testing.TB) (patterns []string) {
 	files, _ := filepath.Glob("*.go")
 	literal := regexp.MustCompile(`mux\.Handle(?:Func)?\("([^"]+)",|"((?:GET|POST) /[^"]*)": +\(`)
 	computed := 0
