@@ -51,6 +51,8 @@ type watch struct {
 // standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server detects a
 // failure too. While that standby is unresponsive, the store then refuses writes at once.
 //
+// It also asks all hosts of the URL for their timelines, and moves the store to a later one.
+//
 // Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
 func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	s.watch.mu.Lock()
@@ -66,6 +68,9 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		all = append(all, a)
 	}
 
+	if c := s.connector; c.primary != nil {
+		_ = c.primary.askAll(ctx, c.hosts) // if no host may be used, the next statement says why
+	}
 	v, err := s.readServer(ctx)
 	if err != nil {
 		return nil, err

@@ -39,8 +39,10 @@ const (
 // if the statement had not been sent, so database/sql executes it a second time. And it waits for
 // ever on a network that drops packets.
 type connector struct {
-	inner driver.Connector
-	setup string // sent once on every new connection
+	// hosts are those of a URL, among which primary chooses. For a pool, the only one is its lender, and primary is nil.
+	hosts   []host
+	primary *primary
+	setup   string // sent once on every new connection
 	// prepares lets its connections prepare statements; see [preparingConn].
 	prepares bool
 	// check, if not nil, vets each new connection.
@@ -53,9 +55,13 @@ type connector struct {
 // newConnector, and applies only to a URL.
 func (c Config) connector(timeout time.Duration) (*connector, error) {
 	if c.DB != nil {
-		return &connector{inner: lender{c.DB}}, c.checkPool()
+		return &connector{hosts: []host{{connector: lender{c.DB}}}}, c.checkPool()
 	}
-	return newConnector(c.URL, timeout, "")
+	conn, err := newConnector(c.URL, timeout, "")
+	if err == nil && c.primary != nil {
+		conn.primary = c.primary
+	}
+	return conn, err
 }
 
 // newConnector returns a connector whose reads time out after timeout.
@@ -64,12 +70,11 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 	if err != nil {
 		return nil, err
 	}
-	inner, err := pq.NewConnector(dsn)
+	hosts, err := splitHosts(dsn, timeout)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", store.ErrInvalid, err)
 	}
-	inner.Dialer(dialer{timeout: timeout})
-	return &connector{inner: inner, setup: setup}, nil
+	return &connector{hosts: hosts, primary: newPrimary(), setup: setup}, nil
 }
 
 // completeURL adds the parameters that every connection needs. sslmode defaults to verify-full, or
@@ -133,7 +138,7 @@ func isRemote(host string) bool {
 // Connect implements [driver.Connector].
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 	var socket net.Conn
-	conn, err := c.inner.Connect(context.WithValue(ctx, socketKey{}, &socket))
+	conn, server, err := c.dial(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +150,16 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return conn, nil
 	}
 	pq.SetNoticeHandler(conn, c.noteWarning)
-	return &preparingConn{usableConn: conn.(usableConn), connector: c, socket: socket, statements: map[string]*statement{}}, nil
+	return &preparingConn{usableConn: conn.(usableConn), connector: c, socket: socket, server: server, statements: map[string]*statement{}}, nil
+}
+
+// dial borrows a connection from the pool, or opens one to the primary.
+func (c *connector) dial(ctx context.Context) (driver.Conn, instance, error) {
+	if c.primary != nil {
+		return c.primary.connect(ctx, c.hosts)
+	}
+	conn, err := c.hosts[0].connector.Connect(ctx)
+	return conn, instance{}, err
 }
 
 // noteWarning counts the warning with which a commit succeeds if somebody cancels its wait for a standby. It has no
@@ -173,7 +187,7 @@ func (c *connector) initialise(ctx context.Context, conn driver.Conn) error {
 }
 
 // Driver implements [driver.Connector].
-func (c *connector) Driver() driver.Driver { return c.inner.Driver() }
+func (c *connector) Driver() driver.Driver { return c.hosts[0].connector.Driver() }
 
 // dialer opens a deadlineConn.
 type dialer struct{ timeout time.Duration }

@@ -60,6 +60,8 @@ type Config struct {
 	Now func() time.Time
 
 	migrations sqlstore.Migrations
+
+	primary *primary // set once the store has a connector, so that its views and migrations use the same host
 }
 
 func (c Config) withDefaults() Config {
@@ -162,6 +164,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
+	c.primary = conn.primary
 	db := sqlx.NewDb(sql.OpenDB(conn), "postgres")
 	db.SetMaxOpenConns(c.Conns)
 	db.SetMaxIdleConns(c.Conns)

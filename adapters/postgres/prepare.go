@@ -38,6 +38,7 @@ type preparingConn struct {
 	usableConn
 	connector *connector
 	socket    net.Conn
+	server    instance
 
 	route      route
 	since      time.Time // when statements were last forgotten
@@ -46,6 +47,14 @@ type preparingConn struct {
 
 // IsValid implements [driver.Validator].
 func (c *preparingConn) IsValid() bool { return isValid(c.usableConn) }
+
+// ResetSession implements [driver.SessionResetter]. It discards a connection to a server that is no longer the primary.
+func (c *preparingConn) ResetSession(ctx context.Context) error {
+	if !c.connector.primary.allows(c.server) {
+		return driver.ErrBadConn
+	}
+	return c.usableConn.ResetSession(ctx)
+}
 
 // route says what a connection leads to.
 type route uint8

@@ -252,3 +252,8 @@ const (
 	sqlWorkerWait   = `select row_to_json(w) from (` + sqlStandbyWait + `) w`
 	sqlWorkerHealth = `select json_agg(h) from (` + sqlHealth + `) h (what, since, holds, now, seen)`
 )
+
+// sqlInstance gives the facts of an [instance]. It needs no schema, because it precedes everything else on a connection.
+const sqlInstance = `values ('system', (pg_control_system()).system_identifier::text),
+	('timeline', case when pg_is_in_recovery() then '' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end),
+	('started', to_json(pg_postmaster_start_time()) #>> '{}')`
