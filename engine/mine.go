@@ -173,12 +173,16 @@ func (w *workload) includes(item *listItem) bool {
 	return why != view.WhyAsked || c.Asked || c.Confirms
 }
 
+// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the findings that nobody
+// answers would fill the list year after year. They stay in the reports, and a leader's question brings a case back.
+const endedCaseLife = 90 * 24 * time.Hour
+
 // casesAwaitingAnswer returns the cases with a finding or a leader's question that the officer
 // must answer. For the changed cases it reads the journal instead of the summary.
 func (l *lister) casesAwaitingAnswer(
 	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
-	all, err := l.store.AwaitingAnswer(ctx, district)
+	all, err := l.store.AwaitingAnswer(ctx, district, l.now.Add(-endedCaseLife))
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}

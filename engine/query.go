@@ -18,6 +18,7 @@ type Query struct {
 	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
 	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
 	// It includes the cases that have returned to a colleague, in the same order as the rest; see [view.ListedCase].
+	// An ended case that awaits an answer or a confirmation is included for 90 days after its last entry.
 	Text string
 	Mine string
 	// Values selects the cases in which each named field has exactly that value now, written as [Command.Values] takes it

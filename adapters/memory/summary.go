@@ -92,11 +92,11 @@ func (d *district) matchesQuery(q *store.SummaryQuery, r *store.Summary) bool {
 }
 
 // AwaitingAnswer implements [store.Summaries].
-func (s *Store) AwaitingAnswer(ctx context.Context, name string) (map[uuid.UUID]string, error) {
+func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time) (map[uuid.UUID]string, error) {
 	return readDistrict(ctx, s, name, func(d *district) (map[uuid.UUID]string, error) {
 		awaiting := map[uuid.UUID]string{}
 		for id, r := range d.summaries {
-			if r.AwaitsAnswerFrom != "" {
+			if r.AwaitsAnswerFrom != "" && (r.Outcome == "" || !r.Changed.Before(since)) {
 				awaiting[id] = r.AwaitsAnswerFrom
 			}
 		}

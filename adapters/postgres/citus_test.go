@@ -286,7 +286,7 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		"open summaries":   func() error { return failure(s.Summaries(ctx, open)) },
 		"sought summaries": func() error { return failure(s.Summaries(ctx, search)) },
 		"Outdated":         func() error { return failure(s.Outdated(ctx, d, 2, far, 5)) },
-		"AwaitingAnswer":   func() error { return failure(s.AwaitingAnswer(ctx, d)) },
+		"AwaitingAnswer":   func() error { return failure(s.AwaitingAnswer(ctx, d, far)) },
 		"Count":            func() error { return failure(s.Count(ctx, []string{d}, far, store.Grouping{})) },
 	}
 	for _, name := range slices.Sorted(maps.Keys(reads)) {

@@ -158,7 +158,7 @@ const (
 	// and would otherwise read all ended cases before reaching the first open one.
 	sqlOpenCasesFirst = `with summary as materialized (select ` + sqlstore.SummaryColumns + `
 		from motcua.summary where district_id = $1 and outcome = '') `
-	sqlAwaitingAnswer = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
+	sqlAwaitingAnswer = `select case_id, asked from motcua.summary where district_id = $1 and asked <> '' and (outcome = '' or changed_at >= $2)`
 	sqlCount          = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
 			sum(settled)::bigint as settled, sum(settledlate)::bigint as settledlate, min(late_at) as late_at from (
 			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month,

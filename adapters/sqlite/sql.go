@@ -96,7 +96,7 @@ const (
 		and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
 		and s.opened_at >= ?14 and s.opened_at < ?15 and s.changed_at >= ?16 and s.changed_at < ?17
 		order by o.opened_at, o.case_id limit ?4`
-	sqlAwaitingAnswer = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
+	sqlAwaitingAnswer = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> '' and (outcome = '' or changed_at >= ?2)`
 	sqlSummaryCount   = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
 		from summary where district_id = ?1 and case_id = ?2`
 	sqlTally = `insert into tally (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)

@@ -195,8 +195,8 @@ type Summaries interface {
 	// this edition with a RefreshAt at or before now.
 	Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error)
 	// AwaitingAnswer returns the non-empty values of Summary.AwaitsAnswerFrom in a district, by
-	// case.
-	AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error)
+	// case. It omits the ended cases that last changed before since.
+	AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error)
 	// Count returns, for each district and in no order, the number of rows per outcome and per
 	// field selected in by. The SQL stores maintain these counts in Summarise, so counting a city
 	// is cheap. Only late cases are looked up, because time alone changes them.

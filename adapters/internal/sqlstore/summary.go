@@ -153,12 +153,12 @@ func (r *Reader) summariesStatement(q *store.SummaryQuery) string {
 }
 
 // AwaitingAnswer implements [store.Summaries].
-func (r *Reader) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
 	var rows []struct {
 		CaseID ID     `db:"case_id"`
 		Asked  string `db:"asked"`
 	}
-	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district))
+	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district), r.db.Instant(since))
 	awaiting := map[uuid.UUID]string{}
 	for _, x := range rows {
 		awaiting[x.CaseID.UUID] = x.Asked

@@ -518,11 +518,11 @@ func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.
 }
 
 // AwaitingAnswer implements [store.Summaries].
-func (s *Overlay) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+func (s *Overlay) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
 	if s.past {
 		return nil, nil
 	}
-	return s.Store.AwaitingAnswer(ctx, district)
+	return s.Store.AwaitingAnswer(ctx, district, since)
 }
 
 // Outdated implements [store.Summaries].

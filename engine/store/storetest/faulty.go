@@ -365,8 +365,8 @@ func (s proxy) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Sum
 	return get(ctx, s.of(q.District), "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
 }
 
-func (s proxy) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
-	return get(ctx, s.of(district), "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
+func (s proxy) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
+	return get(ctx, s.of(district), "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district, since) })
 }
 
 func (s proxy) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {

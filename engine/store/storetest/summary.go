@@ -51,7 +51,7 @@ var summaryChecks = []Check{
 			same(t, "cursor", cursor, 5)
 		}
 		kept(a, b)
-		asked, err := s.AwaitingAnswer(ctx, "d1")
+		asked, err := s.AwaitingAnswer(ctx, "d1", a.Changed)
 		ok(t, err)
 		same(t, "asked", asked, map[uuid.UUID]string{a.Case: a.AwaitsAnswerFrom})
 		later := summary(2, 4)
