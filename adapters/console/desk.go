@@ -27,6 +27,7 @@ type deskPage struct {
 	Headline  string
 	Counts    []rowTag // how many of the cases are urgent
 	FollowUp  int      // cases with an unanswered finding that goes to the user, as a head
+	AtCounter int      // the cases that the counter lists instead
 	Since     string   // what happened after this instant is new
 
 	ListTabs             []navTab
@@ -135,6 +136,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 		Since:     b.lastVisit.UTC().Format(time.RFC3339Nano),
 	}
 	byTab := b.sortWork(work.Cases)
+	page.AtCounter = len(byTab[""])
 	b.addHeadline(&page, byTab[toDoTab], len(byTab[explainTab]))
 	tabs := slices.DeleteFunc([]deskTab{
 		{toDoTab, b.say("tab::To do"), byTab[toDoTab]},

@@ -84,9 +84,21 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		if cal.DueDate(deadline) == cal.DateOf(now) {
 			s.Urgency = DueToday
 		}
-		s.Headline = i18n.T("standing::%s left", describeRemainder(cal, deadline, now))
+		s.Headline = c.describeTimeLeft(describeRemainder(cal, deadline, now), deadline)
 	}
 	return s
+}
+
+// describeTimeLeft says whose time is running, so that nobody takes another deadline for the applicant's due date.
+func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
+	switch {
+	case deadline.Equal(deref(c.ResultDue)):
+	case c.WaitsFor != nil:
+		return i18n.T("%s left to wait", span)
+	case c.ResultDue != nil:
+		return i18n.T("%s left for the step", span)
+	}
+	return i18n.T("standing::%s left", span)
 }
 
 // describeResultDue names the applicant's due date, with its year if that is not obvious.

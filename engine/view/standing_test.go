@@ -40,7 +40,7 @@ func TestStandingAndOrderOfCases(t *testing.T) {
 		},
 		{
 			view.Case{Due: march(13, 11), ResultDue: march(20, 17)},
-			view.DueToday, "2 hours left", "Còn 2 giờ", "Result due 20/03",
+			view.DueToday, "2 hours left for the step", "Còn 2 giờ ở bước này", "Result due 20/03",
 		},
 		{
 			view.Case{Due: march(2, 17), DueIsTarget: true, BindingDue: march(17, 17), ResultDue: march(17, 17)},

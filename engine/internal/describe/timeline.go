@@ -259,6 +259,9 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 		if !k.Active && k.Stopped.Equal(h.Settled) && !k.Due.IsZero() {
 			b.Due = k.Due
 			b.IsOverdue = k.Due.Before(h.Settled)
+			if h.Case.Outcome == procedure.Withdrawn && h.Decided().IsZero() && !b.IsOverdue { // there is no result that was early
+				return
+			}
 			b.Result = h.Settled
 			b.ResultText = view.TimeSaved(h.Calendar, h.Settled, k.Due).In(b.c.Lang)
 			return
