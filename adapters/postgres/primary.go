@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -106,6 +107,12 @@ type hostReply struct {
 	err error
 }
 
+// isSilent reports whether the host has neither answered nor refused the connection.
+func (r hostReply) isSilent() bool {
+	failure, ok := errors.AsType[net.Error](r.err)
+	return ok && failure.Timeout()
+}
+
 // primary remembers which host a store uses. All connectors of the store share it.
 type primary struct {
 	mu     sync.Mutex
@@ -114,6 +121,9 @@ type primary struct {
 	host     int
 	instance instance
 	isChosen bool
+	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is silent,
+	// because writes would otherwise go to whichever of the two answers first.
+	contested uint64
 }
 
 func newPrimary() *primary { return &primary{latest: map[string]uint64{}} }
@@ -222,6 +232,7 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 			best = i
 		case r.system == replies[best].system && r.instance != replies[best].instance:
 			p.isChosen = false
+			p.contested = r.timeline
 			return p.refusal(hosts, replies)
 		}
 	}
@@ -229,6 +240,10 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 		p.isChosen = p.isChosen && replies[p.host].err != nil
 		return p.refusal(hosts, replies)
 	}
+	if p.contested != 0 && p.contested == replies[best].timeline && slices.ContainsFunc(replies, hostReply.isSilent) {
+		return p.refusal(hosts, replies)
+	}
+	p.contested = 0
 	p.host = best
 	p.instance = replies[best].instance
 	p.isChosen = true

@@ -82,6 +82,9 @@ func TestAStoreNeverGoesBackToAnOldPrimary(t *testing.T) {
 		t.Fatalf("Alerts returns %v", err)
 	}
 	wantRefusal(s, rival.Host()+" accepts writes on timeline 2 of 2")
+	must(t, rival.Freeze())
+	wantRefusal(s, next.Host()+" accepts writes on timeline 2 of 2")
+	must(t, rival.Thaw())
 	must(t, rival.Stop())
 	wantHost(s, next)
 }
