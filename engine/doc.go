@@ -98,6 +98,7 @@
 //     log and register are sealed by checkpoints that somebody else keeps.
 //  9. A request costs what it asks for. A page, report or API call reads only the cases that are open,
 //     or that were active in the period asked for. Work on the whole history runs in the background.
+//     The exceptions cannot use summaries: a query as of a past time, and a sample of sealed entries.
 //
 // # How the laws are tested
 //

@@ -70,7 +70,7 @@ build_image() {
   mkdir -p "$(dirname "$image")"
   new=$(mktemp -d "$image.XXXXXX")
   chmod 755 "$new"
-  debootstrap --force-check-gpg --variant=minbase --include=systemd-sysv,dbus bookworm "$new" http://deb.debian.org/debian
+  debootstrap --force-check-gpg --variant=minbase --include=systemd-sysv,dbus bookworm "$new"
   chroot "$new" env -u TMPDIR DEBIAN_FRONTEND=noninteractive bash -ec "$installation"
   mv -T "$new" "$image"
 }
