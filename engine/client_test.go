@@ -109,6 +109,7 @@ func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, erro
 func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
 	p.City = OpenCity(t, engine.Config{
 		Store: s, Attachments: p.attachments, Procedures: p.procedures, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
+		Plugins: []engine.Plugin{audit.New()},
 	})
 }
 
@@ -284,6 +285,8 @@ func (p *probed) questions() []question {
 			return c.Describe(ctx, engine.Result{District: "other", Case: ref, Entry: casefile.Entry{Seq: 1}})
 		}},
 		{"Audit", 0, func(ctx ctx, c client, _ string) (any, error) { return audit.For(c).Audit(ctx, "") }},
+		{"Request", changing, func(ctx ctx, c client, _ string) (any, error) { return audit.For(c).Request(ctx) }},
+		{"Latest", 0, func(ctx ctx, c client, _ string) (any, error) { return audit.For(c).Latest(ctx) }},
 		{"Prove", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return audit.For(c).Prove(ctx, ref, audit.ProofOptions{})
 		}},

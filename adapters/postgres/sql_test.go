@@ -165,7 +165,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlCursor":           {"reader_pkey", []any{district, "r"}},
 		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
 		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
-		"sqlAwaitingAnswer":   {"summary_asked", []any{district}},
+		"sqlAwaitingAnswer":   {"summary_asked", []any{district, at}},
 		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
 		"sqlCount":            {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
 		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},

@@ -17,7 +17,7 @@ import (
 //
 // It needs the right [engine.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return view.AuditJob{}, err
 	}
