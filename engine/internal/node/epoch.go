@@ -129,6 +129,8 @@ func (n *Node) beginEpoch(
 		switch last := state.Epoch(); {
 		case last.Cause == register.Promoted && last.Occasion == e.Occasion: // what was done since then is not lost
 			e.Since, e.LastNumber = last.Since, last.LastNumber
+		case last.Cause == register.Promoted && e.Cause == register.Declared && last.Position == e.Position && last.Record == state.Position:
+			e.Since = last.Since // a restore looked like a promotion, and nothing has been written since
 		case opensDistrict(e.Cause) && !state.HasLeft() && last.Occasion != holdOccasion:
 			e.Cause = register.Restored
 		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
