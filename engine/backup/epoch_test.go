@@ -600,3 +600,30 @@ func TestANewDistrictSharesTheEpochOfTheOthers(t *testing.T) {
 		t.Errorf("two days later a new district has the epochs %+v, %v", d.Epochs, err)
 	}
 }
+
+func TestADeclaredRestoreKeepsTheLostPeriodOfItsPromotion(t *testing.T) {
+	primary := pgtest.OwnCluster(t)
+	start := func(server *pgtest.Cluster) *City {
+		s, err := postgres.Open(t.Context(), postgres.Config{URL: server.Address("postgres"), Mode: postgres.Create})
+		Must(t, err)
+		t.Cleanup(func() { _ = s.Close() })
+		return AnotherNode(t, s, nil)
+	}
+	original := start(primary)
+	original.Load(Police)
+	original.Load(Ward)
+	restored, err := primary.NewStandby()
+	Must(t, err)
+	t.Cleanup(func() { _ = restored.Close() })
+	Must(t, restored.Promote())
+	// The record of the old server is later than the start of this one, as it is after a failover.
+	Must(t, pgtest.Exec(restored.Address("postgres"), "update motcua.server set at = clock_timestamp()"))
+
+	c := start(restored)
+	_, err = backup.BeginEpoch(t.Context(), c.Engine, "ward")
+	Must(t, err)
+	epochs := wantEpochs(start(restored), "promotion declared")
+	if !epochs[1].Since.Equal(epochs[0].Since) {
+		t.Errorf("the loss is said to begin at %v, want %v", epochs[1].Since, epochs[0].Since)
+	}
+}
