@@ -120,7 +120,7 @@
 //
 // # Limits
 //
-// Findings read one case's journal, or a district's log for the habits of offices. What no journal
+// Findings read one case's journal, or those of a quarter for the habits of offices. What no journal
 // shows is listed as not measurable. Someone who rewrites a history with new hashes is detected
 // only by a seal, a signed checkpoint, that a witness saved earlier. The time limits and provisions
 // in the catalogue come from public sources; each file lists under unverified what no lawyer has

@@ -4,10 +4,10 @@
 //	h, err := console.New(eng, console.Config{Access: people, Caller: httpapi.Caller})
 //	err = console.RenderDailyReport(file, m, i18n.VI)
 //
-// [New] returns the pages for signed-in officers: their desk, a case with its history and printable slips, the
-// reception, the overview of districts, the audit, and procedures with an editor and trial runs. It also serves
+// [New] returns the pages for signed-in officers: their work list, a case with its history and printable slips, the
+// counter, the overview of districts, the audit, and procedures with an editor and trial runs. It also serves
 // the public look-up of a receipt, the set-up of the first district, the ward's guide and the documentation.
-// [RenderDailyReport] writes the morning digest as one self-contained file that names no citizen.
+// [RenderDailyReport] writes the daily report as one self-contained file that names no citizen.
 //
 // Pages work without JavaScript and load nothing from other hosts, which their
 // Content-Security-Policy enforces.

@@ -62,7 +62,7 @@ func TestGuidesLinkToWhatExists(t *testing.T) {
 			t.Errorf("%s: the link %s is broken", file, link)
 		}
 	}
-	const planted = "[a](nothing.md) [b](#nothing) [c](concepts.md#nothing) [d](concepts.md#glossary)"
+	const planted = "[a](nothing.md) [b](#nothing) [c](concepts.md#nothing) [d](concepts.md#findings)"
 	if broken := brokenLinks(t, "docs/README.md", planted); len(broken) != 3 {
 		t.Errorf("got the broken links %v, want all but the last of %s", broken, planted)
 	}

@@ -40,7 +40,8 @@
 //   - An administrator cannot give out a login that is in use in a district that they do not administer.
 //   - A district file cannot remove its own author as administrator, so one administrator can always sign
 //     in.
-//   - An officer's id means nothing in another district, so the officer cannot move a case there.
+//   - An officer's id means nothing in another district, so the officer cannot move a case there. The exception is a
+//     case that the officer's desk has received for that district, while both districts name the same province.
 //     Only an administrator of both districts can make one continue the other.
 //   - An administrator gains no right in another district through their own file. A district delegates by binding the
 //     role of auditor or administrator to a unit of another district. Only its administrators can change who has the

@@ -113,11 +113,11 @@ func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
 }
 
 func TestTheGuidePrintsWhatIsNotProved(t *testing.T) {
-	guide, err := os.ReadFile("../../../cmd/motcua/docs/audit.md")
+	guide, err := os.ReadFile("../../../cmd/motcua/docs/reference/audit-checks.md")
 	must(t, err)
 	_, unproved := readStored(t)
 	list := "- " + strings.Join(unproved, " - ") + " #" // the next heading follows
 	if !strings.Contains(strings.Join(strings.Fields(string(guide)), " "), list) {
-		t.Errorf("a section of audit.md must end with this list:\n- %s", strings.Join(unproved, "\n- "))
+		t.Errorf("a section of audit-checks.md must end with this list:\n- %s", strings.Join(unproved, "\n- "))
 	}
 }
