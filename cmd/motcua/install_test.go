@@ -32,31 +32,39 @@ func TestModuleCanBePublished(t *testing.T) {
 }
 
 func TestGoInstall(t *testing.T) {
+	install := installSection.commands(t, 1)[0]
+	get := goGetSection.commands(t, 1)[0]
 	if os.Getenv("MOTCUA_TEST_INSTALL") == "" {
 		t.Skip("compiles every dependency again; run ./test.sh install")
 	}
 	t.Run("the checkout", func(t *testing.T) {
-		binary, out, err := goInstall(t, readGoMod(t))
+		folder, out, err := runWithProxy(t, readGoMod(t), install)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		got, err := exec.CommandContext(t.Context(), binary, "version").CombinedOutput()
+		got, err := exec.CommandContext(t.Context(), filepath.Join(folder, "motcua"), "version").CombinedOutput()
 		if want := "motcua " + published.Version + " " + runtime.Version() + "\n"; err != nil || string(got) != want {
 			t.Errorf("got %q, want %q: %v", got, want, err)
 		}
 	})
+	t.Run("as a library", func(t *testing.T) {
+		_, out, err := runWithProxy(t, readGoMod(t), get)
+		if err != nil || !strings.Contains(out, "added "+published.Path+" "+published.Version) {
+			t.Errorf("the module was not added: %v\n%s", err, out)
+		}
+	})
 	t.Run("with an exclude line", func(t *testing.T) {
-		_, out, err := goInstall(t, append(readGoMod(t), "\nexclude rsc.io/qr v0.1.0\n"...))
+		_, out, err := runWithProxy(t, append(readGoMod(t), "\nexclude rsc.io/qr v0.1.0\n"...), install)
 		if err == nil || !strings.Contains(out, "exclude directives") {
 			t.Errorf("not refused for that line: %v\n%s", err, out)
 		}
 	})
 }
 
-// goInstall publishes the checkout, with this go.mod, on a module proxy in a folder and
-// installs motcua from there into an empty module cache. The downloads in this machine's
+// runWithProxy publishes the checkout, with this go.mod, on a module proxy in a folder. It then runs a guide's commands
+// with an empty module cache, in a new folder that is also GOBIN. The downloads in this machine's
 // module cache serve as the proxy of the dependencies, so no network is needed.
-func goInstall(t *testing.T, goMod []byte) (binary, output string, err error) {
+func runWithProxy(t *testing.T, goMod []byte, commands string) (folder, output string, err error) {
 	proxy, bin := t.TempDir(), t.TempDir()
 	must(t, os.WriteFile(filepath.Join(proxy, "go.mod"), goMod, 0o600))
 	files := checkoutFiles(t)
@@ -81,7 +89,7 @@ func goInstall(t *testing.T, goMod []byte) (binary, output string, err error) {
 	must(t, err)
 	downloads := filepath.Join(strings.TrimSpace(string(cache)), "cache", "download")
 
-	cmd := exec.CommandContext(t.Context(), "go", "install", published.Path+"/cmd/motcua@"+published.Version)
+	cmd := exec.CommandContext(t.Context(), "bash", "-ec", commands)
 	cmd.Dir = bin
 	cmd.Env = append(os.Environ(),
 		"GOPROXY=file://"+proxy+",file://"+downloads, "GONOPROXY=none", "GOSUMDB=off",
@@ -91,7 +99,7 @@ func goInstall(t *testing.T, goMod []byte) (binary, output string, err error) {
 		"GOFLAGS=-modcacherw -trimpath",
 	)
 	out, err := cmd.CombinedOutput()
-	return filepath.Join(bin, "motcua"), string(out), err
+	return bin, string(out), err
 }
 
 func readGoMod(t *testing.T) []byte {

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A section is the text of a guide between a heading and the next one. Without a heading, it is the whole guide.
+type section struct{ file, heading string }
+
+// These sections have commands that need more than an empty folder, so each has a test of its own.
+var (
+	installSection = section{"docs/tutorial.md", "Tutorial"}
+	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
+	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
+	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
+	citusSection   = section{"docs/reference/postgresql.md", "Set up a cluster"}
+)
+
+// testedElsewhere lists the sections whose commands [TestGuides] does not run, because another test covers them.
+var testedElsewhere = []section{
+	installSection, goGetSection, appRoleSection, dumpSection, citusSection,
+	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
+	{"docs/http.md", "A page on your site"},    // TestGuideForTypeScript
+	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
+	{"docs/reference/commands.md", ""},         // TestExamplesAreWellFormed parses these examples of the help
+	{"../../README.md", "A procedure"},         // TestTheReadmeQuotesTheTutorial
+}
+
+// untestable has the only blocks of commands that no test can run.
+var untestable = map[section]string{
+	{"../../README.md", "Try it"}:     "it runs the tests themselves",
+	{"docs/operations.md", "Install"}: "it installs a package on the machine",
+}
+
+// dataKinds are the kinds of block that hold no commands.
+var dataKinds = []string{"go", "html", "json", "nginx", "po", "text", "ts", "yaml"}
+
+// A block is a fenced block of a guide, with the heading above it.
+type block struct{ heading, kind, text string }
+
+var headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]*)|^( *)```([^\n]*)\n(.*?)^ *```$")
+
+// blocksLeftOut returns the blocks of commands that [followGuide] does not run.
+func blocksLeftOut(guide string) (blocks []block) {
+	heading := ""
+	for _, match := range headingOrBlock.FindAllStringSubmatch(guide, -1) {
+		if match[1] != "" {
+			heading = match[1]
+			continue
+		}
+		indent, kind, text := match[2], match[3], match[4]
+		isStep := kind == "sh" && indent == ""
+		if !isStep && !slices.Contains(dataKinds, kind) {
+			blocks = append(blocks, block{heading, kind, text})
+		}
+	}
+	return blocks
+}
+
+// commands returns the blocks that the section's own test must run. It fails unless there are count of them.
+func (s section) commands(t *testing.T, count int) (texts []string) {
+	t.Helper()
+	for _, b := range blocksLeftOut(readGuide(t, s.file)) {
+		if b.heading == s.heading {
+			texts = append(texts, b.text)
+		}
+	}
+	if len(texts) != count {
+		t.Fatalf("%s has %d blocks of commands under %q, want %d", s.file, len(texts), s.heading, count)
+	}
+	return texts
+}
+
+func TestEveryBlockOfCommandsIsRun(t *testing.T) {
+	for _, file := range guides(t) {
+		if strings.Contains(file, "/testdata/") {
+			continue // these say how fixtures were made
+		}
+		file = strings.TrimPrefix(file, repository+"/cmd/motcua/")
+		if slices.Contains(testedElsewhere, section{file: file}) {
+			continue
+		}
+		for _, b := range blocksLeftOut(readGuide(t, file)) {
+			s := section{file, b.heading}
+			if !slices.Contains(testedElsewhere, s) && untestable[s] == "" {
+				t.Errorf("%s: no test runs this block under %q; mark it sh instead of %q:\n%s", file, b.heading, b.kind, b.text)
+			}
+		}
+	}
+	for s := range untestable {
+		s.commands(t, 1)
+	}
+
+	const planted = "# A\n```sh\n# B\n```\n```bash\na\n```\n```text\nb\n```\n## C\n```\nc\n```\n  ```sh\n  d\n  ```\n"
+	want := []block{{"A", "bash", "a\n"}, {"C", "", "c\n"}, {"C", "sh", "  d\n"}}
+	if got := blocksLeftOut(planted); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+var quotedCommand = regexp.MustCompile("`(motcua )?([a-z]+[^`\n]*)`")
+
+// unknownCommands returns the commands in a guide's sentences that name a command or flag which does not exist.
+func unknownCommands(guide string) (faults []string) {
+	root := newRoot()
+	for _, match := range quotedCommand.FindAllStringSubmatch(fencedBlock.ReplaceAllString(guide, ""), -1) {
+		c, rest, _ := root.Find(strings.Fields(match[2])) // an unknown command stays in rest
+		if c == root && match[1] == "" {
+			continue // it is no command of motcua
+		}
+		if c.HasSubCommands() && len(rest) > 0 && rest[0] != "help" {
+			faults = append(faults, fmt.Sprintf("%s: no command %s", match[0], rest[0]))
+		}
+		for _, word := range rest {
+			name, isFlag := strings.CutPrefix(word, "--")
+			if isFlag && c.Flag(name) == nil {
+				faults = append(faults, fmt.Sprintf("%s: no flag %s", match[0], word))
+			}
+		}
+	}
+	return faults
+}
+
+// A command within a sentence has placeholders and cannot be run, but its words and flags must exist.
+func TestCommandsInSentencesExist(t *testing.T) {
+	for _, file := range guides(t) {
+		if strings.HasSuffix(file, "CHANGELOG.md") {
+			continue // it names former commands
+		}
+		for _, fault := range unknownCommands(readGuide(t, file)) {
+			t.Errorf("%s: %s", file, fault)
+		}
+	}
+	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --overdue` and `go test --short`"
+	if faults := unknownCommands(planted); len(faults) != 3 {
+		t.Errorf("got %q, want the first three", faults)
+	}
+}
