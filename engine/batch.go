@@ -77,7 +77,7 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 
 // findBatch checks a batch as far as that is possible without deciding anything, and returns its cases.
 func (c *Client) findBatch(ctx context.Context, b *Batch) ([]foundCase, error) {
-	ctx, q, err := c.admitOutsiders().beginChange(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginChange(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -272,3 +272,20 @@ func TestProvinceIsKeptInTheExportedFile(t *testing.T) {
 		t.Errorf("%v:\n%s", err, exported.File)
 	}
 }
+
+func TestReceivingDeskHandsOverSeveralResultsAtOnce(t *testing.T) {
+	d := newTwoWards(t)
+	batch := engine.Batch{Command: engine.Command{Event: "give"}}
+	for _, opened := range []engine.Result{d.receive("near", "Minh"), d.receive("near", "Lan"), d.receive("ward", "Hoa")} {
+		testcity.Must(t, d.send("ward", "chi", opened.Case, "sign"))
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: opened.Case})
+	}
+	desk := d.AsOfficer("near", "binh")
+	if _, err := desk.DoEach(t.Context(), batch); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the desk finds a case that it did not take in: %v", err)
+	}
+	batch.Cases = batch.Cases[:2]
+	results, err := desk.DoEach(t.Context(), batch)
+	testcity.Must(t, err)
+	testcity.Must(t, errors.Join(results[0].Err, results[1].Err))
+}
