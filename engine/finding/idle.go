@@ -102,10 +102,9 @@ func (s *search) firstReminder(x *span) *history.Entry {
 
 // isUnassigned reports whether the case had no officer during a span, although several could have taken it.
 func (s *search) isUnassigned(x *span) bool {
-	h := &x.state.Holder
-	if !isWorkState(x.state) || h.Officer != "" {
+	if !isWorkState(x.state) || x.state.Holder.Officer != "" {
 		return false
 	}
 	staff := s.Register.Organisation().At(x.end.Add(-calendar.Tick))
-	return len(staff.OfficersInRole(h.Unit, h.Role)) > 1
+	return len(x.state.EligibleOfficers(staff)) > 1
 }

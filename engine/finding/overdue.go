@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,6 +20,7 @@ var (
 	overdueLongest       = i18n.T("«{timer}» ran out on {to}; no unit exceeded the time allowed for its step, and the case was longest with {holder} ({lost} of working time)")
 	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
 	overdueEnteredLate   = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")
+	overdueSuppliedLate  = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the applicant's documents late")
 	overdueOverVisits    = i18n.T("«{timer}» ran out on {to}; {holder} had the same step more than once, and had used up its time by {from}")
 	overdueRequest       = i18n.T("{holder} had not answered another office's request by the deadline, {to}")
 )
@@ -35,7 +37,7 @@ func (d overdue) find(s *search) {
 			d.report(s, e, e.Deadline.Timer, s.Expiry(e).Deadline.Due, s.delayOf(e))
 		}
 	}
-	if e := s.FinalEntry(); e != nil && s.isRequest() && endsInSilence(e) {
+	if e := s.FinalEntry(); e != nil && s.isRequest() && endsInSilence(e) && !s.isPremature(e) {
 		due := e.EffectiveAt()
 		d.report(s, e, procedure.VisitClock, due, s.responsible(&e.Before.Visit, due))
 	}
@@ -45,6 +47,12 @@ func (d overdue) find(s *search) {
 func endsInSilence(e *history.Entry) bool {
 	isTimeout := e.Move != nil && e.Move.After != nil && e.Move.After.Kind <= procedure.TriggerExpiryOf
 	return isTimeout && e.Actor == casefile.Engine && isWorkOwed(e.Before)
+}
+
+// isPremature reports whether a calendar that was corrected after a timeout gives the expired limit more time.
+func (s *search) isPremature(timeout *history.Entry) bool {
+	t := timeout.Before.Timer(timeout.Deadline.Timer)
+	return t != nil && t.Expired && !s.WasLateAt(t, timeout.EffectiveAt())
 }
 
 // report adds the finding about a due date that e proves to have been missed.
@@ -63,10 +71,8 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 		f.From = due
 	}
 	switch {
-	case d.debt == owedInGap && s.Entries[d.stints[0].seq-1].Kind == casefile.ReceivedEarlier:
-		f.Condition = overdueEnteredLate
 	case d.debt == owedInGap:
-		f.Condition = overdueInGap
+		f.Condition = s.gapCondition(d.stints)
 	case s.isRequest() && (timer == procedure.VisitClock || d.overAt.Equal(due)):
 		f.Condition = overdueRequest
 	case d.overAt.Equal(due):
@@ -87,6 +93,20 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 	if !s.isInLoop(d.unit, f.From, f.From) {
 		s.addDelay(f, e.Before)
 	}
+}
+
+// gapCondition returns the condition that names the cause of the longest of some gaps.
+func (s *search) gapCondition(gaps []stint) i18n.Text {
+	longest := slices.MaxFunc(gaps, func(a, b stint) int {
+		return cmp.Compare(s.Calendar.Between(a.from, a.to), s.Calendar.Between(b.from, b.to))
+	})
+	switch s.Entries[longest.seq-1].Kind {
+	case casefile.ReceivedEarlier:
+		return overdueEnteredLate
+	case casefile.Moved:
+		return overdueSuppliedLate
+	}
+	return overdueInGap
 }
 
 // evidenceOf returns the entries that gave the responsible party the case, and those that record its late steps.

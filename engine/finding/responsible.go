@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -88,7 +89,7 @@ func (s *search) vacancies(x *stint, from, to time.Time) []calendar.Pause {
 	if x.role == "" {
 		return nil
 	}
-	return s.Register.Organisation().Vacancies(x.unit, x.role, from, to)
+	return s.Register.Organisation().Vacancies(x.unit, x.role, from, to, strings.Fields(x.askers)...)
 }
 
 // afterWorkingTime returns when the whole minutes of a working time have passed outside the pauses.
@@ -133,7 +134,8 @@ func (t *stepTime) party() Party {
 // delay says where the time of a missed limit went. Its unit is "" if it went to no unit of the district.
 type delay struct {
 	*stepTime
-	// isExcused means that the unit could not have done the work, as when its post was vacant.
+	// isExcused means that the unit could not have done the work, as when its post was vacant, or that the time
+	// went by in a voided case.
 	isExcused bool
 	// until is the end of the period that was measured.
 	until time.Time
@@ -149,7 +151,8 @@ func (d delay) isAnswerable() bool {
 //
 // The unit that went furthest over one limit of its step by the due date is responsible. If none had gone over by
 // then, an outside body or a vacancy may explain the delay. Otherwise the step that was under way is followed to its own
-// limit. If that is kept too, the unit that owed work longest is responsible.
+// limit. If that is kept too, the unit that owed work longest is responsible, unless more time had gone by in a
+// voided case that this one replaces.
 func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 	stints := s.stints()
 	steps := s.timeUsed(stints, t.Started, due, t.Pauses)
@@ -177,7 +180,22 @@ func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 			return delay{stepTime: worst, until: own}
 		}
 	}
-	return delay{stepTime: longestUnit(steps), until: due}
+	longest := longestUnit(steps)
+	former := s.unitOfVoidedCase()
+	inherited := runningTime(s.Calendar, t.Started, calendar.Later(t.Started, s.Case.Arrived), t.Pauses)
+	if former != "" && former != longest.unit && inherited > longest.used {
+		// Only the voided case's journal shows who used that time, so any finding about it belongs there.
+		return delay{stepTime: &stepTime{debt: owedByHolder, unit: former}, isExcused: true, until: due}
+	}
+	return delay{stepTime: longest, until: due}
+}
+
+// unitOfVoidedCase returns the unit that last owed work on the voided case from whose receipt this one counts, or "".
+func (s *search) unitOfVoidedCase() string {
+	if s.Case.Predecessor.Receipt.IsZero() {
+		return ""
+	}
+	return s.Case.Predecessor.Unit
 }
 
 // wasHeldUp reports whether an outside body or a vacancy made a step too long, although no office went over its limit.

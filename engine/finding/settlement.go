@@ -45,12 +45,12 @@ func settlementOf(h *history.History, isLate bool) Settlement {
 
 // delayingUnit returns the unit that is responsible for a late result, or "" if the time went to an outside body, to
 // another district or to a vacant post that was asked. If the journal does not show where the time went, it is the
-// [search.workingUnit].
+// [search.unitOfVoidedCase], or else the [search.workingUnit].
 func (s *search) delayingUnit() string {
 	d, isLate := s.firstDelay()
 	switch {
 	case !isLate || d.debt == owedByNobody:
-		return s.workingUnit()
+		return cmp.Or(s.unitOfVoidedCase(), s.workingUnit())
 	case d.debt == owedByAskedOffice && d.isExcused:
 		return ""
 	}

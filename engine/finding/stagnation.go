@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -54,7 +55,7 @@ func (s *search) longSpan(x span, l calendar.Limit, allowedUntil time.Time, paus
 	if !s.hasCome(allowedUntil, &x) || s.expiry(l, from, &x, pauses).IsZero() {
 		return Finding{}, false
 	}
-	pauses = s.withVacancies(&x, from, pauses)
+	pauses = joinPauses(pauses, s.spanVacancies(&x, from))
 	for {
 		expires := s.expiry(l, from, &x, pauses)
 		if expires.IsZero() {
@@ -81,11 +82,11 @@ func (s *search) longSpan(x span, l calendar.Limit, allowedUntil time.Time, paus
 	return f, true
 }
 
-// withVacancies adds to pauses the periods of a span, since an instant, in which nobody
+// spanVacancies returns the periods of a span, since an instant, in which nobody
 // in the holding unit could work on the case.
-func (s *search) withVacancies(x *span, since time.Time, pauses []calendar.Pause) []calendar.Pause {
+func (s *search) spanVacancies(x *span, since time.Time) []calendar.Pause {
 	h := &x.state.Holder
-	return joinPauses(pauses, s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end))
+	return s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end, strings.Fields(s.Case.Askers)...)
 }
 
 // idleParty returns the unit that left a case alone for as long as a limit. Its officer
@@ -124,12 +125,12 @@ func (s *search) allowedUntil(x *span) time.Time {
 	if x.to != nil {
 		m = x.to.Machine
 	}
-	due, h := s.answerableFrom(m, x.state), &x.state.Holder
+	due := s.answerableFrom(m, x.state)
 	if due.IsZero() {
 		return time.Time{}
 	}
 	if due.Before(x.end) {
-		for _, v := range s.Register.Organisation().Vacancies(h.Unit, h.Role, x.state.Visit.Started, x.end) {
+		for _, v := range s.spanVacancies(x, x.state.Visit.Started) {
 			if v.From.Before(due) && !v.To.Before(due) {
 				left := calendar.Limit{N: max(1, int64(s.Calendar.Between(v.From, due)/time.Minute)), Unit: calendar.WorkingMinute}
 				if later, _, err := s.Calendar.Due(left, v.To, nil); err == nil {

@@ -17,7 +17,7 @@ type debt uint8
 const (
 	owedByNobody debt = iota // the case was suspended, or waited for the applicant, a program or a date
 	owedByHolder
-	owedInGap // the case had been ended by mistake, or was not entered yet
+	owedInGap // the case had been ended by mistake, or what the applicant brought was not entered yet
 	owedByAskedOffice
 	owedByOutsideBody
 )
@@ -27,6 +27,7 @@ type stint struct {
 	debt debt
 	// The party is empty for an outside body, and for an asked office of another district.
 	unit, role, officer string
+	askers              string // who cannot do the work, as in casefile.Case
 	state               string // under its latest name; "" in a gap
 	visit               int
 	seq                 int64 // the entry that began the stint, or that records the gap
@@ -49,7 +50,7 @@ func (s *search) stints() []stint {
 		at := e.EffectiveAt()
 		all = appendStint(all, s.stintOf(e.Machine, e.Before, e.Seq-1, now, at))
 		now = calendar.Later(now, at)
-		if e.Kind.ChangesState() { // a move may take effect before earlier entries
+		if e.Kind.ChangesState() || e.Kind == casefile.Supplied { // these may take effect before earlier entries
 			all = cutStints(all, at)
 			now = at
 		}
@@ -81,6 +82,7 @@ func (s *search) stintOf(m *procedure.Machine, c *casefile.Case, seq int64, from
 		x.unit = c.Holder.Unit
 		x.role = c.Holder.Role
 		x.officer = c.Holder.Officer
+		x.askers = c.Askers
 	}
 	return x
 }
@@ -118,6 +120,7 @@ func (s *search) chargeToRequest(m *procedure.Machine, x *stint) {
 func (s *search) chargeToOffice(m *procedure.Machine, x *stint, asked *history.Entry, awaited *casefile.ChildRequest) {
 	if !awaited.InOtherDistrict {
 		x.unit = awaited.Unit
+		x.askers = awaited.Askers
 	}
 	state := m.State(asked.To)
 	if state == nil {

@@ -133,9 +133,9 @@ func (d improperSupplement) findLate(s *search, e *history.Entry) {
 }
 
 // receipt returns the instant from which the case counts, the entry that proves it, and who had
-// the application from then until the opening, if that is later.
+// the application from then until the opening, if that is later. The time in a backlog does not count.
 func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
-	if b := &s.Case.Predecessor; !b.Receipt.IsZero() && b.Receipt.Before(s.Case.Arrived) {
+	if b := &s.Case.Predecessor; !b.Receipt.IsZero() && b.Receipt.Before(s.Case.Arrived) && !s.precedesAdoption(b.Receipt) {
 		return b.Receipt, &s.Entries[0], lastHolder(b)[0]
 	}
 	for i := len(s.Entries) - 1; i > 0; i-- {
@@ -144,4 +144,10 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 		}
 	}
 	return s.Case.Opened, &s.Entries[0], Party{}
+}
+
+// precedesAdoption reports whether the district first adopted the procedure between a receipt and the opening.
+func (s *search) precedesAdoption(receipt time.Time) bool {
+	org, name := s.Register.Organisation(), s.Case.Procedure
+	return len(org.VersionsBefore(name, receipt)) == 0 && len(org.VersionsBefore(name, s.Case.Opened)) > 0
 }

@@ -363,13 +363,13 @@ func (v *View) TightenedNames(procedure string) (names []string) {
 // Vacancies returns the sorted, disjoint intervals within [from, to) in which nobody
 // could work for a unit in a role: either nobody had the role, or all who had it were on
 // leave without a present substitute. Times at which the unit did not exist are not
-// vacancies.
-func (t *Timeline) Vacancies(unit, role string, from, to time.Time) []calendar.Pause {
+// vacancies. The barred officers do not count as having the role.
+func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...string) []calendar.Pause {
 	return t.uncovered(from, to, func(v *View) []string {
 		if v.Unit(unit) == nil {
 			return []string{""} // a placeholder who is never on leave
 		}
-		return v.OfficersInRole(unit, role)
+		return slices.DeleteFunc(v.OfficersInRole(unit, role), func(officer string) bool { return slices.Contains(barred, officer) })
 	})
 }
 

@@ -77,7 +77,7 @@ func (b *timelineBuilder) addPath() {
 			m, after, end = next.Machine, next.Before, next.EffectiveAt()
 		}
 		now = calendar.Later(now, e.EffectiveAt())
-		if e.Kind.ChangesState() { // a move may take effect before earlier entries
+		if e.Kind.ChangesState() || e.Kind == casefile.Supplied { // these may take effect before earlier entries
 			now = e.EffectiveAt()
 			b.cutPath(now)
 		}
@@ -131,6 +131,9 @@ func (b *timelineBuilder) addGap(e *history.Entry) {
 		return
 	}
 	s.Title = b.c.say("Until a mistake was put right")
+	if !e.StatedSupply().IsZero() {
+		s.Title = b.c.say("Received, but not yet entered")
+	}
 	if e.Gap.Wait != "" {
 		s.Kind = view.SegmentPaused
 	}

@@ -1,0 +1,144 @@
+package finding_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
+func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
+	for name, entry := range map[string]string{
+		"with the move that goes on": "supplied plan stated=05/05/2026_09:00",
+		"with a move that stays":     "bring plan stated=05/05/2026_09:00\n12/05/2026 09:00 desk supplied",
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "papers", standard(t))
+			w.play(`
+				04/05/2026 08:00 desk open
+				04/05/2026 09:00 expert ask reason lacks=plan
+				12/05/2026 09:00 desk ` + entry + `
+				14/05/2026 09:00 expert sign`)
+			w.wantParties("overdue", "held desk")
+			w.wantLateResult("desk")
+			w.nothingBut("overdue")
+			if says := w.findings()[0].Condition.EN; strings.Contains(says, "ended the case") {
+				t.Errorf("the case never ended, but the finding says: %s", says)
+			}
+		})
+	}
+}
+
+// newOpinion opens an opinion that is due on 7 May at 17:00.
+func newOpinion(t *testing.T, askers string) *world {
+	w := newWorld(t, "papers", standard(t))
+	w.machine = w.machine.Opinion("second")
+	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+	w.c.Askers = askers
+	w.do("04/05/2026 08:00 parent open")
+	return w
+}
+
+func TestNobodyIsBlamedForAnOpinionThatOnlyItsAskersCouldGive(t *testing.T) {
+	w := newOpinion(t, "expert expert2")
+	w.do("29/05/2026 09:00")
+	w.nothingBut()
+
+	w = newOpinion(t, "expert")
+	w.do("07/05/2026 09:00")
+	w.nothingBut() // only one officer can take it, so it needs no assignment
+	w.do("29/05/2026 09:00")
+	w.wantParties("overdue", "held expert")
+}
+
+func TestAParentChargesNoTimeForAnOpinionThatOnlyItsAskerCouldGive(t *testing.T) {
+	w := newWorld(t, "papers", standard(t))
+	w.reorganise("01/04/2026 08:00", func(f *organisation.File) {
+		f.Unit("expert").Officers = f.Unit("expert").Officers[:1]
+	})
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 09:00 expert consult
+		13/05/2026 09:00`)
+	h, err := history.Of(w, w.machine, w.entries, w.now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if unit, lost := finding.LossOf(h); unit != "expert" || lost != 0 {
+		t.Errorf("%q lost %v, want the expert's unit to be excused", unit, lost)
+	}
+}
+
+// correctedWorld is a world that had another calendar until some time.
+type correctedWorld struct {
+	*world
+	former *calendar.Calendar
+	until  time.Time
+}
+
+func (w correctedWorld) CalendarAt(instant time.Time) *calendar.Calendar {
+	if instant.Before(w.until) {
+		return w.former
+	}
+	return w.calendar
+}
+
+func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
+	w := newOpinion(t, "expert")
+	w.do("08/05/2026 08:00")
+	w.wantParties("overdue", "held expert")
+
+	register := correctedWorld{w, w.calendar, at("08/05/2026 09:00")}
+	w.close("08/05/2026 09:00", "2026-05-06", "2026-05-07")
+	found, err := finding.Of(register, w.machine, w.entries, at("08/05/2026 10:00"))
+	if err != nil || len(found) > 0 {
+		t.Errorf("the office still had two days, but has the findings %+v: %v", found, err)
+	}
+}
+
+// The case is due on 25 May at 17:00. The expert shelves it for three weeks, and the leader has its replacement for two hours.
+func TestAReplacementDoesNotPassADelayToItsNextHolder(t *testing.T) {
+	replace := func(day string) *world {
+		w := newWorld(t, "licence", standard(t))
+		w.do("04/05/2026 08:00 desk open")
+		w.do(day + " 09:00 desk correction.void reason")
+		w.do(day + " 09:00 expert correction.confirm")
+		w.follow()
+		w.do(day + " 15:00 desk open")
+		return w
+	}
+	for day, next := range map[string]string{"25/05/2026": "26/05/2026", "26/05/2026": "27/05/2026"} {
+		w := replace(day)
+		w.do(day + " 15:10 expert submit")
+		w.do(next + " 08:10 leader sign")
+		w.nothingBut()
+		w.wantLateResult("expert")
+	}
+
+	w := replace("25/05/2026")
+	w.do("26/05/2026 09:00")
+	w.wantParties("overdue", "held expert")
+}
+
+func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
+	w := newWorld(t, "papers", standard(t))
+	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
+		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
+	})
+	w.play(`
+		11/05/2026 08:00 desk open
+		11/05/2026 08:00 desk correction.received_earlier reason stated=06/05/2026_09:00
+		11/05/2026 09:00 desk correction.void reason
+		11/05/2026 09:00 expert correction.confirm`)
+	w.follow()
+	w.play(`
+		11/05/2026 09:10 desk open
+		12/05/2026 08:10 expert ask reason lacks=plan`)
+	w.nothingBut()
+}
