@@ -81,7 +81,7 @@ const (
 	// ReceivedEarlier backdates the clocks that started at reception to the value [Stated], with a Reason. It is
 	// for an application that was received on paper; see also Opening.Received. If another version was in force
 	// then, the case migrates to it. If it cannot, the command is refused; void the case and enter it again. A receipt
-	// from before the district first adopted the procedure needs no confirmation, if the case was opened within ten
+	// from before the district first adopted the procedure needs no confirmation, if it is stated within ten
 	// working days of that adoption.
 	ReceivedEarlier = casefile.EventReceivedEarlier
 	// Confirm carries out a pending correction. The actor is the head for whom it waits.

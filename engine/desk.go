@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -34,9 +33,6 @@ func (c *Client) admitDesks() *Client {
 	next.admitsDesks = true
 	return &next
 }
-
-// isFromElsewhere reports whether an actor is an officer of another district.
-func isFromElsewhere(actor string) bool { return strings.Contains(actor, ":") }
 
 // lineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
 // province, or has left the database.

@@ -110,7 +110,9 @@ func (c *call) qualifyActor(ctx context.Context, r *request, district string) (e
 
 // isFromOtherDesk reports whether a request claims to come from the desk of another district. The only other command
 // of another district's officer is an auditor's [Admit].
-func (r *request) isFromOtherDesk() bool { return isFromElsewhere(r.cmd.Actor) && r.cmd.Event != Admit }
+func (r *request) isFromOtherDesk() bool {
+	return strings.Contains(r.cmd.Actor, ":") && r.cmd.Event != Admit
+}
 
 // The reasons for which a request from another district's desk is refused.
 var (

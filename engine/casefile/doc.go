@@ -39,8 +39,8 @@
 //   - A stated receipt is the start of every clock that reception starts. Reception is the opening, together with
 //     the move that leaves the first state and issues the receipt.
 //   - A move that ends a wait for the applicant may state when they came. Clocks resume or restart then.
-//   - A receipt from before the district first adopted the procedure needs no confirmation and is charged to
-//     nobody, if the case was opened within ten working days of that adoption.
+//   - A receipt from before the district first adopted the procedure is charged to nobody, if the case was opened
+//     within ten working days of that adoption. Stated within those days, it needs no confirmation.
 //   - The replacement of a voided case takes over its clocks as they stood; see [Predecessor].
 //   - An extension of a clock also extends the working step in which it is granted. A step that has the
 //     whole limit of a clock is never due before that clock.

@@ -18,6 +18,9 @@ import (
 // logSkew is how much earlier than the entry before it in the log a command may be dated.
 const logSkew = 24 * time.Hour
 
+// rowPage is how many case rows are read at a time.
+const rowPage = 500
+
 // logQuery selects the cases of one district's log that were open, or got an entry, in a period.
 type logQuery struct {
 	district string
@@ -141,7 +144,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 
 // selectByRows selects among the cases that their summaries cannot decide.
 func (r *periodReader) selectByRows(ctx context.Context, ids []uuid.UUID) error {
-	for page := range slices.Chunk(ids, summaryPage) {
+	for page := range slices.Chunk(ids, rowPage) {
 		keys := make([]store.Key, len(page))
 		for i, id := range page {
 			keys[i] = store.Key{District: r.district, Case: id}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -22,8 +21,6 @@ const (
 	keptTTL = 15 * time.Minute
 	// maxFreshReads is how many rows one part of an overview may read at every call, in all its districts together.
 	maxFreshReads = 5000
-	// summaryPage is how many summaries are read at a time.
-	summaryPage = 500
 )
 
 // kept is a part of a district's overview, as of readAt. Calls share it, so it must not be changed.
@@ -59,8 +56,7 @@ func (o *overview) isMissing(district string) bool {
 // bounds returns the first and the last instant of the period in a district.
 func (o *overview) bounds(district string) (from, to time.Time) {
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	cal := o.described[district].Calendar()
-	return cal.Midnight(first), cal.Midnight(last + 1).Add(-calendar.Tick)
+	return o.described[district].Bounds(first, last)
 }
 
 // addFindings adds the families and the lost time, and says whom to follow up and whom to praise. Unless the query
@@ -189,22 +185,14 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 		{Status: store.Ended, Order: store.ByChange, Changed: store.Span{From: from}, Opened: store.Span{Until: to}},
 	} {
 		query.District = log
-		query.Limit = summaryPage
-		for {
-			page, err := o.Registry.Store.Summaries(ctx, query)
+		for s, err := range store.AllSummaries(ctx, o.Registry.Store, query) {
 			if err != nil {
 				return nil, 0, err
 			}
-			rows += len(page)
-			for i := range page {
-				if needsReview(&page[i], o.At) {
-					ids = append(ids, page[i].Case.String())
-				}
+			rows++
+			if needsReview(&s, o.At) {
+				ids = append(ids, s.Case.String())
 			}
-			if len(page) < summaryPage {
-				break
-			}
-			query.After = new(page[len(page)-1].PageKey(query.Order))
 		}
 	}
 	return ids, rows, nil

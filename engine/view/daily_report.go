@@ -23,7 +23,7 @@ type DailyReport struct{ *externallist.DailyReport }
 func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
 
 // Worklist holds the external cases that one officer must finish. Officer is "" if the list names only a unit.
-// Dossiers that are doubted are in a worklist that names nobody.
+// Cases that are doubted are in a worklist that names nobody.
 type Worklist struct {
 	Officer, Unit string
 	IsDoubted     bool

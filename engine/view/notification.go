@@ -36,7 +36,7 @@ const (
 	TopicReturned Topic = "returned" // work that came back
 	TopicDue      Topic = "due"      // a limit that is about to pass
 	TopicDigest   Topic = "digest"   // all their work, each morning
-	TopicLate     Topic = "late"     // new findings and late external cases under a head, each morning
+	TopicLate     Topic = "late"     // new findings and late cases under a head, each morning
 	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
 
 	TopicSupplement Topic = "supplement" // a request for documents

@@ -33,7 +33,7 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.DueDate(due)
 	}
-	from, to := c.bounds(first, last)
+	from, to := c.Bounds(first, last)
 	counted := finding.RowOf(c.History, c.Replacement, from, to)
 	if !counted.IsChild {
 		row.Flow = counted.Flow
@@ -71,7 +71,7 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	if ended != 0 {
 		endedAt = d.Calendar().Midnight(ended)
 	}
-	from, to := d.bounds(first, last)
+	from, to := d.Bounds(first, last)
 	settlement := d.Settlement()
 	row.Flow = finding.FlowOf(d.Calendar().Midnight(row.Received), endedAt, settlement, from, to)
 	if row.IsSettled {
@@ -80,7 +80,7 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	return row
 }
 
-// bounds returns the first and the last instant of a range of days.
-func (d *District) bounds(first, last calendar.Date) (from, to time.Time) {
+// Bounds returns the first and the last instant of a range of days.
+func (d *District) Bounds(first, last calendar.Date) (from, to time.Time) {
 	return d.Calendar().Midnight(first), d.Calendar().Midnight(last + 1).Add(-calendar.Tick)
 }

@@ -40,19 +40,11 @@ func (c *Case) Waiting() (all []*Case) {
 	for _, part := range c.Parts {
 		all = append(all, part.Case)
 	}
-	slices.SortStableFunc(all, func(a, b *Case) int { return compareDues(a.File.Visit.Due, b.File.Visit.Due) })
+	slices.SortStableFunc(all, func(a, b *Case) int { return CompareTimes(a.File.Visit.Due, b.File.Visit.Due) })
 	if MayNeedApplicant(c.File) {
 		return slices.Insert(all, 0, c)
 	}
 	return all
-}
-
-// compareDues orders due times. Zero means that there is no limit, and comes last.
-func compareDues(a, b time.Time) int {
-	if a.IsZero() || b.IsZero() {
-		return b.Compare(a)
-	}
-	return a.Compare(b)
 }
 
 // FirstWaiting returns the case whose wait the applicant is shown: the first of [Case.Waiting], or else the case itself.

@@ -90,18 +90,6 @@ func (e *Entry) ChangesTurn() bool {
 	return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack
 }
 
-// isWork reports whether an officer advanced the case or added something to it. Claiming
-// it, passing it on and remarks are not work.
-func (e *Entry) isWork() bool {
-	switch {
-	case !e.ByOfficer():
-		return false
-	case e.Kind == casefile.Moved:
-		return !e.Route.IsDetour() || len(e.Documents) > 0
-	}
-	return e.Kind == casefile.Opened || e.Kind == casefile.Stayed
-}
-
 // RequestsSupplement reports whether the entry asks the applicant for papers.
 func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
@@ -210,8 +198,6 @@ type Hold struct {
 	Return int
 	// ProgressSeq is the last entry with progress, up to and including Seq.
 	ProgressSeq int64
-	// Worked is set if the holder did substantive work before handing the case on.
-	Worked bool
 }
 
 // handover is the entry that brought a case to a unit, and its route.
@@ -224,9 +210,6 @@ type handover struct {
 func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
-	}
-	if n := len(h.Holds[Units]); n > 0 && e.isWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
-		h.Holds[Units][n-1].Worked = true
 	}
 	if e.TakenFrom != "" && e.HeldBy != "" {
 		h.beginTakeOver(e)

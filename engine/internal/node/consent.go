@@ -88,11 +88,8 @@ func lineageAt(successors []*register.State, at time.Time) (districts []string) 
 func afterNextChange(registers []*register.State, at time.Time) (first time.Time) {
 	for _, state := range registers {
 		next := state.Timeline.NextChange(at)
-		if next.IsZero() {
-			continue
-		}
-		if next = next.Add(calendar.Tick); first.IsZero() || next.Before(first) {
-			first = next
+		if !next.IsZero() {
+			first = calendar.Sooner(first, next.Add(calendar.Tick))
 		}
 	}
 	return first
