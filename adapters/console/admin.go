@@ -107,7 +107,7 @@ type adminLayout struct {
 
 func (a *administration) newAdminLayout(title string) adminLayout {
 	l := adminLayout{layout: a.newLayout(title, "/admin"), AdminURL: a.url("/admin")}
-	if a.dropLanguageLink(&l.layout); a.district.District != a.user.District {
+	if a.district.District != a.user.District {
 		l.Ward = a.district.Title
 	}
 	return l

@@ -101,3 +101,12 @@ func TestAnInspectorFindsCasesFromThePage(t *testing.T) {
 		p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
 	}
 }
+
+func TestAReplayStaysInTheJournal(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileForSignature(1)[0]
+	act.move(number, "chi", "send_back")
+	address := "/cases/" + number
+	act.expect(act.get("an", address+"?journal&entry=2"), 200,
+		`rel="prev" href="`+address+`?entry=1&journal"`, `rel="next" href="`+address+`?entry=3&journal"`)
+}

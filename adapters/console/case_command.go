@@ -56,16 +56,10 @@ func (req *request) postCommand() error {
 	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
 		return err
 	}
-	done := url.Values{"done": {result.Number}, "seq": {strconv.FormatInt(result.Entry.Seq, 10)}}
-	if tab, ok := strings.CutPrefix(form.Get("from"), fromCounter); ok {
-		done.Set("tab", tab)
-		return req.redirect(buildURL("/reception", done))
-	}
-	to := caseURL(result.Number)
-	if form.Get("from") == "desk" {
-		to = "/"
-	}
-	return req.redirect(to + "?" + done.Encode())
+	list, params := parseListURL(form.Get("from"))
+	params.Set("done", result.Number)
+	params.Set("seq", strconv.FormatInt(result.Entry.Seq, 10))
+	return req.redirect(cmp.Or(list, caseURL(result.Number)) + "?" + params.Encode())
 }
 
 // claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move. The
@@ -116,11 +110,11 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		form = nil
 	}
 	_, status := web.Classify(cause)
-	if strings.HasPrefix(posted.Get("from"), fromCounter) {
+	page, _, _ := strings.Cut(posted.Get("from"), "?")
+	switch page {
+	case "/reception":
 		return req.renderCounterRefusal(status, notice, ref, form)
-	}
-	switch posted.Get("from") {
-	case "desk":
+	case "/":
 		return req.renderDesk(status, notice, form)
 	case "correct":
 		return req.renderCorrect(status, &c, notice, posted)
@@ -243,13 +237,7 @@ func (req *request) postDraft(ref, event string) error {
 	if err != nil {
 		return err
 	}
-	if req.r.PostFormValue("from") == "desk" {
-		return req.redirect("/?" + url.Values{"case": {number}, "do": {event}}.Encode() + "#" + number)
-	}
-	if tab, ok := strings.CutPrefix(req.r.PostFormValue("from"), fromCounter); ok {
-		return req.redirect(counterFormURL(number, event, tab))
-	}
-	return req.redirect(formURL(number, event))
+	return req.redirect(rowFormURL(req.r.PostFormValue("from"), number, event))
 }
 
 // saveDraft saves the posted form as a draft of the event, and returns the case's number.

@@ -43,6 +43,9 @@ func (req *request) search() error {
 		// Pages begin with the latest openings, so that the first one has the open cases.
 		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
 		page = req.newListPage(&found)
+		for i := range page.Rows {
+			req.countDownToResult(&page.Rows[i], &found.Cases[i])
+		}
 		if len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
 			return req.redirect(page.Rows[0].URL)
 		}

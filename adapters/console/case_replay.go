@@ -63,17 +63,21 @@ func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
 		When:    view.LongTime(present.Calendar, past.At).In(req.lang),
 	}
 	if past.Seq > 1 {
-		note.PreviousURL = replayURL(present.Number, past.Seq-1)
+		note.PreviousURL = req.replayURL(present.Number, past.Seq-1)
 	}
 	if past.Seq < note.Entries {
-		note.NextURL = replayURL(present.Number, past.Seq+1)
+		note.NextURL = req.replayURL(present.Number, past.Seq+1)
 	}
 	return note
 }
 
-// replayURL returns the address of a case as it was after an entry.
-func replayURL(number string, seq int64) string {
-	return caseURL(number) + "?entry=" + strconv.FormatInt(seq, 10)
+// replayURL returns the address of a case as it was after an entry. From the full journal, it leads to the full journal.
+func (req *request) replayURL(number string, seq int64) string {
+	address := caseURL(number) + "?entry=" + strconv.FormatInt(seq, 10)
+	if req.r.URL.Query().Has("journal") {
+		return address + "&journal"
+	}
+	return address
 }
 
 // clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.

@@ -96,6 +96,20 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	return row
 }
 
+// countDownToResult replaces the time that is left for a step with the time until the applicant's due date, which is what
+// a clerk who searches for a case has been asked. A row that reports a missed limit or a suspension stays as it is.
+func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
+	deadline := c.Deadline(req.now)
+	if c.Overdue || c.Suspended || deadline.Before(req.now) || !deadline.Before(deref(c.ResultDue)) {
+		return
+	}
+	cal := cmp.Or(c.Calendar, req.cal)
+	row.Left = view.Capitalise(view.TimeLeft(cal, *c.ResultDue, req.now).In(req.lang))
+	if cal.DueDate(*c.ResultDue) != cal.DateOf(req.now) {
+		row.Tone = ""
+	}
+}
+
 // describeRowHolder returns the two lines of the holder column.
 func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
 	h := c.Holder

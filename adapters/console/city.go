@@ -107,7 +107,6 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 		return err
 	}
 	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
-	req.dropLanguageLink(&head.layout)
 	if len(doc.Districts) == 1 {
 		err = req.completeLists(&head.Lists, doc.Districts[0].District)
 	} else if mayLoad {

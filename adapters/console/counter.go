@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -42,9 +41,6 @@ func (p *counterPage) FocusesSearch() bool {
 // counterRows is the most cases that a list at the counter shows at once.
 const counterRows = 5
 
-// fromCounter begins the field "from" of a move that is made at the counter. The name of the open tab follows.
-const fromCounter = "counter/"
-
 // showHome shows the work list. After a sign-in, it sends those who receive applications to the counter.
 func (req *request) showHome() error {
 	if !req.r.URL.Query().Has(web.SignedInParameter) {
@@ -60,9 +56,6 @@ func (req *request) showCounter() error {
 	notice, err := req.deskBanner()
 	if err != nil {
 		return err
-	}
-	if notice != nil && notice.Undo != nil {
-		notice.Undo.From = fromCounter + req.r.FormValue("tab")
 	}
 	p, err := req.newCounterPage(notice)
 	if err != nil {
@@ -119,11 +112,6 @@ func (req *request) newCounterPage(notice *banner) (p *counterPage, err error) {
 	return p, err
 }
 
-// counterFormURL returns the address of the counter with the form of a move open.
-func counterFormURL(number, event, tab string) string {
-	return buildURL("/reception", url.Values{"case": {number}, "do": {event}, "tab": {tab}})
-}
-
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".
 func (req *request) usualProcedure(p *counterPage) string {
 	last, err := req.r.Cookie(procedureCookie)
@@ -153,9 +141,12 @@ func (req *request) searchAtCounter(p *counterPage) error {
 	})
 	p.HasMore = len(found) > counterRows
 	found = found[:min(len(found), counterRows)]
-	p.Found, err = req.newCounterRows(found, p.Queue.Name)
+	p.Found, err = req.newCounterRows(found, p.Queue.URL)
 	if err != nil {
 		return err
+	}
+	for i, c := range found {
+		req.countDownToResult(&p.Found[i], c)
 	}
 	first := &p.Found[0]
 	if first.Move == nil || len(found) > 1 && found[1].Outcome == nil {
@@ -165,7 +156,7 @@ func (req *request) searchAtCounter(p *counterPage) error {
 		first.Move.Primary = true
 		return nil
 	}
-	first.Form, err = req.newRowForm(found[0], first.Move.Event, fromCounter+p.Queue.Name)
+	first.Form, err = req.newRowForm(found[0], first.Move.Event, p.Queue.URL)
 	return err
 }
 
@@ -176,12 +167,12 @@ func (req *request) addCase(p *counterPage, ref string, form *moveForm) error {
 		return err
 	}
 	listed := &view.ListedCase{Case: c.Case, Calendar: req.cal}
-	p.Found, err = req.newCounterRows([]*view.ListedCase{listed}, p.Queue.Name)
+	p.Found, err = req.newCounterRows([]*view.ListedCase{listed}, p.Queue.URL)
 	if err != nil {
 		return err
 	}
 	if form == nil {
-		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), fromCounter+p.Queue.Name)
+		form, err = req.newRowForm(listed, req.r.URL.Query().Get("do"), p.Queue.URL)
 	}
 	p.Found[0].Form = form
 	return err

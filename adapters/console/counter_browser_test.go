@@ -223,7 +223,7 @@ func TestCounterTabsAndButtons(t *testing.T) {
 	c := newBusyCounter(t)
 	home := c.get("em", "/reception?tab=unknown")
 	c.expect(home, http.StatusOK, `aria-current="page">Chờ tiếp nhận 1`, "Chờ trả kết quả 1", "Chờ bổ sung 1", "Nộp trực tuyến ngày 01/12", `value="desk" checked`)
-	results := c.get("em", "/reception?tab=results&skip=99")
+	results := c.get("em", "/reception?tab=results&from=99")
 	c.expect(results, http.StatusOK, `href="tel:0900000712"`)
 	c.expect(c.press("em", results, c.ready, "note", nil), http.StatusUnprocessableEntity, "Quầy một cửa", `name="value.reason"`)
 	called := c.press("em", results, c.ready, "note", url.Values{"value.reason": {"Hẹn chiều nay"}})

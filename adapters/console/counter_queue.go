@@ -2,7 +2,6 @@ package console
 
 import (
 	"errors"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,7 +16,7 @@ import (
 
 // counterQueue is the tabs of the counter, and one page of the open tab.
 type counterQueue struct {
-	Name                 string // of the open tab; "" if no case waits
+	URL                  string // of this page of the open tab
 	Tabs                 []navTab
 	Rows                 []caseRow
 	PreviousURL, NextURL string
@@ -46,34 +45,36 @@ func (req *request) newCounterQueue() (q counterQueue, err error) {
 			queues[string(c.Queue)] = append(queues[string(c.Queue)], c)
 		}
 	}
-	params := req.r.URL.Query()
+	params := req.listPosition()
+	open := ""
 	skip := 0
 	if name := params.Get("tab"); queues[name] != nil {
-		q.Name = name
-		skip, _ = strconv.Atoi(params.Get("skip")) // an invalid number means the first page
+		open = name
+		skip, _ = strconv.Atoi(params.Get("from")) // an invalid number means the first page
 	}
 	for _, tab := range queueTabs {
 		name := string(tab.queue)
 		if queues[name] == nil {
 			continue
 		}
-		if q.Name == "" {
-			q.Name = name
+		if open == "" {
+			open = name
 		}
 		title := tab.title.In(req.lang) + " " + strconv.Itoa(len(queues[name]))
-		q.Tabs = append(q.Tabs, navTab{URL: queueURL(name, 0), Title: title, Current: name == q.Name})
+		q.Tabs = append(q.Tabs, navTab{URL: tabURL("/reception", name, 0), Title: title, Current: name == open})
 	}
-	cases := queues[q.Name]
+	cases := queues[open]
 	skip = max(0, min(skip, len(cases)-1))
 	until := min(skip+counterRows, len(cases))
 	q.Remaining = len(cases) - until
 	if skip > 0 {
-		q.PreviousURL = queueURL(q.Name, skip-counterRows)
+		q.PreviousURL = tabURL("/reception", open, skip-counterRows)
 	}
 	if q.Remaining > 0 {
-		q.NextURL = queueURL(q.Name, until)
+		q.NextURL = tabURL("/reception", open, until)
 	}
-	q.Rows, err = req.newCounterRows(cases[skip:until], q.Name)
+	q.URL = tabURL("/reception", open, skip)
+	q.Rows, err = req.newCounterRows(cases[skip:until], q.URL)
 	for i := range q.Rows {
 		row := &q.Rows[i]
 		row.Anchor = "queued-" + row.Anchor                                               // the main card may have the same case
@@ -82,14 +83,6 @@ func (req *request) newCounterQueue() (q counterQueue, err error) {
 		}
 	}
 	return q, err
-}
-
-func queueURL(tab string, skip int) string {
-	params := url.Values{"tab": {tab}}
-	if skip > 0 {
-		params.Set("skip", strconv.Itoa(skip))
-	}
-	return buildURL("/reception", params)
 }
 
 // counterCases lists cases of the user's district. There are none for a post that does not handle cases.
@@ -105,8 +98,8 @@ func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
 	return cases, err
 }
 
-// newCounterRows adds their details to the cases, and returns their rows. Their moves lead back to the tab.
-func (req *request) newCounterRows(cases []*view.ListedCase, tab string) ([]caseRow, error) {
+// newCounterRows adds their details to the cases, and returns their rows. Their moves lead back to the address from.
+func (req *request) newCounterRows(cases []*view.ListedCase, from string) ([]caseRow, error) {
 	if err := req.complete(cases, true); err != nil {
 		return nil, err
 	}
@@ -115,7 +108,7 @@ func (req *request) newCounterRows(cases []*view.ListedCase, tab string) ([]case
 		rows[i] = req.newCaseRow(c)
 		if c.Queue != "" {
 			req.describeWait(&rows[i], c)
-			req.addCounterMoves(&rows[i], c, tab)
+			req.addCounterMoves(&rows[i], c, from)
 		}
 	}
 	return rows, nil
@@ -145,18 +138,18 @@ func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
 }
 
 // addCounterMoves gives a row its usual move and, if the applicant is awaited, the button that records a call to them.
-func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, tab string) {
+func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from string) {
 	button := func(option *view.Option) *moveButton {
 		m := newMoveButton(&c.Case, option)
-		m.From = fromCounter + tab
+		m.From = from
 		return &m
 	}
 	if option := onwardMove(&c.Case, c.Next); option != nil {
 		row.Move = button(option)
 		if needsInput(option) {
-			row.Move.FormURL = counterFormURL(c.Number, option.Event, tab)
+			row.Move.FormURL = rowFormURL(from, c.Number, option.Event)
 		} else if len(option.Fields) > 0 {
-			row.ExtrasURL = counterFormURL(c.Number, option.Event, tab)
+			row.ExtrasURL = rowFormURL(from, c.Number, option.Event)
 		}
 	}
 	note := findOption(c.Next, engine.Note)

@@ -91,7 +91,8 @@ func (req *request) deskBanner() (*banner, error) {
 	}
 	if undo != nil && undo.Possible {
 		notice.Undo = new(newMoveButton(&c.Case, undo))
-		notice.Undo.From, notice.Undo.Title = "desk", req.say("Undo")
+		notice.Undo.From = buildURL(req.r.URL.Path, req.listPosition())
+		notice.Undo.Title = req.say("Undo")
 	} else if seq == c.Seq {
 		notice.Undo = req.undoHandOver(&c)
 	}
@@ -223,7 +224,7 @@ func (b *deskBuilder) addHeadline(p *deskPage, toDo []*view.ListedCase, toExplai
 func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) error {
 	current, from := b.locate(tabs)
 	for _, tab := range tabs {
-		link := navTab{URL: deskURL(tab.name, 0), Title: tab.title, Current: tab.name == current.name}
+		link := navTab{URL: tabURL("/", tab.name, 0), Title: tab.title, Current: tab.name == current.name}
 		if len(tab.cases) > 0 {
 			link.Title += " " + strconv.Itoa(len(tab.cases))
 		}
@@ -235,10 +236,10 @@ func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) err
 	shown := firstN(current.cases[from:], deskRows)
 	p.Remaining = len(current.cases) - from - len(shown)
 	if from > 0 {
-		p.PreviousURL = deskURL(current.name, from-deskRows)
+		p.PreviousURL = tabURL("/", current.name, from-deskRows)
 	}
 	if p.Remaining > 0 {
-		p.NextURL = deskURL(current.name, from+deskRows)
+		p.NextURL = tabURL("/", current.name, from+deskRows)
 	}
 	if err := b.complete(shown, true); err != nil {
 		return err
@@ -250,36 +251,20 @@ func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) err
 // locate returns the tab to show and the index of its first row. The page of a case with an open form prevails over
 // the position in the URL. An unknown tab means the first one.
 func (b *deskBuilder) locate(tabs []deskTab) (current deskTab, from int) {
-	q := b.r.URL.Query()
-	number := cmp.Or(deref(b.open).Case, q.Get("case"))
+	position := b.listPosition()
+	number := cmp.Or(deref(b.open).Case, b.r.URL.Query().Get("case"))
 	current = tabs[0]
 	for _, tab := range tabs {
 		if i := slices.IndexFunc(tab.cases, func(c *view.ListedCase) bool { return c.Number == number }); i >= 0 {
 			return tab, i - i%deskRows
 		}
-		if tab.name == q.Get("tab") {
+		if tab.name == position.Get("tab") {
 			current = tab
 		}
 	}
-	from, _ = strconv.Atoi(q.Get("from")) // an invalid offset means the first page
+	from, _ = strconv.Atoi(position.Get("from")) // an invalid offset means the first page
 	from = max(0, min(from, len(current.cases)-1))
 	return current, from - from%deskRows
-}
-
-// deskURL returns the address of the page of a tab that begins with a given row.
-func deskURL(tab string, from int) string {
-	q := url.Values{"tab": {tab}}
-	if from > 0 {
-		q.Set("from", strconv.Itoa(from))
-	}
-	return buildURL("/", q)
-}
-
-// deskPosition returns the parameters of the request that name a tab and a page of the work list.
-func (req *request) deskPosition() url.Values {
-	q := req.r.URL.Query()
-	maps.DeleteFunc(q, func(name string, _ []string) bool { return name != "tab" && name != "from" })
-	return q
 }
 
 // visitCookie holds when the desk was last shown in this browser, and to whom.

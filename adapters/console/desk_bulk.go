@@ -61,7 +61,7 @@ func (req *request) newBulkForm(offer bulkOffer, team []colleague) bulkForm {
 	given := req.r.PostForm
 	return bulkForm{
 		bulkOffer: offer,
-		URL:       buildURL("/many", req.deskPosition()),
+		URL:       buildURL("/many", req.listPosition()),
 		Officer:   given.Get("officer"),
 		Unit:      given.Get("unit"),
 		Reason:    given.Get(valuePrefix + engine.Reason),
@@ -123,7 +123,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 	page := bulkPage{
 		layout:  req.newLayout(title, "/"),
 		Bulk:    req.newBulkForm(offer, team),
-		BackURL: buildURL("/", req.deskPosition()),
+		BackURL: buildURL("/", req.listPosition()),
 	}
 	for _, c := range cases {
 		row := req.newCaseRow(c)
@@ -193,7 +193,7 @@ func (req *request) recordBulk(selection []selectedCase) error {
 		}
 	}
 	if len(refused) == 0 {
-		q := req.deskPosition()
+		q := req.listPosition()
 		q.Set("recorded", strconv.Itoa(len(selection)))
 		return req.redirect(buildURL("/", q))
 	}

@@ -100,8 +100,9 @@ func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	case needsOnlyAnswer(c):
 		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#findings"}
 	case option != nil:
-		if r.Move = b.deskButton(c, option); r.Move.FormURL == "" && len(option.Fields) > 0 {
-			r.ExtrasURL = b.formURL(c, option)
+		r.Move = b.deskButton(c, option)
+		if r.Move.FormURL == "" && len(option.Fields) > 0 {
+			r.ExtrasURL = rowFormURL(r.Move.From, c.Number, option.Event)
 		}
 	case c.Asked: // the case page has the moves that end it, and the finding
 		r.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
@@ -135,18 +136,11 @@ func onwardMove(c *view.Case, options []view.Option) *view.Option {
 // deskButton returns the button for an option. It opens a form only if the option needs input.
 func (b *deskBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveButton {
 	m := newMoveButton(&c.Case, option)
-	if m.From = "desk"; needsInput(option) {
-		m.FormURL = b.formURL(c, option)
+	m.From = buildURL("/", b.listPosition())
+	if needsInput(option) {
+		m.FormURL = rowFormURL(m.From, c.Number, option.Event)
 	}
 	return &m
-}
-
-// formURL returns the address of the desk with the form of an option open under its row.
-func (b *deskBuilder) formURL(c *view.ListedCase, option *view.Option) string {
-	q := b.deskPosition()
-	q.Set("case", c.Number)
-	q.Set("do", option.Event)
-	return "/?" + q.Encode() + "#" + c.Number
 }
 
 // openForm returns the form that is open under the row of a case, or nil.
@@ -158,5 +152,5 @@ func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 	if b.open != nil || q.Get("case") != c.Number {
 		return nil, nil
 	}
-	return b.newRowForm(c, q.Get("do"), "desk")
+	return b.newRowForm(c, q.Get("do"), buildURL("/", b.listPosition()))
 }

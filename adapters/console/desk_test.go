@@ -112,6 +112,53 @@ func TestTheWorkListHasTabsAndPages(t *testing.T) {
 	}
 }
 
+func TestAMoveReturnsToTheTabAndThePageOfItsRow(t *testing.T) {
+	act := newFixture(t)
+	numbers := act.fileForSignature(25)
+	act.move(numbers[0], "chi", "send_back")
+	act.move(numbers[1], "chi", "send_back")
+	act.fileCase("Lý Thu")
+
+	unit := act.get("binh", "/?tab=unit")
+	act.expectRows(act.press("binh", unit, numbers[0], "claim", nil), numbers[1])
+
+	secondPage := act.get("chi", "/?tab=to-do&from=20")
+	act.expectRows(act.press("chi", secondPage, numbers[22], "sign", nil), numbers[23:]...)
+	act.expect(act.get("chi", "/?from=20&do=send_back&case="+numbers[23]), http.StatusOK, `href="/?from=20#`+numbers[23])
+
+	act.move(numbers[23], "chi", "send_back")
+	act.expectRows(act.press("chi", secondPage, numbers[23], "sign", nil), numbers[24])
+}
+
+func TestAMoveReturnsToNoOtherSite(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Lý Thu")
+	done := act.post("an", "/cases/"+number, url.Values{"do": {"submit"}, "base": {act.base(number)}, "from": {"//example.org/?tab=unit"}})
+	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/cases/"+number) {
+		t.Errorf("the move leads to %q", to)
+	}
+}
+
+// The link would ask for /many, which is no page.
+func TestAConfirmationHasNoLinkToTheOtherLanguage(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Lý Thu")
+	act.expect(act.get("an", "/"), http.StatusOK, "lang=en")
+	act.expectNone(act.post("an", "/many", url.Values{"case": {act.selected(number)}}), "lang=en")
+}
+
+func TestASearchCountsDownToTheResultAndTheWorkListToTheStep(t *testing.T) {
+	act := newFixtureWith(t, tenDayPermit)
+	number := act.fileCase("Mai Thị Hoa")
+	act.fileCase("Mai Thị Hoa") // so that the search gives a list
+	act.expect(act.row(act.get("an", "/"), number), http.StatusOK, "2 ngày", "01/12")
+	for _, address := range []string{"/cases?q=hoa", "/reception?q=hoa"} {
+		row := act.row(act.get("an", address), number)
+		act.expect(row, http.StatusOK, "Còn 10 ngày", "01/12")
+		act.expectNone(row, "2 ngày")
+	}
+}
+
 func TestARequestIsARowWithTheAskingOfficeAndItsOwnDueDate(t *testing.T) {
 	act := newFixtureWith(t, strings.NewReplacer(
 		"      measure:", "      consult: {title: Hỏi | Consult, to: consulting}\n      measure:",

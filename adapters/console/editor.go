@@ -204,7 +204,6 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
 		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(engine.OpProcedurePublish, ""),
 	}
-	req.dropLanguageLink(&p.layout)
 	if draft := doc.Files[0].Compiled; draft != nil {
 		p.Diagram = new(req.describeSteps(draft))
 		if p.Since, err = req.compareWithLast(f, draft); err != nil {
@@ -274,14 +273,6 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 		since.IsWorse = doc.WouldBeLate > doc.WereLate
 	}
 	return since, nil
-}
-
-// dropLanguageLink removes the language link from a page rendered for a POST,
-// because following it would lose the edits.
-func (req *request) dropLanguageLink(l *layout) {
-	if req.r.Method == http.MethodPost {
-		l.OtherLanguageURL = ""
-	}
 }
 
 // publishedProcedures returns the procedures that can be copied, sorted by title.

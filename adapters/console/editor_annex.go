@@ -57,7 +57,6 @@ func (req *request) showAnnex() error {
 		return err
 	}
 	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/editor/annex"), CanPublish: req.can(engine.OpProcedurePublish, "")}
-	req.dropLanguageLink(&p.layout)
 	form := inputs{language: req.lang}
 	var err error
 	if req.r.Method == http.MethodPost {

@@ -76,7 +76,6 @@ func (req *request) runTrial() error {
 	p.layout = req.newLayout(req.say("Trial run"), "/editor")
 	p.editorState = req.newEditorState(f)
 	p.Steps = t.steps // only those that could still be replayed
-	req.dropLanguageLink(&p.layout)
 	return req.render(http.StatusOK, "editor_trial.html", p)
 }
 

@@ -23,7 +23,7 @@ type moveButton struct {
 	For          string
 	Answer       int64  // the entry that the move reviews, or 0
 	Reason       string // is sent with a move that has no form, or begins the text of an explanation
-	From         string // the page that it is on: "desk", "correct", [fromCounter] with a tab, or "" for the case page
+	From         string // the page that it is on: the address of a list, "correct", "city", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
 	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move
@@ -82,9 +82,6 @@ func (f *moveForm) Awaited() []formField {
 func (f *moveForm) Extras() []formField {
 	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsExtra() })
 }
-
-// IsAtCounter reports whether the form is shown at the counter.
-func (f *moveForm) IsAtCounter() bool { return strings.HasPrefix(f.From, fromCounter) }
 
 // formField is one input of a form. Name determines the part of the command that it
 // fills.

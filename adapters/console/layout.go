@@ -2,7 +2,7 @@ package console
 
 import (
 	"cmp"
-	"net/url"
+	"net/http"
 	"slices"
 	"time"
 
@@ -102,19 +102,17 @@ func (req *request) newLayout(title, tab string) layout {
 			l.Unit = u.Title
 		}
 	}
-	q := url.Values{}
-	if req.r.Method == "GET" {
-		q = req.r.URL.Query()
-	}
 	req.addNavigation(&l, tab)
 	l.HasSearch = tab != "/reception"
-	l.OtherLanguageURL = req.otherLanguageURL(q)
+	if req.r.Method != http.MethodPost { // the link would lose what was posted
+		l.OtherLanguageURL = req.otherLanguageURL()
+	}
 	return l
 }
 
 // newPublicLayout returns the layout of a page that needs no sign-in.
 func (req *request) newPublicLayout(title string) layout {
-	return layout{Title: title, OtherLanguageURL: req.otherLanguageURL(req.r.URL.Query())}
+	return layout{Title: title, OtherLanguageURL: req.otherLanguageURL()}
 }
 
 // epochNoticeLife is how long every page names the lost hours. The audit page always does.

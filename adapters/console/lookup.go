@@ -75,7 +75,7 @@ func (req *request) lookUp(status int, p lookupPage) error {
 }
 
 func (req *request) renderLookup(status int, p lookupPage) error {
-	p.OtherLanguageURL = req.otherLanguageURL(req.r.URL.Query())
+	p.OtherLanguageURL = req.otherLanguageURL()
 	return req.render(status, "lookup.html", p)
 }
 

@@ -76,7 +76,6 @@ func (req *request) adopt() error {
 	if err != nil {
 		return err
 	}
-	req.dropLanguageLink(&p.layout)
 	err = req.askAndRollOut(&p, &form)
 	status := http.StatusOK
 	p.Notice = p.Stale

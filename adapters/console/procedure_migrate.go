@@ -24,7 +24,6 @@ func (req *request) migrate() error {
 		return err
 	}
 	p := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
-	req.dropLanguageLink(&p.layout)
 	m := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview"} // a preview needs a reason too, and records none
 	m.From, _ = strconv.Atoi(req.r.URL.Query().Get("from"))                      // Migrate rejects 0
 	m.To, _ = strconv.Atoi(req.r.URL.Query().Get("to"))

@@ -46,7 +46,7 @@ func (req *request) reassign() error {
 		From:     view.Person{ID: r.From, Name: req.home.OfficerName(r.From)},
 		Receiver: &formField{Name: "to", Title: req.say("Give them to"), Input: "one", Given: q["to"], Choices: req.colleaguesOf(r.From)},
 	}
-	if req.dropLanguageLink(&p.layout); r.To == "" {
+	if r.To == "" {
 		return req.render(http.StatusOK, "reassign.html", p)
 	}
 	doc, err := req.client.Reassign(req.ctx(), r)

@@ -174,12 +174,13 @@ func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// otherLanguageURL returns the URL of the current page in the other language. It modifies q.
-func (req *request) otherLanguageURL(q url.Values) string {
+// otherLanguageURL returns the URL of the current page in the other language.
+func (req *request) otherLanguageURL() string {
 	other := i18n.EN
 	if req.lang == i18n.EN {
 		other = i18n.VI
 	}
+	q := req.r.URL.Query()
 	q.Set("lang", string(other))
 	return withQuery(req.r, q)
 }

@@ -81,7 +81,7 @@ func (req *request) showSlip() error {
 		}
 		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {
 			p.Next = new(newMoveButton(&c.Case, option))
-			p.Next.From = fromCounter
+			p.Next.From = "/reception"
 		}
 	}
 	return req.render(http.StatusOK, "slip.html", p)
