@@ -109,7 +109,7 @@ func (in *input) Value() string { return strings.Join(in.Values, "") }
 func (in *input) Has(value string) bool { return slices.Contains(in.Values, value) }
 
 func (in *input) offers(value string) bool {
-	return slices.ContainsFunc(in.Choices, func(c view.Choice) bool { return c.Value == value })
+	return hasChoice(in.Choices, value)
 }
 
 // refuse notes the first problem with a posted answer.

@@ -258,7 +258,7 @@ func (c *change) askBodies(unit string) *input {
 	var choices []view.Choice
 	var current []string
 	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) { // an officer before a head
-		if _, body := procedure.SplitRole(role); body != "" && !slices.ContainsFunc(choices, func(x view.Choice) bool { return x.Value == body }) {
+		if _, body := procedure.SplitRole(role); body != "" && !hasChoice(choices, body) {
 			choices = append(choices, view.Choice{Value: body, Title: c.district.Roles[role]})
 			if slices.Contains(c.boundTo(body), unit) {
 				current = append(current, body)

@@ -60,7 +60,7 @@ type casePage struct {
 	Snapshots         []snapshotRow
 }
 
-// documentRow is a paper of the case, with links to its files or a note on why it has none.
+// documentRow is a document of the case, with links to its files or a note on why it has none.
 type documentRow struct {
 	name        string
 	Title, Note string
@@ -110,7 +110,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	p.Pending = req.newPendingNote(c)
 	req.addSupervision(&p, c)
 	req.addMoves(&p, c)
-	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c, k.event) }) {
+	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return isPossible(c.Next, k.event) }) {
 		p.CorrectURL = correctURL(c.Number, "")
 	}
 	return req.render(status, "case.html", p)
@@ -183,7 +183,7 @@ func (req *request) caseRemarks(c *view.CaseDetail) (remarks []string) {
 	return remarks
 }
 
-// documentRows returns the papers that the case has now, each with its files by name.
+// documentRows returns the documents that the case has now, each with its files by name.
 func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 	for _, d := range c.Documents {
 		row := documentRow{name: d.Name, Title: d.Title}
@@ -207,11 +207,6 @@ func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 // noteEvents have their buttons in the notes that they answer.
 var noteEvents = []string{engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer}
 
-// isPossible reports whether the user can send an event to a case.
-func isPossible(c *view.CaseDetail, event string) bool {
-	return deref(findOption(c.Next, event)).Possible
-}
-
 // nextEvent returns the event of the user's next action, or "". That is the holder's usual move or else, for a leader,
 // a reminder.
 func nextEvent(c *view.CaseDetail) string {
@@ -220,11 +215,11 @@ func nextEvent(c *view.CaseDetail) string {
 			return option.Event
 		}
 	}
-	if deref(c.Holder).LacksReader && isPossible(c, engine.Admit) {
+	if deref(c.Holder).LacksReader && isPossible(c.Next, engine.Admit) {
 		return engine.Admit
 	}
 	for _, event := range []string{engine.Resume, engine.Remind, engine.Claim} {
-		if isPossible(c, event) {
+		if isPossible(c.Next, event) {
 			return event
 		}
 	}
@@ -270,7 +265,7 @@ func (req *request) addMoves(p *casePage, c *view.CaseDetail) {
 	if undo := req.undoHandOver(c); undo != nil {
 		p.Moves = append(p.Moves, *undo)
 	}
-	if holder.Officer != nil && isPossible(c, engine.Assign) {
+	if holder.Officer != nil && isPossible(c.Next, engine.Assign) {
 		title := req.say("Reassign all cases of %s", holder.OfficerLabel())
 		p.MoreMoves = append(p.MoreMoves, moveButton{Title: title, FormURL: reassignURL(*holder.Officer)})
 	}
@@ -356,7 +351,7 @@ func formatReceived(c *view.Case, cal *calendar.Calendar) string {
 // snapshotRow is what one day's list said about a watched dossier.
 type snapshotRow struct{ Day, Unit, Officer, Status string }
 
-// addExternal fills the case page for a dossier of an official system from its lists.
+// addExternal fills the case page for an external case from its lists.
 func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
 	p.Applicant = c.External.Applicant

@@ -68,7 +68,7 @@ func (req *request) claimFor(ref string, move engine.Command) (base string) {
 	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
 	if err == nil && doc.Base == move.Base { // else this may be the second half of a double click, which must repeat the first
 		option := deref(findOption(doc.Options, move.Event))
-		if !option.Possible || slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given }) {
+		if !option.Possible || lacksInput(&option) {
 			return move.Base
 		}
 	}

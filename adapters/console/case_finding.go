@@ -111,7 +111,7 @@ func (req *request) findingStep(c *view.CaseDetail, found []view.Finding, respon
 	}
 	answer := deref(findOption(c.Next, engine.AnswerFinding))
 	if answer.Possible && slices.Contains(respondents, cmp.Or(deref(answer.For), req.user.Officer)) {
-		if isPossible(c, engine.Explain) { // a leader's question comes first, and has a form of its own
+		if isPossible(c.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
 			return nil
 		}
 		return &moveButton{Title: req.say("Explain"), FormURL: formURL(c.Number, answer.Event)}

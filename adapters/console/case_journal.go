@@ -38,7 +38,7 @@ type journalRow struct {
 	Refused, Auto bool
 }
 
-// documentLink is a paper of a case. URL is "" if the user may not see it or it is not
+// documentLink is a document of a case. URL is "" if the user may not see it or it is not
 // stored here.
 type documentLink struct{ Title, URL string }
 

@@ -40,7 +40,7 @@ func (req *request) search() error {
 		if err != nil {
 			return err
 		}
-		// Pages begin with the latest openings, so that the first one has the open cases.
+		// Each page is sorted by itself. The pages begin with the latest openings, so that the first one has the open cases.
 		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
 		page = req.newListPage(&found)
 		for i := range page.Rows {

@@ -40,7 +40,7 @@ func (req *request) addResult(p *casePage, c *view.CaseDetail) {
 
 // undoHandOver returns the button that asks to reopen a case whose result was handed over, or nil.
 func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
-	if c.HandedOver == nil || !isPossible(c, engine.Reopen) {
+	if c.HandedOver == nil || !isPossible(c.Next, engine.Reopen) {
 		return nil
 	}
 	return &moveButton{Title: req.say("Undo the hand-over"), FormURL: correctURL(c.Number, "") + "?do=" + engine.Reopen}

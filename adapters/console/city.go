@@ -352,16 +352,15 @@ func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
 
 // followUpMove returns what the user can do about a late case, or nil. A holder is reminded at most once a day.
 func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
-	may := func(event string) bool { return deref(findOption(c.Next, event)).Possible }
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 	})
 	switch {
-	case may(engine.AcceptAnswer):
+	case isPossible(c.Next, engine.AcceptAnswer):
 		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
-	case deref(c.Holder).Officer == nil && may(engine.Assign):
+	case deref(c.Holder).Officer == nil && isPossible(c.Next, engine.Assign):
 		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
-	case isRemindedToday || !may(engine.Remind):
+	case isRemindedToday || !isPossible(c.Next, engine.Remind):
 		return nil
 	case c.External != nil: // it takes no words, so it needs no form
 		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}

@@ -115,7 +115,7 @@ func (req *request) newCounterPage(notice *banner) (p *counterPage, err error) {
 // usualProcedure returns the procedure that the user received last, or else the most frequent one, or "".
 func (req *request) usualProcedure(p *counterPage) string {
 	last, err := req.r.Cookie(procedureCookie)
-	if err == nil && slices.ContainsFunc(p.Procedures, func(c view.Choice) bool { return c.Value == last.Value }) {
+	if err == nil && hasChoice(p.Procedures, last.Value) {
 		return last.Value
 	}
 	if len(p.Frequent) == 0 {

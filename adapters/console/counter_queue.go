@@ -3,13 +3,11 @@ package console
 import (
 	"errors"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -168,7 +166,7 @@ func (req *request) checkSupplement(ref string, move engine.Command) error {
 	if err != nil || doc.Base != move.Base || !option.Possible {
 		return nil
 	}
-	if slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given }) {
+	if lacksInput(&option) {
 		return nil
 	}
 	var missing []string

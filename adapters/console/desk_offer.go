@@ -86,6 +86,7 @@ func (o bulkOffer) only(event string) bulkOffer {
 	return bulkOffer{Events: intersectChoices(o.Events, []view.Choice{{Value: event}})}
 }
 
+// hasChoice reports whether one of the choices has a value.
 func hasChoice(choices []view.Choice, value string) bool {
 	return slices.ContainsFunc(choices, func(c view.Choice) bool { return c.Value == value })
 }

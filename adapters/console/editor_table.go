@@ -122,7 +122,7 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 
 // IsOwnType reports whether a field has a type that only the file can choose.
 func (t *editorTable) IsOwnType(x source.TableItem) bool {
-	return !slices.ContainsFunc(t.Types, func(c view.Choice) bool { return c.Value == x.Type })
+	return !hasChoice(t.Types, x.Type)
 }
 
 // applyCells writes the cells of a submitted table into the text of its form, and removes them.

@@ -286,7 +286,7 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		if err != nil {
 			return p, err
 		}
-		if !slices.ContainsFunc(p.People, func(c view.Choice) bool { return c.Value == actor }) {
+		if !hasChoice(p.People, actor) {
 			actor = guess
 		}
 		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c view.Child) bool { return c.Outcome == nil })
@@ -380,7 +380,7 @@ func (t *trialRun) actors(m *procedure.Machine, d *view.District) (list []view.C
 			}
 			unit := &d.Units[i]
 			for _, officer := range slices.Sorted(maps.Keys(unit.Officers)) {
-				isListed := slices.ContainsFunc(list, func(c view.Choice) bool { return c.Value == officer })
+				isListed := hasChoice(list, officer)
 				if !isListed && slices.Contains(unit.Officers[officer], role.Name) {
 					list = append(list, view.Choice{Value: officer, Title: d.OfficerName(officer) + ", " + unit.Title})
 				}

@@ -155,6 +155,16 @@ func (req *request) newRowForm(c *view.ListedCase, event, from string) (*moveFor
 	return form, req.loadForm(form, c.ID, "", draft)
 }
 
+// isPossible reports whether the user can send an event, given the options of a case.
+func isPossible(options []view.Option, event string) bool {
+	return deref(findOption(options, event)).Possible
+}
+
+// lacksInput reports whether a required field of an option was not given.
+func lacksInput(option *view.Option) bool {
+	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given })
+}
+
 // findOption returns the option for an event, or nil.
 func findOption(options []view.Option, event string) *view.Option {
 	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Event == event }); i >= 0 {

@@ -31,7 +31,7 @@ import (
 
 var album = flag.String("pictures", "", "a folder for pictures of the pages, to be looked at")
 
-// pictures saves screenshots of each page on a phone, a desktop and a wall screen, if a
+// pictures saves screenshots of each page on a phone, a desktop and a large screen, if a
 // folder for them is given.
 func (act *fixture) pictures(who string, pages ...string) {
 	if *album == "" {

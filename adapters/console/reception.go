@@ -218,7 +218,7 @@ func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
 		switch {
 		case f.IsYesOrNo && !f.Optional:
 			defaults.Set(f.Name, "false")
-		case f.Name == valuePrefix+procedure.ResultBy && slices.ContainsFunc(f.Choices, func(c view.Choice) bool { return c.Value == atDesk }):
+		case f.Name == valuePrefix+procedure.ResultBy && hasChoice(f.Choices, atDesk):
 			defaults.Set(f.Name, atDesk)
 		}
 	}

@@ -296,7 +296,7 @@ func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice,
 		if likely == "" && m.hasPost(post) {
 			likely = m.Login
 		}
-		if !slices.ContainsFunc(choices, func(c view.Choice) bool { return c.Value == m.Login }) {
+		if !hasChoice(choices, m.Login) {
 			choices = append(choices, view.Choice{Value: m.Login, Title: strings.TrimSuffix(m.Name+", "+cmp.Or(m.Post, m.Unit), ", ")})
 		}
 	}

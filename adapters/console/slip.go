@@ -76,7 +76,7 @@ func (req *request) showSlip() error {
 		if err != nil {
 			return err
 		}
-		if deref(findOption(c.Next, engine.Correct)).Possible {
+		if isPossible(c.Next, engine.Correct) {
 			p.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
 		}
 		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {

@@ -103,16 +103,16 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		}
 		return all
 	}}
-	counts := sprintf(lang, "%s overdue", p.Cases(sum.ResultOverdue)) +
-		textIf(sum.StepLate > 0, sprintf(lang, ", %d with a late step", sum.StepLate)) +
-		textIf(len(v.DueToday) > 0, sprintf(lang, ", %d to finish today", len(v.DueToday))) +
-		textIf(len(v.DueNext) > 0, sprintf(lang, ", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
+	counts := p.Say("%s overdue", p.Cases(sum.ResultOverdue)) +
+		textIf(sum.StepLate > 0, p.Say(", %d with a late step", sum.StepLate)) +
+		textIf(len(v.DueToday) > 0, p.Say(", %d to finish today", len(v.DueToday))) +
+		textIf(len(v.DueNext) > 0, p.Say(", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
 	m.heading = []string{v.Districts[0].Title + ", " + view.LongDate(v.Zone.DateOf(v.Until)).In(lang), counts + "."}
 	if len(v.Systems) > 0 {
-		m.heading = append(m.heading, sprintf(lang, "This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
+		m.heading = append(m.heading, p.Say("This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
 	}
 	if more := sum.Overdue - len(v.Overdue); more > 0 {
-		m.heading = append(m.heading, sprintf(lang, "Only the %d most urgent are below.", len(v.Overdue)))
+		m.heading = append(m.heading, p.Say("Only the %d most urgent are below.", len(v.Overdue)))
 	}
 	name := func(c *view.Case) string {
 		holder := deref(c.Holder)

@@ -143,7 +143,8 @@ func (a *timeAxis) ticks() (ticks []tick, caption i18n.Text) {
 		}
 		total += s.actual
 		for d := a.cal.DateOf(s.from); d <= a.cal.DueDate(s.to); d++ {
-			if len(a.cal.Hours(d)) > 0 && !slices.Contains(days, d) {
+			isNew := len(days) == 0 || d > days[len(days)-1]
+			if isNew && len(a.cal.Hours(d)) > 0 {
 				days = append(days, d)
 			}
 		}

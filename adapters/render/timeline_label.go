@@ -199,6 +199,9 @@ func (d *drawing) labelLoops() {
 // labelBars labels the excesses first, so that they get the room, and then the steps, requests and waits.
 func (d *drawing) labelBars() {
 	for _, b := range d.bars {
+		if b.OverAt.IsZero() {
+			continue
+		}
 		excess := span{b.overFrom, b.along.end}
 		if d.isUpright {
 			d.labelBeside(b, excess, "t-late t-small", d.say("Over its time"))

@@ -1,6 +1,6 @@
 // Package web has what the API and the console share: the one table from an error to its
-// code, HTTP status and title, the id, base path and language of a request, the base style sheet,
-// and the hashes of a Content-Security-Policy.
+// code, HTTP status and title, the id, base path, language and time limit of a request, the base
+// style sheet, and the hashes of a Content-Security-Policy.
 package web
 
 import (

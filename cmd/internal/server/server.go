@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/VictoriaMetrics/metrics"
-
 	"golang.org/x/net/netutil"
 
 	"github.com/motcua/motcua/adapters/console"

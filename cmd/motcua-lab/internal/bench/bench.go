@@ -135,7 +135,8 @@ func Run(ctx context.Context, o Options) (Report, error) {
 		return r, err
 	}
 	if o.Life > 0 {
-		return r, measureLife(ctx, o, &r)
+		err := measureLife(ctx, o, &r)
+		return r, err
 	}
 	for _, name := range o.Stores {
 		p, err := openDatabase(ctx, name, o)
