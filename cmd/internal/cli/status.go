@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,7 +100,8 @@ func classify(err error) (status int, message i18n.Text) {
 		status = StatusFailed
 	}
 	if r, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return status, view.WithAlternatives(withHint(message, "; ", hintFor(err)), r.Refusal)
+		hint := cmp.Or(hintForRefusal(r.Refusal), hintFor(err))
+		return status, view.WithAlternatives(withHint(message, "; ", hint), r.Refusal)
 	}
 	e, ok := errors.AsType[*engine.Error](err)
 	switch {
@@ -121,13 +123,25 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 	return i18n.Join([]i18n.Text{message, hint}, separator)
 }
 
+// hintForRefusal names the flag for the officer or the answer that a built-in event lacks.
+func hintForRefusal(r *casefile.Refusal) i18n.Text {
+	namesFields := casefile.BuiltinTitle(r.Event).IsZero() || casefile.IsCorrection(r.Event) // which may have any name
+	if namesFields || r.Code != casefile.CodeNeeds || r.Args["problem"] == "not_accepted" {
+		return i18n.Text{}
+	}
+	for _, name := range r.Names {
+		if name == "officer" || name == "answer" {
+			return i18n.T("use --%s", name)
+		}
+	}
+	return i18n.Text{}
+}
+
 // hintFor says what to do about an error of the engine. The engine knows no commands or flags, so this table adds them:
 // after its suggestions for an unknown name, and in place of any other hint.
 func hintFor(err error) i18n.Text {
 	e := &engine.Error{}
-	refused := &engine.RefusedError{Refusal: &casefile.Refusal{}}
 	errors.As(err, &e)
-	errors.As(err, &refused)
 	isUnknown := e.Kind == engine.ErrNotFound
 	isName := e.Noun == engine.NounOfficer || e.Noun == engine.NounUnit // as a filter, an unknown one is ErrInvalid
 	for _, r := range []struct {
