@@ -98,11 +98,14 @@ type expected struct {
 type shipped struct {
 	template string
 	versions map[string]int
+	// planAuthor is credited with the scheduled file. Before 0.3.0, the register did not prove who had scheduled it.
+	planAuthor string
 }
 
 var shippedBy = map[string]shipped{
-	"0.1.0": {"one-stop-1", map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2}},
-	"0.2.0": {"one-stop-2", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}},
+	"0.1.0": {"one-stop-1", map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2}, "command line"},
+	"0.2.0": {"one-stop-2", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}, "command line"},
+	"0.3.0": {"one-stop-3", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}, "yen"},
 }
 
 // fixture is a private copy of what one release wrote to one store.

@@ -110,13 +110,17 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	}
 }
 
-// checkTotals checks that the overview leaves out the confidential case, which release 0.1.0 counted.
+// checkTotals checks that the overview leaves out the confidential case, which release 0.1.0 counted, and a voided one.
 func (in *installation) checkTotals(t *testing.T) {
 	all, err := in.operator().Cases(t.Context(), engine.Query{Own: true})
 	must(t, err)
 	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
-	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-1)
+	leftOut := 1
+	if in.want.Cases["voided"] != "" {
+		leftOut++
+	}
+	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-leftOut)
 }
 
 func (in *installation) checkCorrections(t *testing.T) {
@@ -270,7 +274,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 	history, err := admin.For(in.operator()).DistrictHistory(t.Context())
 	must(t, err)
 	first := slices.IndexFunc(history.Changes, func(ch view.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
-	equal(t, "the author of a file that no register has committed to", history.Changes[first].By, "command line")
+	equal(t, "the author of the scheduled file", history.Changes[first].By, in.shipped.planAuthor)
 }
 
 // checkDeliveries checks that the release and this version together delivered each entry exactly
