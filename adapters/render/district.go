@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -111,6 +112,9 @@ func loadResultText(l view.LoadResult, lang i18n.Lang) string {
 			p.Line("%s", p.Say("  case %s: %s → %s", r.Number, r.From.Label(), r.To.Label()))
 		}
 		for _, m := range d.MovedDues {
+			if slices.ContainsFunc(d.NoLongerLate, func(x view.RecomputedDue) bool { return x.Case == m.Case && x.Message == m.Message }) {
+				continue
+			}
 			p.Line("%s", p.Say("  case %s has a new due date. %s", m.Number, m.Message))
 		}
 		for _, m := range d.NoLongerLate {
