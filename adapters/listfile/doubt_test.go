@@ -96,3 +96,14 @@ func TestASecondDownloadReplacesTheFirstInOneUpload(t *testing.T) {
 		}
 	}
 }
+
+func TestASecondDownloadInAFolderIsNamed(t *testing.T) {
+	f := Folder{Lists: make([]List, 3)}
+	for i, name := range []string{"lists/ds (1).csv", "lists/ds.csv", "lists/police (1).csv"} {
+		f.Lists[i].File = name
+	}
+	notes := f.Notes(nil)
+	if len(notes) != 1 || !strings.HasPrefix(notes[0].EN, "ds (1).csv is taken as a later download of ds.csv,") {
+		t.Errorf("got the notes %v", notes)
+	}
+}

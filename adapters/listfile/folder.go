@@ -312,6 +312,10 @@ func (f *Folder) Notes(err error) []i18n.Text {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
 			continue
 		}
+		first, number := externallist.CopyOf(l.File)
+		if number > 0 && slices.ContainsFunc(f.Lists, func(o List) bool { return o.File == first && o.Day == l.Day }) {
+			notes = append(notes, i18n.T("%s is taken as a later download of %s, so its rows count where the two differ", path.Base(l.File), path.Base(first)))
+		}
 		for _, d := range l.Warnings[:min(len(l.Warnings), maxWarnings)] {
 			where := strings.TrimSpace(l.File + " " + d.Sheet)
 			notes = append(notes, i18n.T("%s, line %d: %v", where, d.Line, d.Text))
