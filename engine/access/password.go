@@ -200,7 +200,7 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 	if !a.limiter.takeCode(clock, source) {
 		return "right password, too soon after wrong codes", nil
 	}
-	step := matchStep(acc.Factor, in.Code, now)
+	step := a.matchCode(acc.Factor, in.Code, now)
 	if step == 0 { // if a doubted clock is right, an administrator must sign in to say so
 		step = matchStep(acc.Factor, in.Code, clock)
 	}
@@ -303,7 +303,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	var factor []byte
 	if code != "" || in.NeedsFactor {
 		factor = in.factor
-		if matchStep(factor, code, now) == 0 {
+		if a.matchCode(factor, code, now) == 0 {
 			return engine.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
 				Message: i18n.T("the code is wrong"),
@@ -424,6 +424,15 @@ func codeAt(secret []byte, step int64) string {
 	at := sum[len(sum)-1] & 0xf
 	n := binary.BigEndian.Uint32(sum[at:]) & 0x7fffffff
 	return fmt.Sprintf("%0*d", factorDigits, n%1_000_000)
+}
+
+// matchCode is matchStep for the engine's time. A phone knows nothing of a virtual clock, so there the real time counts too.
+func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
+	step := matchStep(secret, code, now)
+	if step == 0 && a.host.Registry.IsVirtual {
+		return matchStep(secret, code, time.Now())
+	}
+	return step
 }
 
 // matchStep returns the time step whose code is code, or 0 if there is none. It accepts one

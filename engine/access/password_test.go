@@ -411,3 +411,10 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	must(t, err)
 	o.refused(engine.ErrUnauthenticated, in) // a code is still good only once
 }
+
+func TestAPhonesCodeWorksOnAVirtualClock(t *testing.T) {
+	o := newOffice(t)
+	factor := o.accept("binh", "with a second factor")
+	_, _, err := o.SignIn(t.Context(), access.Credentials{Login: "binh", Password: password, Code: access.Code(factor, time.Now())})
+	must(t, err)
+}
