@@ -216,21 +216,25 @@ func lowerNumber(ref string) string {
 	return seriesMarks.ReplaceAllStringFunc(strings.ToLower(ref), strings.ToUpper)
 }
 
-// childrenByNumber finds a child case whose parent is in a district that the caller may not see, or that does not
-// answer.
+// childrenByNumber finds a child case whose parent is outside the logs, in a district that the caller may not see, or in
+// one that does not answer.
 func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
 	n, _ := store.ParseNumber(ref)
-	if _, _, isChild := n.Parent(); !isChild || c.client.isConfined {
+	if _, _, isChild := n.Parent(); !isChild {
 		return nil, nil
 	}
 	found, err = c.casesByNumber(ctx, ref, func() ([]string, error) {
 		all, err := c.answeringLogs(ctx)
 		return tenant.NamesOf(all), err
 	})
+	if err != nil {
+		return nil, err
+	}
+	names, err := c.visibleLogs(ctx, logs)
+	found = slices.DeleteFunc(found, func(f foundCase) bool { return !slices.Contains(names, f.District) })
 	if err != nil || len(found) > 0 || c.unlessMissing() == nil {
 		return found, err
 	}
-	names, err := c.visibleLogs(ctx, logs)
 	for _, log := range names {
 		for row, err := range store.All(ctx, c.today().store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {

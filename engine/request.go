@@ -119,6 +119,7 @@ var (
 	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
 	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
 	notAnApplication   = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
+	noEarlierTime      = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
 	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
 )
 
@@ -144,8 +145,10 @@ func (c *call) checkOtherDesk(ctx context.Context, r *request, m *procedure.Mach
 		return c.refuseOtherDesk(r, notAnApplication)
 	case !isAtDesk:
 		return c.refuseOtherDesk(r, onlyDeskOfProvince)
-	case !isMove || namesOfficer || statesTime:
+	case !isMove || namesOfficer:
 		return c.refuseOtherDesk(r, onlyDesksMoves)
+	case statesTime:
+		return c.refuseOtherDesk(r, noEarlierTime)
 	case r.opening != nil && r.opening.Key != "": // anybody could tell that a key is taken
 		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
 			WithHint("leave out the key; a command id makes a retry safe")

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"strings"
@@ -55,6 +56,43 @@ func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
 			}
 			f.CheckAudit()
 		})
+	}
+}
+
+// An objection can miss its deadline through no fault of the office, as when a restore has lost it.
+func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
+	f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+	f.inChild(1, "agree", march(3, 9))
+	Must(t, f.Advance(t.Context(), march(9, 9)))
+	f.inChild(0, engine.Reopen, march(9, 10))
+	if request := f.CaseOf(f.parent().Children[0].District, f.parent().Children[0].ID); request.Outcome != nil || !request.Overdue {
+		t.Fatalf("the reopened request is in %s, and overdue: %t", request.State, request.Overdue)
+	}
+
+	f.inChild(0, "object", march(9, 11))
+	if got := f.parent(); got.State != "sign" || !got.Children[0].IsInDoubt() {
+		t.Fatalf("before the head has decided, the case is in %s with %+v", got.State, got.Children[0])
+	}
+	f.do("", confirm("chi", march(9, 14)))
+	if got := f.parent().State; got != "refused" {
+		t.Errorf("after the head has confirmed, the case is in %s", got)
+	}
+	f.CheckAudit()
+}
+
+func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
+	now := Monday
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{}), Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])
+	now = now.Add(time.Minute)
+	parent := c.OpenNow()
+	c.Act(parent, "consult", "an")
+	Must(t, c.RunOnce(t.Context()))
+	asking := c.CaseOf("ward", parent)
+
+	_, err := c.Within("police").Case(t.Context(), asking.Children[0].Number)
+	Must(t, err)
+	if _, err := c.Within("police").Case(t.Context(), asking.Number); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the asking case: got %v, want ErrNotFound", err)
 	}
 }
 

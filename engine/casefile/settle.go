@@ -97,6 +97,9 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	if err == nil && d.endsUnanswerable(a) {
 		return d.skipMove(a, Vacant)
 	}
+	if err == nil && d.endsInSilence(a) && d.isReopenedToAnswer() {
+		return d.skipMove(a, AwaitsAnswer)
+	}
 	d.plan.isAutomatic = true
 	if err != nil {
 		return d.skipIfRefused(a, err)
@@ -135,6 +138,13 @@ func (d *decider) endsUnanswerable(a *alarm) bool {
 	}
 	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
 	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
+}
+
+// isReopenedToAnswer reports whether this decision has reopened a request at the wish of its own office. The office's
+// answer may have been lost in a restore, or cut off by a closure that was entered late.
+func (d *decider) isReopenedToAnswer() bool {
+	isOwnReopening := func(e Entry) bool { return e.Kind == Reopened && e.Child.ID == "" }
+	return d.edition() >= 3 && d.c.Wait == "" && slices.ContainsFunc(d.out.Entries, isOwnReopening)
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
