@@ -3,6 +3,7 @@ package procedure
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // checkStates checks that each state is either open or final (C06), that a working state has a
@@ -120,7 +121,7 @@ func (c *compiler) checkChild(path string, o *ChildDef) {
 	switch d := c.children(o.Procedure); {
 	case o.Procedure == c.def.Name:
 		c.fault("C34 itself", path, o.Procedure)
-	case d == nil || d.Open == nil:
+	case d == nil || d.Open == nil || strings.Contains(o.Procedure, opinionSeparator):
 		c.fault("C34 missing", path, o.Procedure)
 	case !slices.Contains(d.Open.By, ByParent):
 		c.fault("C34 parent", path, o.Procedure)

@@ -71,6 +71,7 @@ func TestFaultsOfAnOpinion(t *testing.T) {
 		{"passing nothing", [2]string{"1 month}", "1 month, with: {urgent: true}}"}, "C03 need " + path + ".with.urgent"},
 		{"an end that it lacks", [2]string{"fire.state == 'objected'", "main_road.state == 'silent'"}, "C22  states.consult.moves.answered.choose.1.when"},
 		{"a written procedure with a derived name", [2]string{"procedure: market-stall", "procedure: market--stall"}, "C10 derived procedure"},
+		{"a written child with a derived name", [2]string{road, "{procedure: road--survey}"}, "C34 missing " + path},
 		{"asked again alike", askedAgain("{at: head@roads, within: 1 month, when: data.goods == 'food'}"), ""},
 		{"asked again with another limit", askedAgain("{at: head@roads, within: 5 days}"), "C34 differs states.confirm.opens.main_road"},
 		{"asked again with silence", askedAgain("{at: head@roads, within: 1 month, silence: agrees}"), "C34 differs states.confirm.opens.main_road"},
@@ -78,7 +79,8 @@ func TestFaultsOfAnOpinion(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := strings.Replace(string(readFile(t, stallFile)), c.change[0], c.change[1], 1)
-			_, _, faults := Procedure(stallFile, []byte(text), lookupIn(map[string][]byte{"survey": []byte(survey)}))
+			children := map[string][]byte{"survey": []byte(survey), "road--survey": []byte(strings.Replace(survey, "survey", "road--survey", 1))}
+			_, _, faults := Procedure(stallFile, []byte(text), lookupIn(children))
 			var got []string
 			for _, f := range faults {
 				if !f.Warning {
