@@ -161,19 +161,24 @@ func (p *reportPrinter) manifestations(d *view.DistrictReport) {
 	p.heading("TYPES OF CONDUCT (* in the authority's own words; the rest are a working list)")
 	var rows Table
 	for _, m := range d.Manifestations {
-		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m))
+		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m, d.Manifestations))
 	}
 	p.Table("  ", 2, rows...)
 }
 
 // foundCell formats the count of a manifestation. One that cannot be measured must not read as
-// 0.
-func (p *reportPrinter) foundCell(m view.Manifestation) string {
+// 0. An indicator that measures several does not say which of them a finding shows, so its count is only an upper bound.
+func (p *reportPrinter) foundCell(m view.Manifestation, all []view.Manifestation) string {
+	sharesIndicator := func(other view.Manifestation) bool {
+		return other.ID != m.ID && slices.ContainsFunc(other.Indicators, func(id string) bool { return slices.Contains(m.Indicators, id) })
+	}
 	switch {
 	case m.Measured == finding.Never:
 		return p.Say("not measurable")
 	case m.Found == nil:
 		return p.Say("no indicator yet")
+	case *m.Found > 0 && slices.ContainsFunc(all, sharesIndicator):
+		return p.Say("possibly among %d {finding|findings}", *m.Found)
 	case m.Measured == finding.Partly:
 		return p.Say("partly measured: ") + strconv.Itoa(*m.Found)
 	}

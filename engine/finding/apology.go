@@ -40,13 +40,15 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
 		return
 	}
+	expiry := s.Expiry(e)
 	t := e.Before.Clock(e.Deadline.Timer)
-	if hasApologised(s.lastApology(e), t) || !couldApologise(e) {
+	if hasApologised(s.lastApology(expiry), t) || !couldApologise(expiry) {
 		return
 	}
-	by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
-	if p, ok := s.owedApology(t.Name, by, e); ok {
-		s.report(e, Finding{Condition: apologyOmitted, From: by, To: e.Deadline.Due, Timer: t.Name, Parties: []Party{p}})
+	cal, due := s.correctedDue(e, t.Name, e.Deadline.Due)
+	by := apologyDeadline(cal, t, due)
+	if p, ok := s.owedApology(t.Name, by, expiry); ok {
+		s.report(e, Finding{Condition: apologyOmitted, From: by, To: due, Timer: t.Name, Parties: []Party{p}})
 	}
 }
 
@@ -64,10 +66,30 @@ func (missingApology) findLate(s *search, e *history.Entry, u *casefile.TimerCha
 	if u.Timely || hasApologised(s.lastApology(e), t) {
 		return
 	}
-	by := apologyDeadline(e.DayCalendar, t, u.Due)
+	cal, due := s.correctedDue(e, u.Timer, u.Due)
+	if cal.DateOf(e.At) < cal.DueDate(due) {
+		return
+	}
+	by := apologyDeadline(cal, t, due)
 	if p, ok := s.owedApology(u.Timer, by, e); ok {
 		s.report(e, Finding{Condition: apologyLate, From: by, Timer: u.Timer, Parties: []Party{p}})
 	}
+}
+
+// correctedDue returns the due date that a clock had at an entry, as postponed by the closures that were entered since,
+// and the calendar that gave it.
+func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*calendar.Calendar, time.Time) {
+	cal := e.DayCalendar
+	for _, later := range s.Entries[e.Seq:] {
+		for i := range later.TimerChanges {
+			u := &later.TimerChanges[i]
+			if later.Kind == casefile.Recomputed && u.Timer == clock && u.OldDue.Equal(due) && u.Due.After(due) {
+				cal = later.DayCalendar
+				due = u.Due
+			}
+		}
+	}
+	return cal, due
 }
 
 // eachPromise calls look for each promised date.

@@ -37,7 +37,7 @@ func (s *search) timeUsed(stints []stint, from, to time.Time, pauses []calendar.
 		if !x.to.After(from) || !x.from.Before(to) {
 			continue
 		}
-		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.debt == x.debt && t.unit == x.unit && t.state == x.state })
+		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.includes(&x) })
 		if i < 0 {
 			i = len(steps)
 			steps = append(steps, &stepTime{debt: x.debt, unit: x.unit, role: x.role, state: x.state, byOfficer: map[string]time.Duration{}})
@@ -57,6 +57,15 @@ func (s *search) timeUsed(stints []stint, from, to time.Time, pauses []calendar.
 		}
 	}
 	return steps
+}
+
+// includes reports whether a stint belongs to this step. A holder's visits add up, but each request to another office
+// has its own limit, because that office did not choose to be asked again.
+func (t *stepTime) includes(x *stint) bool {
+	if t.debt != x.debt || t.unit != x.unit || t.state != x.state {
+		return false
+	}
+	return t.debt != owedByAskedOffice || t.stints[0].limit.started.Equal(x.limit.started)
 }
 
 // addStint adds the part [from, to] of a stint to the time of its step.
@@ -254,8 +263,17 @@ func longestUnit(steps []*stepTime) *stepTime {
 func (s *search) delayOf(e *history.Entry) delay {
 	x := s.Expiry(e)
 	d := s.responsible(x.Before.Timer(x.Deadline.Timer), x.Deadline.Due)
-	d.isExcused = d.isExcused || s.wasLateInBacklog(e) || s.wasClosedByParent(x)
+	if s.wasLateInBacklog(x) || s.wasSpentInBacklog(x.Before.Timer(x.Deadline.Timer), d) {
+		return delay{stepTime: &stepTime{debt: owedInBacklog}, isExcused: true, until: d.until}
+	}
+	d.isExcused = d.isExcused || s.wasClosedByParent(x)
 	return d
+}
+
+// wasSpentInBacklog reports whether the unit of a delay kept its limits, and used less of a timer than had passed when a
+// backlog case was entered.
+func (s *search) wasSpentInBacklog(t *casefile.Timer, d delay) bool {
+	return !d.isOver() && s.isBacklog() && runningTime(s.Calendar, t.Started, s.Case.Opened, t.Pauses) > d.used
 }
 
 // firstDelay returns who is responsible for the first limit of the whole case that ran out, if one did.

@@ -132,3 +132,38 @@ func TestAnAccountSaysWhoseDelayItWas(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOfficerOnLeaveIsNotNamedForTheirSubstitutesDelay(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play("04/05/2026 08:00 desk open\n04/05/2026 09:00 expert claim")
+	w.reorganise("04/05/2026 18:00", func(f *organisation.File) {
+		f.Leave = []organisation.Leave{{Officer: "expert", Substitute: "expert2", From: calendar.DateOf(2026, 5, 5), To: calendar.DateOf(2026, 5, 22)}}
+	})
+	w.do("20/05/2026 09:00")
+	w.wantParties("idle", "held expert")
+	w.do("26/05/2026 09:00")
+	w.wantParties("overdue", "held expert")
+}
+
+// The case is due on Thursday 5 February. Two closed days make that Monday the 9th, so an apology is owed by Friday the 6th.
+func TestALateClosureMovesTheDayOfTheApology(t *testing.T) {
+	for name, c := range map[string]struct {
+		story, closed string
+		isMissing     bool
+	}{
+		"the apology is then in time":     {"06/02/2026 09:00 appraiser apologise reason promised=2026-02-12", "06/02/2026 15:00", false},
+		"also if the case stays late":     {"06/02/2026 09:00 appraiser apologise reason promised=2026-02-12", "11/02/2026 09:00", false},
+		"the apology is still too late":   {"09/02/2026 09:00 appraiser apologise reason promised=2026-02-12", "11/02/2026 09:00", true},
+		"there is no apology on that day": {"10/02/2026 09:00", "11/02/2026 09:00", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play("15/01/2026 09:00 desk open title\n15/01/2026 10:00 appraiser claim\n" + c.story)
+			w.close(c.closed, "2026-02-03", "2026-02-04")
+			found := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Indicator != "missing-apology" })
+			if (len(found) > 0) != c.isMissing || c.isMissing && !found[0].From.Equal(at("06/02/2026 17:00")) {
+				t.Errorf("found %+v", found)
+			}
+		})
+	}
+}

@@ -44,7 +44,7 @@ func settlementOf(h *history.History, isLate bool) Settlement {
 }
 
 // delayingUnit returns the unit that is responsible for a late result, or "" if the time went to an outside body, to
-// another district or to a vacant post that was asked. If the journal does not show where the time went, it is the
+// another district, to a vacant post that was asked or to a backlog. If the journal does not show where it went, it is the
 // [search.unitOfVoidedCase], or else the [search.workingUnit].
 func (s *search) delayingUnit() string {
 	d, isLate := s.firstDelay()

@@ -20,6 +20,7 @@ const (
 	owedInGap // the case had been ended by mistake, or what the applicant brought was not entered yet
 	owedByAskedOffice
 	owedByOutsideBody
+	owedInBacklog // before the district kept the case here, so the journal does not say by whom
 )
 
 // stint is a period within one visit in which the same party owed work.

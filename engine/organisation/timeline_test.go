@@ -190,7 +190,8 @@ func TestVacancies(t *testing.T) {
 	if got := line.Vacancies("no-more", "one_stop", from, to); got != nil {
 		t.Errorf("a unit that was never there: %v", got)
 	}
-	if diff := cmp.Diff(want[:2], line.Absences("binh", from, to)); diff != "" {
+	leave := []calendar.Pause{{From: from, To: instant("2026-12-05T17:00:00Z")}}
+	if diff := cmp.Diff(leave, line.Absences("binh", from, to)); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -365,7 +365,7 @@ func (v *View) TightenedNames(procedure string) (names []string) {
 // leave without a present substitute. Times at which the unit did not exist are not
 // vacancies. The barred officers do not count as having the role.
 func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...string) []calendar.Pause {
-	return t.uncovered(from, to, func(v *View) []string {
+	return t.periodsWithout(from, to, (*View).IsCovered, func(v *View) []string {
 		if v.Unit(unit) == nil {
 			return []string{""} // a placeholder who is never on leave
 		}
@@ -374,13 +374,17 @@ func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...st
 }
 
 // Absences returns the sorted, disjoint intervals within [from, to) in which an officer
-// was on leave without a present substitute.
+// was on leave, with or without a substitute. Leave counts only from when it was recorded.
 func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause {
-	return t.uncovered(from, to, func(*View) []string { return []string{officer} })
+	return t.periodsWithout(from, to, (*View).isPresent, func(*View) []string { return []string{officer} })
 }
 
-// uncovered returns the intervals in which none of the given people was covered.
-func (t *Timeline) uncovered(from, to time.Time, people func(*View) []string) (all []calendar.Pause) {
+func (v *View) isPresent(officer string, at time.Time) bool {
+	return v.AwayUntil(officer, at).IsZero()
+}
+
+// periodsWithout returns the intervals in which none of the given people was available.
+func (t *Timeline) periodsWithout(from, to time.Time, isAvailable func(*View, string, time.Time) bool, people func(*View) []string) (all []calendar.Pause) {
 	for from.Before(to) {
 		end, v := to, t.At(from)
 		if next := t.NextChange(from); !next.IsZero() && next.Before(to) {
@@ -389,7 +393,7 @@ func (t *Timeline) uncovered(from, to time.Time, people func(*View) []string) (a
 		who := people(v)
 		bounds := v.leaveBoundaries(who, from, end)
 		for i, at := range bounds[:len(bounds)-1] {
-			if !slices.ContainsFunc(who, func(o string) bool { return v.IsCovered(o, at) }) {
+			if !slices.ContainsFunc(who, func(o string) bool { return isAvailable(v, o, at) }) {
 				all = append(all, calendar.Pause{From: at, To: bounds[i+1]})
 			}
 		}

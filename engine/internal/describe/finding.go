@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -104,6 +105,9 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Title = ind.Title.In(d.Lang)
 	doc.Severity = ind.Severity
 	doc.Message = f.Explain(ind, namer, d.Lang)
+	if d.mayRestOnLostWork(f) {
+		doc.Message = i18n.T("%s. The database was restored in that time, so work may be missing from the journal", doc.Message).In(d.Lang)
+	}
 	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	doc.Respondents = mapSlice(f.Answerable(), namer.respondent)
 	for _, p := range f.Answerable() {
@@ -112,6 +116,16 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 		}
 	}
 	return doc
+}
+
+// mayRestOnLostWork reports whether a finding says that something was not done in a period of which a restore lost a part.
+func (d *District) mayRestOnLostWork(f *finding.Finding) bool {
+	if f.Family != finding.Delay && f.Family != finding.Applicants {
+		return false
+	}
+	return slices.ContainsFunc(d.Register.Epochs(), func(e register.Epoch) bool {
+		return e.Cause.IsLoss() && e.Since.Before(f.To) && f.From.Before(e.At)
+	})
 }
 
 // newFinding returns the parts of a finding's document that have no language.
