@@ -183,11 +183,10 @@ func (c Config) validate(filesErr error) error {
 		}
 	}
 	check(c.Store == nil, "no store is configured; set Config.Store")
-	const negativeVI, negativeEN = "Config.%s không được âm", "Config.%s cannot be negative"
-	check(c.UploadQuota < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "UploadQuota"))
-	check(c.HandlerTimeout < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "HandlerTimeout"))
-	check(c.Poll < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Poll"))
-	check(c.Lease < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Lease"))
+	check(c.UploadQuota < 0, "Config.%s cannot be negative", "UploadQuota")
+	check(c.HandlerTimeout < 0, "Config.%s cannot be negative", "HandlerTimeout")
+	check(c.Poll < 0, "Config.%s cannot be negative", "Poll")
+	check(c.Lease < 0, "Config.%s cannot be negative", "Lease")
 	for _, event := range c.Builtins {
 		check(casefile.BuiltinTitle(event).IsZero(), "«%s» in Config.Builtins is not a built-in event; those are: %s", event, strings.Join(casefile.BuiltinEvents(), ", "))
 	}

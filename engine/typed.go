@@ -13,6 +13,8 @@ import (
 )
 
 // currency matches the unit after an amount of money.
+//
+//i18n:keep vocabulary
 var currency = regexp.MustCompile(`(?i) ?(đồng|dong|vn[dđ]|đ|₫)$`)
 
 // shortYearReach is how many years from now a date may lie whose year has two digits. Beyond

@@ -149,6 +149,8 @@ func Read(content []byte, o Options) (*Report, error) {
 }
 
 // decisionLead matches the words that people type before the number of a decision.
+//
+//i18n:keep vocabulary
 var decisionLead = pattern(`(?i)^(?:quyết định )?(?:số:? )?`)
 
 // addTables adds each table to the procedures or to what is left out.

@@ -1,3 +1,5 @@
+//i18n:keep vocabulary
+
 package annex
 
 import (
@@ -13,8 +15,6 @@ import (
 // whereas a row that is too late only delays it. So every doubt is resolved in favour of the later row.
 
 // The patterns read the result of [accented], because "ký" is not "kỹ" and "trả" is not "tra".
-//
-//i18n:keep vocabulary
 var (
 	// noAct matches compounds and phrases that contain the word for an act, although nobody performs it in this row.
 	noAct = pattern(` (?:(?:đăng|chữ|thư) ký|ký (?:nháy|tắt|nhận|hiệu|quỹ|gửi|sổ|giao nhận|bàn giao|vào sổ)|(?:quy|quá|công|chương|giải|xuất|lộ) trình|trình (?:tự|độ)` +
@@ -52,8 +52,6 @@ var (
 )
 
 // sendingWords matches what stands before the name of the body to which a case is sent.
-//
-//i18n:keep vocabulary
 const sendingWords = ` (?:trình|liên thông|đề nghị|(?:chuyển|gửi) (?:hồ sơ|báo cáo))(?: [^ ]+){0,10} `
 
 // acts returns the words of a row's duty, with an ellipsis in place of each phrase that only seems to name an act.

@@ -1,3 +1,5 @@
+//i18n:keep vocabulary
+
 package annex
 
 import (

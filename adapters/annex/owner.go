@@ -1,3 +1,5 @@
+//i18n:keep vocabulary
+
 package annex
 
 import (
@@ -19,8 +21,6 @@ const (
 var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
 
 // provinceCommittee is the wording for the province's committee.
-//
-//i18n:keep vocabulary
 const provinceCommittee = "UBND tỉnh"
 
 // readWordings reads who acts in each step.

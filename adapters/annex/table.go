@@ -243,6 +243,8 @@ func (f *finder) beginsAnother(r row) bool {
 func (r row) isFull() bool { return len(r.filled()) >= 4 }
 
 // partWords matches a row that begins a part of one procedure: an agency's, or a phase.
+//
+//i18n:keep vocabulary
 var partWords = pattern(`^[IVXA-E]{1,4}[. ]|(?i:giai đoạn|^.{0,40}\btại (?:cấp|sở|ubnd|văn phòng))`)
 
 // namesProcedure reports whether a row names a procedure, or one of its cases.
@@ -315,6 +317,7 @@ func (f *finder) introduce(t *table, text []row) {
 	}
 }
 
+//i18n:keep vocabulary
 var (
 	// firstCase matches the end of a title that goes on to name the first of several cases.
 	firstCase = pattern(`(?i)[ —–-]+(?:(?:a\)|a\.|[\d.]*1[.)]?|\*) (?:đối với|trường hợp)|trường hợp 1).*$`)

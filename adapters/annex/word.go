@@ -62,6 +62,7 @@ func shorten(s string, n int) string {
 	return strings.TrimRight(s, ",;:-") + "…"
 }
 
+//i18n:keep vocabulary
 var (
 	// stepLabel matches the words of "Bước 1", "B1" and "Bước 3.2: Thẩm định".
 	stepLabel = pattern(`^(?:buoc|b) ?0*(\d+)`)
@@ -103,6 +104,7 @@ func findDecision(sheets [][]row) string {
 			if m := decisionNumber().FindStringSubmatch(r.text()); m != nil {
 				number := strings.ReplaceAll(m[1], " ", "")
 				if m[2] != "" {
+					//i18n:keep stored
 					number += fmt.Sprintf(" ngày %02s/%02s/%s", m[2], m[3], m[4])
 				}
 				return number
@@ -112,9 +114,12 @@ func findDecision(sheets [][]row) string {
 	return ""
 }
 
+//i18n:keep vocabulary
 var decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)(?:,? ngày (\d\d?)(?:/| tháng )(\d\d?)(?:/| năm )(\d{4}))?`)
 
 // levelHeading matches a heading under which the procedures of one level stand, and levelNote a title that gives its own.
+//
+//i18n:keep vocabulary
 var (
 	levelHeading = pattern(`^\P{Ll}*CẤP (?:XÃ|TỈNH)\P{Ll}*|^(?:Phần )?[A-EIVX]{1,4}[.:] (?i:(?:thủ tục hành chính|tthc|quy trình)[^.:]{0,80} cấp (?:xã|tỉnh).{0,20}$)`)
 	levelNote    = pattern(`(?i)\(cấp (?:xã|tỉnh)\)`)

@@ -154,6 +154,7 @@ func (t *table) checkColumns() {
 // checkSum compares the steps with the total, and returns the total that binds.
 func (t *table) checkSum(steps []step, total amount) amount {
 	inDays := func(s step) bool {
+		//i18n:keep vocabulary
 		return hasPrefix(s.within, sameDay) || !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút")
 	}
 	isWorking := slices.ContainsFunc(steps, func(s step) bool { return s.amount.isWorking() })
@@ -168,6 +169,7 @@ func (t *table) checkSum(steps []step, total amount) amount {
 	return total
 }
 
+//i18n:keep vocabulary
 var (
 	// titleLead matches the words that every title of an annex begins with.
 	titleLead = pattern(`(?i)^(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
@@ -179,6 +181,8 @@ var (
 )
 
 // titleLabel matches what a title says before its colon, and usualLabel the words of one that says nothing.
+//
+//i18n:keep vocabulary
 var (
 	titleLabel = pattern(`(?i)^quy trình([^:“"]{0,70}):`)
 	usualLabel = pattern(`^(?:(?:noi bo|lien thong|trong|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
@@ -217,6 +221,7 @@ func (t *table) fullTitle() string {
 	if t.parent != "" {
 		return plainTitle(t.parent) + ". " + plainTitle(t.title)
 	}
+	//i18n:keep stored
 	return cmp.Or(plainTitle(t.title), fmt.Sprint("Thủ tục ở dòng ", t.line))
 }
 

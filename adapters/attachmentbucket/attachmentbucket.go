@@ -65,7 +65,7 @@ const (
 func New(address string, getenv func(string) string) (*Bucket, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "s3" || s3utils.CheckValidBucketName(u.Hostname()) != nil || u.Port() != "" {
-		return nil, addressError{VI: "địa chỉ phải có dạng s3://bucket/prefix", EN: "the address must look like s3://bucket/prefix"}
+		return nil, i18n.NewError("the address must look like s3://bucket/prefix")
 	}
 	query := u.Query()
 	endpoint := cmp.Or(query.Get("endpoint"), getenv("AWS_ENDPOINT_URL_S3"), getenv("AWS_ENDPOINT_URL"))
@@ -73,15 +73,9 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	query.Del("endpoint")
 	query.Del("region")
 	if u.User != nil || len(query) > 0 {
-		return nil, addressError{
-			VI: "địa chỉ chỉ nhận endpoint và region; đặt khóa trong AWS_ACCESS_KEY_ID và AWS_SECRET_ACCESS_KEY",
-			EN: "the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
-		}
+		return nil, i18n.NewError("the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
-	noServer := addressError{
-		VI: "nêu máy chủ S3 bằng ?endpoint=https://s3.example, hoặc trong AWS_ENDPOINT_URL",
-		EN: "name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL",
-	}
+	noServer := i18n.NewError("name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL")
 	server, err := url.Parse(endpoint)
 	if err != nil || server.Scheme != "https" && server.Scheme != "http" || server.User != nil || strings.Trim(server.Path, "/") != "" {
 		return nil, noServer
@@ -104,12 +98,6 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	}
 	return b, nil
 }
-
-// addressError says what is wrong with an address.
-type addressError i18n.Text
-
-func (e addressError) Error() string   { return e.EN }
-func (e addressError) Text() i18n.Text { return i18n.Text(e) }
 
 // contentKey returns the key of an attachment's content.
 func (b *Bucket) contentKey(name string) string { return path.Join(b.prefix, name[:2], name) }

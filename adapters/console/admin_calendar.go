@@ -217,6 +217,8 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
 
 // typedDays matches a line that begins with a date, perhaps followed by a few words and another.
+//
+//i18n:keep vocabulary
 var typedDays = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + typedDay + `(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)` + typedDay + `)?(?:[\s:,]+(\D.*))?$`)
 })
@@ -250,4 +252,6 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 
 // strayDate matches words that begin like another date of the period: "và 05/02 Tết". In "Quốc khánh 2/9"
 // the date is part of the name.
+//
+//i18n:keep vocabulary
 var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*(\d{1,2}[/.]|\d{4}-\d{2}-)\d`)

@@ -165,6 +165,7 @@ func (in *input) title(old i18n.Text) i18n.Text {
 	}
 	t, ok := i18n.Parse(in.Value())
 	if !ok && in.Value() != "" {
+		//i18n:keep sample
 		in.refuse("A | only separates Vietnamese from English: «Một cửa | Desk».")
 	}
 	return t

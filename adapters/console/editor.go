@@ -95,7 +95,7 @@ func (req *request) editedFile() (_ engine.File, err error) {
 	case q.Get("from") != "":
 		version, _ := strconv.Atoi(q.Get("version")) // 0 means the usual one
 		return req.nextVersion(q.Get("from"), version)
-	case req.lang == i18n.EN && !req.cal.Zone().IsVietnam():
+	case req.lang.Known() != i18n.VI && !req.cal.Zone().IsVietnam():
 		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
 	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil

@@ -63,10 +63,12 @@ func (req *request) showAnnex() error {
 		err = req.parseUpload()
 		form.posted = req.r.PostForm
 	}
+	//i18n:keep sample
 	p.Decision = form.ask("decision", "text", req.say("Decision"), "").hint(req.say("number and date, like 15/QĐ-UBND ngày 05/01/2027"))
 	p.From = form.ask("from", "date", req.say("In force from"), "").hint(req.say("empty: at once"))
 	p.Level = form.choose("level", req.say("Level"), "", req.say("As each table shows"),
 		[]view.Choice{{Value: "commune", Title: req.say("Commune")}, {Value: "province", Title: req.say("Province")}})
+	//i18n:keep sample
 	p.Body = form.ask("body", "text", req.say("Body of the tables that name none"), "").hint(req.say("like Phòng Kinh tế"))
 	if err == nil && form.posted != nil {
 		err = req.readAnnex(&p, &form)

@@ -13,22 +13,22 @@ import (
 
 // layout is the model of the header. Every signed-in page model embeds it.
 type layout struct {
-	Title            string
-	District         string
-	User, Unit       string
-	Tabs             []navTab // the main bar
-	SubTabs          []navTab // the pages of Procedures, on one of them
-	Menu             []navTab // the user's menu
-	HasSearch        bool     // false at the counter, which has its own
-	Day, Clock       string
-	SearchText       string // the content of the search box
-	OtherLanguageURL string // this page in the other language
-	Hold             string // says that the clock is in doubt
-	MayConfirmClock  bool
-	Epoch            string    // says that work was lost lately, or that the district has moved away
-	AwaitsApproval   bool      // the user's district sends nothing until an administrator approves it
-	Missing          string    // names the districts that the page lacks
-	ClockBar         *clockBar // nil outside a demo
+	Title           string
+	District        string
+	User, Unit      string
+	Tabs            []navTab // the main bar
+	SubTabs         []navTab // the pages of Procedures, on one of them
+	Menu            []navTab // the user's menu
+	HasSearch       bool     // false at the counter, which has its own
+	Day, Clock      string
+	SearchText      string // the content of the search box
+	OtherLanguages  []languageLink
+	Hold            string // says that the clock is in doubt
+	MayConfirmClock bool
+	Epoch           string    // says that work was lost lately, or that the district has moved away
+	AwaitsApproval  bool      // the user's district sends nothing until an administrator approves it
+	Missing         string    // names the districts that the page lacks
+	ClockBar        *clockBar // nil outside a demo
 }
 
 // navTab is a link in the navigation bar.
@@ -105,14 +105,14 @@ func (req *request) newLayout(title, tab string) layout {
 	req.addNavigation(&l, tab)
 	l.HasSearch = tab != "/reception"
 	if req.r.Method != http.MethodPost { // the link would lose what was posted
-		l.OtherLanguageURL = req.otherLanguageURL()
+		l.OtherLanguages = req.otherLanguages()
 	}
 	return l
 }
 
 // newPublicLayout returns the layout of a page that needs no sign-in.
 func (req *request) newPublicLayout(title string) layout {
-	return layout{Title: title, OtherLanguageURL: req.otherLanguageURL()}
+	return layout{Title: title, OtherLanguages: req.otherLanguages()}
 }
 
 // epochNoticeLife is how long every page names the lost hours. The audit page always does.

@@ -18,10 +18,10 @@ import (
 // lookupPage tells anyone who holds a receipt where the case is and what they must do. It
 // names no person.
 type lookupPage struct {
-	OtherLanguageURL string
-	Number, Letters  string
-	Error            string
-	IsSent           bool // the applicant has just sent papers
+	OtherLanguages  []languageLink
+	Number, Letters string
+	Error           string
+	IsSent          bool // the applicant has just sent papers
 
 	Case                     *view.Progress // nil until one is found
 	IsPartWaiting            bool           // what is awaited is for a descendant, so the case's own time runs on
@@ -75,7 +75,7 @@ func (req *request) lookUp(status int, p lookupPage) error {
 }
 
 func (req *request) renderLookup(status int, p lookupPage) error {
-	p.OtherLanguageURL = req.otherLanguageURL()
+	p.OtherLanguages = req.otherLanguages()
 	return req.render(status, "lookup.html", p)
 }
 

@@ -61,7 +61,9 @@ func (req *request) askNotifications(form *inputs, s view.NotificationSettings) 
 		s.Topics = append(s.Topics, view.Topic(topic))
 	}
 	language := form.ask("language", "select", req.say("Language of the notifications"), string(s.Language))
-	language.Choices = []view.Choice{{Value: string(i18n.VI), Title: "Tiếng Việt"}, {Value: string(i18n.EN), Title: "English"}}
+	for _, l := range i18n.Languages() {
+		language.Choices = append(language.Choices, view.Choice{Value: string(l), Title: languageName(l)})
+	}
 	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
 		phone := form.ask("phone", "tel", req.say("notifications::Telephone"), s.Phone)
 		phone.Hint = req.say("if you want messages there instead of e-mail")

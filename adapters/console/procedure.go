@@ -182,6 +182,7 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	g := newDiagram(m, d)
 	p := procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
+		//i18n:keep vocabulary
 		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
 			p.Within = view.Uncapitalise(date.In(req.lang))

@@ -174,13 +174,31 @@ func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// otherLanguageURL returns the URL of the current page in the other language.
-func (req *request) otherLanguageURL() string {
-	other := i18n.EN
-	if req.lang == i18n.EN {
-		other = i18n.VI
-	}
+// languageLink leads to the current page in another language.
+type languageLink struct {
+	Lang      i18n.Lang
+	Name, URL string
+}
+
+// otherLanguages returns a link for each language but the current one.
+func (req *request) otherLanguages() []languageLink {
 	q := req.r.URL.Query()
-	q.Set("lang", string(other))
-	return withQuery(req.r, q)
+	var links []languageLink
+	for _, l := range i18n.Languages() {
+		if l == req.lang {
+			continue
+		}
+		q.Set("lang", string(l))
+		links = append(links, languageLink{Lang: l, Name: languageName(l), URL: withQuery(req.r, q)})
+	}
+	return links
+}
+
+// languageName returns what a language calls itself, or its code if its catalogue does not say.
+func languageName(l i18n.Lang) string {
+	name := say(l, "name_of_this_language::English")
+	if l != i18n.EN && name == "English" {
+		return string(l)
+	}
+	return name
 }

@@ -133,6 +133,7 @@ func (req *request) setUp() error {
 }
 
 func (s *setup) askWard() {
+	//i18n:keep sample
 	in := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
 	s.page.Ward = in
 	s.file.Title = in.title(i18n.Text{})

@@ -76,6 +76,7 @@ func (s *setup) usuallyHolding(role string) (found []staffMember) {
 
 // spelledOut returns the full title of a unit that every ward has, if title is short for it, or else title.
 func spelledOut(title string) string {
+	//i18n:keep vocabulary
 	for _, usual := range []string{"Trung tâm Phục vụ hành chính công", "Văn phòng HĐND và UBND", "Phòng Kinh tế, Hạ tầng và Đô thị", "Phòng Văn hóa - Xã hội"} {
 		if organisation.Abbreviates(title, usual) {
 			return usual

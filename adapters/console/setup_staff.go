@@ -34,6 +34,8 @@ var (
 )
 
 // These match cells as they are.
+//
+//i18n:keep vocabulary
 var (
 	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)

@@ -64,7 +64,7 @@ func (t *figuresPrinter) log() {
 		t.Line("  %s %s; %s", t.Say("dates are read as"), f.Dates, t.Say("change this with --time-format"))
 	}
 	if f.Times.Local {
-		t.Line("  %s", fmt.Sprintf(t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Assumed, t.Office))
+		t.Line("  %s", t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)", t.Assumed, t.Office))
 	}
 	note(f.Orphans, "events outside any case, not counted")
 	note(f.LeftOut, "events of other transitions, not counted")

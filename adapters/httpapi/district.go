@@ -94,6 +94,7 @@ func (c *call) loadLists(in *struct {
 	wire.DistrictParam
 	DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
 	Body   struct {
+		//i18n:keep sample
 		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
 		Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}

@@ -99,7 +99,7 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if err != nil {
 				return nil, c.toProblem(err)
 			}
-			if isBilingual && c.lang == i18n.EN && !c.zone("").IsVietnam() {
+			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				out.Body = view.InEnglish(out.Body).(O)
 			}
 			if c.createdID != "" && out.Status == http.StatusCreated {

@@ -13,7 +13,7 @@ func (c *call) showNotificationSettings(*struct{}) (view.NotificationSettings, e
 func (c *call) setNotificationSettings(in *struct {
 	Body struct {
 		Topics   []string `json:"topics" maxItems:"5" enum:"reminder,returned,due,digest,late" doc:"The topics to be notified about"`
-		Language string   `json:"language,omitempty" enum:"vi,en" doc:"The language of the notifications; defaults to the server's"`
+		Language string   `json:"language,omitempty" maxLength:"3" doc:"The language of the notifications: vi, en, or that of an installed catalogue; defaults to the server's"`
 		Phone    string   `json:"phone,omitempty" maxLength:"32" doc:"A number for chat or SMS, which is then used instead of e-mail"`
 	}
 }) (view.NotificationSettings, error) {

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // schemaPrefix begins a reference to a schema.
@@ -54,6 +56,12 @@ func describeSchemas(registry huma.Registry) error {
 		enum := &huma.Schema{Type: huma.TypeString, Description: d.Description, Enum: d.Values}
 		if _, isNumber := d.Values[0].(float64); isNumber {
 			enum.Type = huma.TypeInteger
+		}
+		if name == "Language" { // installed catalogues add to this set
+			enum.Enum = nil
+			for _, l := range i18n.Languages() {
+				enum.Enum = append(enum.Enum, string(l))
+			}
 		}
 		registry.Map()[name] = enum
 	}

@@ -11,27 +11,21 @@ import (
 // The errors with which a [Sender] rejects an address. Each has a Text method that returns it in both languages.
 var (
 	// ErrInternal rejects an address that is neither public nor in an allowed range.
-	ErrInternal error = &addressError{
-		VI: "đây là địa chỉ nội bộ; dùng địa chỉ công khai, hoặc đề nghị người vận hành máy chủ cho phép",
-		EN: "the address is internal; use a public one, or ask the server's operator to allow it",
-	}
+	ErrInternal error = &addressError{"the address is internal; use a public one, or ask the server's operator to allow it"}
 	// ErrPlain rejects unencrypted HTTP to an address outside the allowed ranges.
-	ErrPlain error = &addressError{
-		VI: "địa chỉ công khai phải dùng HTTPS",
-		EN: "a public address needs HTTPS",
-	}
+	ErrPlain error = &addressError{"a public address needs HTTPS"}
 
-	errAddress = &addressError{VI: "không phải địa chỉ HTTP hay HTTPS", EN: "not an HTTP or HTTPS address"}
-	errProxy   = &addressError{VI: "không kết nối an toàn được qua proxy", EN: "no secure connection could be made through the proxy"}
-	errSecret  = &addressError{VI: "khóa ký phải là whsec_ rồi đến base64", EN: "the secret must be whsec_ followed by base64"}
+	errAddress = &addressError{"not an HTTP or HTTPS address"}
+	errProxy   = &addressError{"no secure connection could be made through the proxy"}
+	errSecret  = &addressError{"the secret must be whsec_ followed by base64"}
 )
 
 // addressError says why a message is not sent to an address.
-type addressError i18n.Text
+type addressError struct{ msg i18n.Msg }
 
-func (e *addressError) Error() string { return e.EN }
+func (e *addressError) Error() string { return e.Text().EN }
 
-func (e *addressError) Text() i18n.Text { return i18n.Text(*e) }
+func (e *addressError) Text() i18n.Text { return i18n.T(e.msg) }
 
 // globalIPv6 contains all public IPv6 addresses.
 var globalIPv6 = netip.MustParsePrefix("2000::/3")

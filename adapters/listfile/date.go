@@ -13,6 +13,8 @@ import (
 
 // Patterns for dates as people and as machines write them. A time of day counts only
 // directly before or after its date, so "còn 2 giờ" (2 hours left) is not one.
+//
+//i18n:keep vocabulary
 var (
 	dayFirst    = regexp.MustCompile(`(?:^|\D)((\d{1,2}) ?(?:[/.-]|tháng|thg) ?(\d{1,2}),? ?(?:[/.-]|năm|thg| ) ?(\d{4}|\d{2}))(?:\D|$)`)
 	yearFirst   = regexp.MustCompile(`(?:^|\D)((\d{4})[/._-](\d{1,2})[/._-](\d{1,2}))(?:\D|$)`)
@@ -21,6 +23,7 @@ var (
 	clockAfter  = regexp.MustCompile(`^[ ,t]*(?:lúc )?` + clock)
 )
 
+//i18n:keep vocabulary
 const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch|am|pm)?`
 
 // isPlausible reports whether a case can have this date. Programs write 1/1/0001 or

@@ -15,6 +15,8 @@ import (
 
 // Patterns for what a list says about itself, in lower case. A bare number after "tổng" counts
 // cases only if it is too small to be a sum of fees.
+//
+//i18n:keep vocabulary
 var (
 	totalLine = regexp.MustCompile(`(?:^|trong |/ ?|[(.,;] ?)tổng(?: cộng| số)?(?: hồ sơ| bản ghi)?(?: có| là)?[ :]*` +
 		`(?:(\d{1,3}(?:[.,]?\d{3})?) (?:hồ sơ|bản ghi|dòng|kết quả|mục)|(\d{1,3})(?:[ )]|$))`)
@@ -108,6 +110,8 @@ func isAnother[T comparable](a, b T) bool {
 }
 
 // Statuses that tell where a row stands among the steps of its case, in lower case.
+//
+//i18n:keep vocabulary
 var (
 	firstStep    = regexp.MustCompile(`(?:mới|đã|chờ) tiếp nhận$|mới đăng ký$`)
 	finishedStep = regexp.MustCompile(`hoàn thành$|đã xử lý xong$`) // may be said of one step, and not of the dossier

@@ -40,6 +40,8 @@ const (
 // headings lists the headings that official systems use. If a list has several for one
 // meaning, the one listed first here wins. "Ngày trả kết quả" is deliberately absent: it
 // is the appointment in some systems and the actual hand-over in others.
+//
+//i18n:keep vocabulary
 var headings = []struct {
 	meaning Meaning
 	names   []string
@@ -82,6 +84,8 @@ var knownHeadings = func() map[string]rankedMeaning {
 }()
 
 // spellings unifies the two ways to spell some syllables: xử lí, xử lý.
+//
+//i18n:keep vocabulary
 var spellings = strings.NewReplacer("lí", "lý", "kí", "ký", "kì", "kỳ", "uỷ", "ủy")
 
 // headingKey returns the key by which headings are compared.
@@ -165,6 +169,7 @@ func (c Corrections) Add(correction string) error {
 	heading := office.Clean(correction[:i])
 	word := strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
+		//i18n:keep sample
 		return i18n.NewError("cannot read column %q; write it like \"Hạn xử lý=due\", with one of these after =: %s", correction, correctable)
 	}
 	c.merge(Corrections{heading: Meaning(word)})

@@ -240,6 +240,8 @@ func (r *parser) date(raw string) (externallist.Moment, bool) {
 }
 
 // committee lists the folded ways to write "People's Committee".
+//
+//i18n:keep vocabulary
 var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
 
 // findPlace looks for the name of the office in a title row. An office is often printed

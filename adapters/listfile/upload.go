@@ -43,5 +43,6 @@ func (f *Folder) Add(name string, content []byte, today calendar.Date, correctio
 
 // KeepApplicants returns the corrections that keep the names of applicants, under their usual headings.
 func KeepApplicants() Corrections {
+	//i18n:keep vocabulary
 	return Corrections{"Chủ hồ sơ": Applicant, "Tên chủ hồ sơ": Applicant, "Người nộp": Applicant, "Chủ sử dụng": Applicant}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,7 +78,8 @@ func seasonNote(s calendar.Sessions) string {
 
 // monthLines returns the eight lines of one month: title, weekdays and six weeks.
 func (p *Printer) monthLines(m calendar.YearMonth) []string {
-	title := p.Say("%s", i18n.Text{VI: fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), EN: fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays)})
+	month := i18n.Text{VI: strconv.Itoa(int(m.Month)), EN: m.Month.String()}
+	title := p.Say("month::%s (%d days)", month, m.WorkingDays)
 	lines := []string{title, p.Say(" Mo  Tu  We  Th  Fr  Sa  Su")}
 	week := strings.Repeat("    ", (int(m.Days[0].Date.Weekday())+6)%7)
 	for _, d := range m.Days {
@@ -122,5 +124,6 @@ func sameClosure(a, b calendar.Closure) bool {
 // weekdayDate formats a date with its short weekday and without the year.
 func (p *Printer) weekdayDate(d calendar.Date) string {
 	_, month, day := d.Civil()
-	return i18n.Pairf("%s %02d/%02d", "%s %02d %.3s", i18n.ShortWeekday(d.Weekday()), day, month).In(p.Lang)
+	date := i18n.Text{VI: fmt.Sprintf("%02d/%02d", day, month), EN: fmt.Sprintf("%02d %.3s", day, month)}
+	return p.Say("%s %s", i18n.ShortWeekday(d.Weekday()), date)
 }

@@ -74,8 +74,8 @@ func (p *Printer) formFieldRow(f *view.FormField, zone calendar.Zone) []string {
 	}
 	if f.Max != nil {
 		most := bound(*f.Max)
-		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang == i18n.VI {
-			most = limit.Text().VI + " (" + most + ")" // followed by the form to type
+		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang.Known() != i18n.EN {
+			most = limit.Text().In(p.Lang) + " (" + most + ")" // followed by the form to type
 		}
 		about += p.Say(", at most ") + most
 	}

@@ -114,8 +114,8 @@ func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
 		if x.Inherited > 0 {
-			p.Line("  "+p.Say("%s, %s: %d of %d received already late; the delay arose at %s"),
-				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; "))
+			p.Line("  %s", p.Say("%s, %s: %d of %d received already late; the delay arose at %s",
+				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; ")))
 		}
 	}
 	p.more(len(late) - p.Top)

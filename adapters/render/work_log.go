@@ -11,7 +11,7 @@ import (
 // workLogText returns the totals, then each piece of work with its dates.
 func workLogText(v view.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("%s", i18n.Text{VI: "tháng " + v.Month[5:] + "/" + v.Month[:4], EN: "month " + v.Month}),
+	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("month %s-%s", v.Month[:4], v.Month[5:]),
 		p.Say("%d {work item|work items}", v.Count))
 	if v.Count == 0 {
 		return p.String()

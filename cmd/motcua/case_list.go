@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -146,17 +145,12 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
 	p.Add(&f.Late, "--late", "With --settled, show only cases settled late")
 	p.Formerly("watched", p.Add(&f.External, "--external", "Show only external cases"))
-	for _, of := range []struct {
-		from, to     *string
-		name, vi, en string
-	}{
-		{&f.dates.DueFrom, &f.dates.DueUntil, "due", "hạn", "due"},
-		{&f.dates.OpenedFrom, &f.dates.OpenedUntil, "opened", "tiếp nhận", "opened"},
-		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "last changed"},
-	} {
-		p.Add(of.from, "--"+of.name+"-from TIME", "%s", i18n.Text{VI: of.vi + " từ ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or after this date or time"})
-		p.Formerly(of.name+"-until", p.Add(of.to, "--"+of.name+"-to TIME", "%s", i18n.Text{VI: of.vi + " đến hết ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or before this date or time"}))
-	}
+	p.Add(&f.dates.DueFrom, "--due-from TIME", "Show only cases due at or after this date or time")
+	p.Formerly("due-until", p.Add(&f.dates.DueUntil, "--due-to TIME", "Show only cases due at or before this date or time"))
+	p.Add(&f.dates.OpenedFrom, "--opened-from TIME", "Show only cases opened at or after this date or time")
+	p.Formerly("opened-until", p.Add(&f.dates.OpenedUntil, "--opened-to TIME", "Show only cases opened at or before this date or time"))
+	p.Add(&f.dates.ChangedFrom, "--changed-from TIME", "Show only cases last changed at or after this date or time")
+	p.Formerly("changed-until", p.Add(&f.dates.ChangedUntil, "--changed-to TIME", "Show only cases last changed at or before this date or time"))
 	p.Add((*string)(&f.Order), "--order ORDER", "Sort by urgency, opened, due or changed; prefix a time with - for the latest first")
 	p.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
 	p.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")

@@ -22,6 +22,7 @@ func externalLoadCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "load FILE|FOLDER...",
 		Short: a.Say("Import external cases from the lists that other systems export"),
+		//i18n:keep sample
 		Long: a.Say(`Import the lists of cases that other systems export, in the formats that motcua today reads. These
 external cases then appear next to your own in case list, case show and report. They are read-only.
 
@@ -31,6 +32,7 @@ motcua external show.
 
 Applicants' names, telephone numbers and addresses are stored only if you map their columns, for
 example with --column "Chủ hồ sơ=applicant" or --column "Số điện thoại=phone".`),
+		//i18n:keep sample
 		Example: `  motcua external load "Danh sách" --district ward
   motcua external load dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),

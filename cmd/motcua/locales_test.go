@@ -106,6 +106,8 @@ func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 	folder := t.TempDir()
 	po := "msgid \"\"\nmsgstr \"Language: de\\n\"\nmsgid \"Sign in\"\nmsgstr \"Anmelden\"\n"
 	must(t, os.WriteFile(filepath.Join(folder, "de.po"), []byte(po), 0o600))
+	po = "msgid \"\"\nmsgstr \"Language: fr\\n\"\nmsgctxt \"name_of_this_language\"\nmsgid \"English\"\nmsgstr \"Français\"\n"
+	must(t, os.WriteFile(filepath.Join(folder, "fr.po"), []byte(po), 0o600))
 	t.Setenv("MOTCUA_LOCALES", folder)
 	fixClock(t)
 	number := newWard(t)
@@ -118,8 +120,14 @@ func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 		t.Errorf("the proof is shown as:\n%s", got)
 	}
 
+	runWithLocales(t, folder, "officer", "notifications", "--as", "diep", "--write-in", "fr", "--db", db)
+	if got := runWithLocales(t, folder, "officer", "notifications", "--as", "diep", "--json", "--db", db); !strings.Contains(got, `"fr"`) {
+		t.Errorf("the settings are:\n%s", got)
+	}
+
+	const switches = `lang="vi">Tiếng Việt</a><a href="/lookup?lang=en" lang="en">English</a><a href="/lookup?lang=fr" lang="fr">Français</a>`
 	address := startServer(t, "--db", db)["url"]
-	for path, want := range map[string]string{"/sign-in": "Anmelden", "/guide": "<h1", "/api/v1/docs": "<h1"} {
+	for path, want := range map[string]string{"/sign-in": "Anmelden", "/guide": "<h1", "/lookup": switches, "/api/v1/openapi.json": `"fr"`, "/api/v1/docs": "<h1"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+path, nil)
 		must(t, err)
 		request.Header.Set("Accept-Language", "de")

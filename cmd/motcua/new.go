@@ -83,7 +83,7 @@ func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, 
 		if err != nil {
 			return nil, "", err
 		}
-		return skeleton(name, cal.Name(), a.Lang == i18n.EN && !cal.Zone().IsVietnam())
+		return skeleton(name, cal.Name(), a.Lang.Known() != i18n.VI && !cal.Zone().IsVietnam())
 	})
 	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
 	return c

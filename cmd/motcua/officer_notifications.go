@@ -57,7 +57,7 @@ e-mail address is set in the district file.`),
 	officer.add(a, c)
 	f := a.Flags(c)
 	f.Add(&topics, "--topics KIND,...", "Send only these topics: reminder, returned, due, digest, late; \"\" for none")
-	f.Add(&language, "--write-in vi|en", "Write notifications in this language")
+	f.Add(&language, "--write-in "+cli.LanguageChoices(), "Write notifications in this language")
 	f.Add(&phone, "--phone VALUE", "Send to this number by chat or SMS instead of e-mail; \"\" removes it")
 	return c
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/bpmn"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -28,8 +27,7 @@ func languageTopic(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "language",
 		Short: a.Say("Reference for procedure files: every key, condition and check"),
-		Long: a.Say("%s", i18n.Text{VI: "Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", EN: ""}) +
-			strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference()),
+		Long:  a.Say("english_reference::%s", strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference())),
 	}
 }
 

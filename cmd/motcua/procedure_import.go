@@ -26,6 +26,7 @@ func procedureImportCmd(a *app) *cobra.Command {
 
 If there is a database, a table with the same code and level as a published procedure becomes that
 procedure's next version. Wordings that were confirmed earlier keep their roles.`),
+		//i18n:keep sample
 		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -74,6 +75,7 @@ procedure's next version. Wordings that were confirmed earlier keep their roles.
 	f.Add(&o.Decision, "--decision NUMBER", "Give the number and date of the decision (default: read from the annex)")
 	f.Add(&from, "--from DATE", "Give the date on which the decision takes effect")
 	f.Add(&o.Level, "--level LEVEL", "Use this level, commune or province, for tables that state none")
+	//i18n:keep sample
 	f.Add(&o.Body, "--body NAME", "Use this responsible body for tables that name none, such as «Sở Y tế»")
 	f.Require(&folder, "--out FOLDER", "Write the files to this folder; existing files are not overwritten")
 	return c

@@ -28,6 +28,7 @@ export (.xlsx, .xls or .csv). The command needs no database, and no data leaves 
 
 Keep each day's list in the same folder to also see which cases are new, have moved or have stalled.
 Without arguments, the command shows a sample.`),
+		//i18n:keep sample
 		Example: `  motcua today danh-sach-2026-12-17.xlsx
   motcua today "Danh sách" --format html > today.html
   motcua today "Danh sách" --column "Hạn xử lý=due"`,

@@ -38,9 +38,9 @@ var (
 		Cause:  i18n.T("Another program has rejected case events."),
 		Remedy: i18n.T("Find the error on the webhooks page or in the server log. Once that program is fixed, retry the events."),
 	}
+	// The cause of rejectedNotices names the recipients, so deliveryAlerts adds it.
 	rejectedNotices = view.Alert{
 		What: "notification_rejected", Left: 24 * time.Hour,
-		Cause:  i18n.T("Notifications were rejected, most likely for a wrong address: %s."),
 		Remedy: i18n.T("Tell these people in another way, and then correct or remove the address."),
 	}
 )
@@ -108,7 +108,7 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 		}
 	}
 	for i, names := range named {
-		all[i].Cause = i18n.Pairf(rejectedNotices.Cause.VI, rejectedNotices.Cause.EN, strings.Join(names, ", "))
+		all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
 	}
 	_, err = node.Missing(cmp.Or(parkedErr, lettersErr))
 	return all, tenant.Wrap(err)

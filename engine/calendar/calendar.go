@@ -379,12 +379,11 @@ type InputError struct{ text i18n.Text }
 
 func inputError(msg i18n.Msg, args ...any) error { return &InputError{i18n.T(msg, args...)} }
 
-// unmarshal implements UnmarshalText with parse. vi and en are the formats of the error
-// message.
-func unmarshal[T any](to *T, text []byte, parse func(string) (T, bool), label i18n.Text) error {
+// unmarshal implements UnmarshalText with parse. invalid is the error message, which takes the text.
+func unmarshal[T any](to *T, text []byte, parse func(string) (T, bool), invalid i18n.Msg) error {
 	v, ok := parse(string(text))
 	if !ok {
-		return inputError("%s", i18n.Pairf(label.VI, label.EN, text))
+		return inputError(invalid, text)
 	}
 	*to = v
 	return nil

@@ -110,7 +110,7 @@ func (o Offset) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
 // UnmarshalText parses the offset like ParseOffset.
 func (o *Offset) UnmarshalText(b []byte) error {
-	return unmarshal(o, b, ParseOffset, i18n.T("invalid offset %q; write it like +07:00"))
+	return unmarshal(o, b, ParseOffset, "invalid offset %q; write it like +07:00")
 }
 
 // Season is a part of every year, both days included, such as "04-16..10-15". It may
@@ -166,7 +166,7 @@ func (s *Season) UnmarshalText(b []byte) error {
 		*s = Season{}
 		return nil
 	}
-	return unmarshal(s, b, parseSeason, i18n.T("invalid season %q; write it like 04-16..10-15"))
+	return unmarshal(s, b, parseSeason, "invalid season %q; write it like 04-16..10-15")
 }
 
 const minutesPerDay = 24 * 60
@@ -191,7 +191,7 @@ func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 // UnmarshalText parses the span like ParseSpan.
 func (s *Span) UnmarshalText(b []byte) error {
-	return unmarshal(s, b, ParseSpan, i18n.T("invalid session %q; write it like 08:00-12:00"))
+	return unmarshal(s, b, ParseSpan, "invalid session %q; write it like 08:00-12:00")
 }
 
 // minus returns the parts of s that the sorted spans do not cover.
@@ -287,7 +287,7 @@ func (w Weekdays) MarshalText() ([]byte, error) { return []byte(w.String()), nil
 
 // UnmarshalText parses the set like ParseWeekdays.
 func (w *Weekdays) UnmarshalText(b []byte) error {
-	return unmarshal(w, b, ParseWeekdays, i18n.T("invalid weekdays %q; write them like mon-fri or «tue, thu»"))
+	return unmarshal(w, b, ParseWeekdays, "invalid weekdays %q; write them like mon-fri or «tue, thu»")
 }
 
 // checkData returns an *InputError if the data does not describe a valid calendar.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Date is a day of the proleptic Gregorian calendar, counted from 1970-01-01 as 0. It has no
@@ -74,7 +72,7 @@ func (d Date) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
 // UnmarshalText parses the date like ParseDate.
 func (d *Date) UnmarshalText(b []byte) error {
-	return unmarshal(d, b, ParseDate, i18n.T("invalid date %q; write it like 2026-11-24"))
+	return unmarshal(d, b, ParseDate, "invalid date %q; write it like 2026-11-24")
 }
 
 // civil converts days since 1970-01-01 to year, month and day, for any value that a

@@ -26,6 +26,8 @@ type Limit struct {
 const CutOffMidnight = -1
 
 // unitSpellings lists the units in which a limit may be written.
+//
+//i18n:keep vocabulary
 var unitSpellings = []struct {
 	one, many, vi string
 	unit          Unit
@@ -51,6 +53,7 @@ var unitSpellings = []struct {
 func ParseLimit(s string) (Limit, error) {
 	body, cut, hasCut := strings.Cut(cutOffWords.Replace(s), " cut-off ")
 	l := Limit{N: 1, Unit: SameDay}
+	//i18n:keep vocabulary
 	if body != "same day" && !strings.EqualFold(body, "trong ngày") {
 		digits, word, _ := strings.Cut(body, " ")
 		var ok bool
@@ -67,6 +70,7 @@ func ParseLimit(s string) (Limit, error) {
 	return l, l.Check()
 }
 
+//i18n:keep vocabulary
 var cutOffWords = strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ")
 
 func parseAmount(digits, word string) (Limit, bool) {
@@ -171,50 +175,35 @@ func (l Limit) String() string {
 
 // Text formats the limit for people, in hours or years if the number is whole.
 func (l Limit) Text() i18n.Text {
-	n := l.N
-	vi := ""
-	en := ""
-	switch l.Unit {
-	case SameDay:
-		vi, en = "trong ngày", "same day"
-	case WorkingDay:
-		vi, en = "ngày làm việc", "working day"
-	case WorkingMinute:
-		vi, en = "phút làm việc", "working minute"
-		if n%60 == 0 {
-			n = n / 60
-			vi = "giờ làm việc"
-			en = "working hour"
-		}
-	case Day:
-		vi, en = "ngày", "day"
-	case Month:
-		vi, en = "tháng", "month"
-		if n%12 == 0 {
-			n = n / 12
-			vi = "năm"
-			en = "year"
-		}
-	case Minute:
-		vi, en = "phút", "minute"
-		if n%60 == 0 {
-			n = n / 60
-			vi = "giờ"
-			en = "hour"
-		}
-	}
-	if l.Unit != SameDay {
-		if n != 1 {
-			en += "s"
-		}
-		vi = fmt.Sprintf("%d %s", n, vi)
-		en = fmt.Sprintf("%d %s", n, en)
-	}
 	if l.CutOff != 0 {
-		vi = vi + ", giờ chốt " + l.cutOffText()
-		en = en + ", cut-off " + l.cutOffText()
+		return i18n.T("%s, cut-off %s", l.lengthText(), l.cutOffText())
 	}
-	return i18n.Text{VI: vi, EN: en}
+	return l.lengthText()
+}
+
+// lengthText is Text without the cut-off.
+func (l Limit) lengthText() i18n.Text {
+	switch {
+	case l.Unit == SameDay:
+		return i18n.T("time_limit::same day")
+	case l.Unit == WorkingDay:
+		return i18n.T("time_limit::%d working {day|days}", l.N)
+	case l.Unit == WorkingMinute && l.N%60 == 0:
+		return i18n.T("time_limit::%d working {hour|hours}", l.N/60)
+	case l.Unit == WorkingMinute:
+		return i18n.T("time_limit::%d working {minute|minutes}", l.N)
+	case l.Unit == Day:
+		return i18n.T("time_limit::%d {day|days}", l.N)
+	case l.Unit == Month && l.N%12 == 0:
+		return i18n.T("time_limit::%d {year|years}", l.N/12)
+	case l.Unit == Month:
+		return i18n.T("time_limit::%d {month|months}", l.N)
+	case l.Unit == Minute && l.N%60 == 0:
+		return i18n.T("time_limit::%d {hour|hours}", l.N/60)
+	case l.Unit == Minute:
+		return i18n.T("time_limit::%d {minute|minutes}", l.N)
+	}
+	return i18n.T("%d", l.N)
 }
 
 func (l Limit) cutOffText() string { return clockText(max(l.CutOff, 0)) }

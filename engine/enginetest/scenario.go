@@ -327,6 +327,7 @@ func districtFile(defs []*procedure.Definition) []byte {
 			}
 		}
 		list := strings.Join(held, ", ")
+		//i18n:keep sample
 		fmt.Fprintf(&units, "  %s: {title: Đơn vị %s | Unit %s, level: commune, head: %s, officers: {%s: [%s], %s-2: [%s]}}\n",
 			u, u, u, u, u, list, u, list)
 		fmt.Fprintf(&bindings, "  %s: [%s]\n", r, u)

@@ -101,6 +101,7 @@ func compareList(list *tenant.List, stored []externallist.List) (effect view.Lis
 	case len(list.Cases) == 0:
 		warn("The list has no cases.")
 	case !slices.ContainsFunc(list.Cases, func(row externallist.Case) bool { return !row.Due.IsZero() }):
+		//i18n:keep vocabulary
 		warn("The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")
 	}
 	return effect, warnings

@@ -206,6 +206,8 @@ func (c Condition) IsWaiting() bool { return c == AwaitingDocuments || c == Awai
 
 // statusWords lists the statuses of official systems, in lower case and without a
 // leading "hồ sơ". Any other status means InProgress.
+//
+//i18n:keep vocabulary
 var statusWords = [...][]string{
 	AwaitingDocuments: {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
 	AwaitingPayment:   {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},

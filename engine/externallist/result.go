@@ -24,6 +24,8 @@ type Result struct {
 }
 
 // unansweredWords are the statuses of statusWords with which a case ends without a decision.
+//
+//i18n:keep vocabulary
 var unansweredWords = []string{"dừng xử lý", "công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối tiếp nhận"}
 
 // ResultOf returns the result of the case with these snapshots, or false if the last one does not say that it has ended.
@@ -70,5 +72,6 @@ func ResultOf(seen []Snapshot) (r Result, hasEnded bool) {
 
 // statusWord returns a status in the form of statusWords.
 func statusWord(status string) string {
+	//i18n:keep vocabulary
 	return strings.TrimPrefix(strings.ToLower(status), "hồ sơ ")
 }

@@ -121,10 +121,10 @@ func (r ageingReading) Values(s *Sum) []Value {
 		if i > 0 {
 			from = r.Days[i-1] + 1
 		}
-		title := i18n.Text{VI: fmt.Sprintf("từ %d ngày làm việc", from), EN: fmt.Sprintf("%d working days or more", from)}
+		title := i18n.T("%d working days or more", from)
 		if i < len(r.Days) {
 			to = fmt.Sprint(r.Days[i])
-			title = i18n.Text{VI: fmt.Sprintf("%d đến %s ngày làm việc", from, to), EN: fmt.Sprintf("%d to %s working days", from, to)}
+			title = i18n.T("%d to %s working days", from, to)
 		}
 		values[i] = countValue(strings.TrimSuffix(fmt.Sprintf("%d-%s", from, to), "-"), title, n)
 	}
@@ -198,7 +198,7 @@ func (r progressReading) Values(s *Sum) []Value {
 	points.Name = "progress"
 	points.Unit = UnitPoints
 	points.Part = v.Part * int64(r.Points)
-	points.Title = i18n.Text{VI: fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), EN: fmt.Sprintf("estimated points, out of %d", r.Points)}
+	points.Title = i18n.T("estimated points, out of %d", r.Points)
 	return []Value{points, v}
 }
 

@@ -76,6 +76,22 @@ func TestInstallChangesOnlyWhatIsShown(t *testing.T) {
 	expect(t, files(5).In("pl"), "Sign in: 5 plików")
 }
 
+const frenchSunday = "msgid \"\"\nmsgstr \"Language: fr\\n\"\nmsgid \"Sunday\"\nmsgstr \"dimanche\"\n"
+
+func TestComposeAppliesCataloguesOnlyToWhatIsShown(t *testing.T) {
+	install(t, frenchSunday, vietnameseHeader+"msgid \"Sunday\"\nmsgstr \"chúa nhật\"\n")
+	text := Compose(func(in func(Text) string) string { return strings.ToUpper(in(T("Sunday"))) })
+	expect(t, text.String(), "CHỦ NHẬT | SUNDAY")
+	expect(t, text.In(VI), "CHÚA NHẬT")
+	expect(t, text.In("fr"), "DIMANCHE")
+}
+
+func TestAFurtherLanguageReadsTheNumbersThatItShows(t *testing.T) {
+	install(t, frenchSunday)
+	got, _ := ParseNumber(Number("1250").In("fr"), "fr")
+	expect(t, got, "1250")
+}
+
 func TestATextOutlivesItsCatalogues(t *testing.T) {
 	install(t, signIn)
 	text := T("%s!", T("Sign in"))

@@ -16,6 +16,8 @@ var foreignLetters = pairs(
 
 // latinTwins maps characters that old fonts and word processors put in place of Vietnamese
 // letters, hyphens and spaces.
+//
+//i18n:keep vocabulary
 var latinTwins = pairs("\u00d0Đ \u00f0đ \u0189Đ \u0256đ \u01cdĂ \u01ceă \u0131i \u0251a \u0261g \u2010- \u2011- \u2012- \u2212-")
 
 func pairs(list string) map[rune]rune {

@@ -19,7 +19,7 @@ var numberForms = map[Lang]*regexp.Regexp{
 func ParseNumber(s string, l Lang) (string, bool) {
 	s = strings.TrimSpace(Plain(s))
 	own, other := VI, EN
-	if l == EN {
+	if l.Known() != VI { // a further language shows numbers as English does
 		own, other = EN, VI
 	}
 	parts := numberForms[own].FindStringSubmatch(s)

@@ -128,9 +128,9 @@ func usesInGo(name string, file *ast.File, fset *token.FileSet, info *types.Info
 		if typed.Value == nil || !isMsg(typed.Type) {
 			return true
 		}
-		args := argsOf[expr]
-		if args == 0 {
-			args = unknownArgs // some formats are still fetched first and filled later
+		args, isCalled := argsOf[expr]
+		if !isCalled {
+			args = unknownArgs
 		}
 		msg := Msg(constant.StringVal(typed.Value))
 		uses = append(uses, use{msg: msg, file: name, line: fset.Position(expr.Pos()).Line, args: args})
@@ -159,7 +159,7 @@ func isMsg(t types.Type) bool {
 	return ok && named.Obj().Name() == "Msg" && named.Obj().Pkg().Name() == "i18n"
 }
 
-// usesInTemplate finds the calls of say in a template file.
+// usesInTemplate finds the calls of say and sayVI in a template file.
 func usesInTemplate(t *testing.T, name, source string) []use {
 	t.Helper()
 	top := parse.New(name)
@@ -170,7 +170,8 @@ func usesInTemplate(t *testing.T, name, source string) []use {
 
 	var uses []use
 	visit := func(command *parse.CommandNode, isPiped bool) {
-		if command.Args[0].String() != "say" {
+		function := command.Args[0].String()
+		if function != "say" && function != "sayVI" {
 			return
 		}
 		line := 1 + strings.Count(source[:command.Pos], "\n")

@@ -58,9 +58,9 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 				WithHint("choose among reminder, returned, due, digest and late")
 		}
 	}
-	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
+	if s.Language != "" && !slices.Contains(i18n.Languages(), s.Language) {
 		return doc, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
-			WithHint("choose vi or en")
+			WithHint("choose one of %v", i18n.Languages())
 	}
 	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")

@@ -70,6 +70,8 @@ func Abbreviates(short, long string) bool {
 }
 
 // wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a word.
+//
+//i18n:keep vocabulary
 func wordsOfTitle(title string) (words []string) {
 	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
 		switch folded := i18n.Fold(word); {

@@ -289,8 +289,10 @@ func (w *pathSearch) lengthText() string {
 	case w.longest%one != 0 && (unit == calendar.WorkingDay || unit == calendar.Day):
 		hundredths := (w.longest*100 + one - 1) / one
 		n := i18n.Number(strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100), "0"), "."))
-		days := calendar.Limit{N: 2, Unit: unit}.Text()
-		t = i18n.Text{VI: n.VI + days.VI[1:], EN: n.EN + days.EN[1:]}
+		t = i18n.T("%s days", n)
+		if unit == calendar.WorkingDay {
+			t = i18n.T("%s working days", n)
+		}
 	}
 	return t.String()
 }

@@ -22,8 +22,9 @@ type DependencyCycle struct {
 
 // Text describes the cycle and its remedy, using titles rather than names.
 func (c DependencyCycle) Text() i18n.Text {
-	message := func(path string) i18n.Text { return Fault{Code: "C42", Args: []string{path}}.Text() }
-	return i18n.Text{VI: message(c.TitledPath.VI).VI, EN: message(c.TitledPath.EN).EN}
+	return i18n.Compose(func(in func(i18n.Text) string) string {
+		return in(Fault{Code: "C42", Args: []string{in(c.TitledPath)}}.Text())
+	})
 }
 
 // DependencyCycles returns the documents of m that are unobtainable because of a cycle. There
@@ -248,10 +249,10 @@ func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 		slices.Reverse(parts)
 		return strings.Join(parts, " → ")
 	}
-	in := func(l i18n.Lang) string {
-		return format(func(_ string, title i18n.Text) string { return title.In(l) })
-	}
-	return format(func(name string, _ i18n.Text) string { return name }), i18n.Text{VI: in(i18n.VI), EN: in(i18n.EN)}
+	titles = i18n.Compose(func(in func(i18n.Text) string) string {
+		return format(func(_ string, title i18n.Text) string { return in(title) })
+	})
+	return format(func(name string, _ i18n.Text) string { return name }), titles
 }
 
 // checkDependencies warns about dependency cycles (C42), and about suppliers that are not in

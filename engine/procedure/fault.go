@@ -3,6 +3,7 @@ package procedure
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -166,18 +167,23 @@ func (f Fault) Text() i18n.Text {
 	if f.Code == "C35" && len(f.Args) == 1 {
 		t = tooManyPaths
 	}
-	var vi, en []string
-	for i, arg := range f.Args {
-		mark := "{" + string(rune('0'+i)) + "}"
-		a := i18n.Verbatim(arg)
-		if t, both := i18n.Parse(arg); both && bilingualArgs[f.Code][i] {
-			a = t
-		}
-		vi, en = append(vi, mark, a.VI), append(en, mark, a.EN)
-	}
-	t = i18n.Text{VI: strings.NewReplacer(vi...).Replace(t.VI), EN: strings.NewReplacer(en...).Replace(t.EN)}
+	t = f.fill(t)
 	if !f.Hint.IsZero() {
 		t = i18n.T("%s (%s)", t, f.Hint)
 	}
 	return t
+}
+
+// fill replaces {0}, {1}, … in a message with the fault's arguments.
+func (f Fault) fill(message i18n.Text) i18n.Text {
+	return i18n.Compose(func(in func(i18n.Text) string) string {
+		var replacements []string
+		for i, arg := range f.Args {
+			if t, ok := i18n.Parse(arg); ok && bilingualArgs[f.Code][i] {
+				arg = in(t)
+			}
+			replacements = append(replacements, "{"+strconv.Itoa(i)+"}", arg)
+		}
+		return strings.NewReplacer(replacements...).Replace(in(message))
+	})
 }

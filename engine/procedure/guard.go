@@ -189,18 +189,17 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	}
 }
 
-// celTranslations translates the beginnings of CEL's most common error messages into
-// Vietnamese. The first match applies.
-var celTranslations = []struct{ en, vi string }{
-	{"undefined field ", "không có tên "},
-	{"undeclared reference to ", "không có "},
-	{"found no matching overload for ", "không dùng được với kiểu dữ liệu này: "},
-	{"Syntax error: the guard ends too soon", "sai cú pháp: điều kiện viết dở"},
-	{"Syntax error: mismatched input ", "sai cú pháp, không hiểu "},
-	{"Syntax error: extraneous input ", "sai cú pháp, thừa "},
-	{"Syntax error: token recognition error at: ", "sai cú pháp, không đọc được "},
-	{"Syntax error: ", "sai cú pháp: "},
-	{"expression of type ", "kiểu không phù hợp: "},
+// celErrors are CEL's most common error messages, each with %s for the rest of its text. The first match applies.
+var celErrors = []i18n.Msg{
+	"undefined field %s",
+	"undeclared reference to %s",
+	"found no matching overload for %s",
+	"Syntax error: the guard ends too soon%s",
+	"Syntax error: mismatched input %s",
+	"Syntax error: extraneous input %s",
+	"Syntax error: token recognition error at: %s",
+	"Syntax error: %s",
+	"expression of type %s",
 }
 
 // describeCELError formats an error of CEL, with its column, as "Vietnamese | English".
@@ -210,14 +209,14 @@ func describeCELError(e *common.Error) string {
 	en, _, _ = strings.Cut(en, " expecting ") // drop the list of the parser's tokens
 	en = strings.ReplaceAll(en, "mismatched input '<EOF>'", "the guard ends too soon")
 	en = strings.ReplaceAll(strings.TrimSuffix(en, " (in container '')"), " | ", " ¦ ")
-	vi := en
-	for _, w := range celTranslations {
-		if rest, found := strings.CutPrefix(en, w.en); found {
-			vi = w.vi + rest
+	problem := i18n.Verbatim(en)
+	for _, msg := range celErrors {
+		if rest, found := strings.CutPrefix(en, strings.TrimSuffix(string(msg), "%s")); found {
+			problem = i18n.T(msg, rest)
 			break
 		}
 	}
-	return "cột " + column + ": " + vi + " | column " + column + ": " + en
+	return i18n.T("column %s: %s", column, problem).String()
 }
 
 func isIdent(e ast.Expr, name string) bool { return e.Kind() == ast.IdentKind && e.AsIdent() == name }

@@ -24,18 +24,18 @@ func (g *Guard) Text() i18n.Text {
 
 // factFormats holds the affirmative and the negative phrase for each kind of fact. %s is the
 // title of the name after the dot.
-var factFormats = map[string][2]i18n.Text{
-	"data":   {i18n.T("%s"), i18n.T("not “%s”")},
-	"has":    {i18n.T("“%s” is given"), i18n.T("“%s” is not given")},
-	"clocks": {i18n.T("“%s” has run out"), i18n.T("“%s” has not run out")},
-	"visits": {i18n.T("the case has been in “%s”"), i18n.T("the case has never been in “%s”")},
-	"count":  {i18n.T("“%s” has happened"), i18n.T("“%s” has not happened")},
+var factFormats = map[string][2]i18n.Msg{
+	"data":   {"%s", "not “%s”"},
+	"has":    {"“%s” is given", "“%s” is not given"},
+	"clocks": {"“%s” has run out", "“%s” has not run out"},
+	"visits": {"the case has been in “%s”", "the case has never been in “%s”"},
+	"count":  {"“%s” has happened", "“%s” has not happened"},
 }
 
-var comparisonFormats = map[string]i18n.Text{
-	operators.Equals: i18n.T("%s is %s"), operators.NotEquals: i18n.T("%s is not %s"),
-	operators.Less: i18n.T("%s is under %s"), operators.LessEquals: i18n.T("%s is at most %s"),
-	operators.Greater: i18n.T("%s is over %s"), operators.GreaterEquals: i18n.T("%s is at least %s"),
+var comparisonFormats = map[string]i18n.Msg{
+	operators.Equals: "%s is %s", operators.NotEquals: "%s is not %s",
+	operators.Less: "%s is under %s", operators.LessEquals: "%s is at most %s",
+	operators.Greater: "%s is over %s", operators.GreaterEquals: "%s is at least %s",
 }
 
 // outcomeTexts describes how a child case ended.
@@ -88,11 +88,11 @@ func (d *describer) fail() i18n.Text {
 
 // lowerFirst adapts a title for use inside a sentence.
 func lowerFirst(t i18n.Text) i18n.Text {
-	lower := func(s string) string {
+	return i18n.Compose(func(in func(i18n.Text) string) string {
+		s := in(t)
 		r, n := utf8.DecodeRuneInString(s)
 		return string(unicode.ToLower(r)) + s[n:]
-	}
-	return i18n.Text{VI: lower(t.VI), EN: lower(t.EN)}
+	})
 }
 
 // clause describes a boolean expression.
@@ -179,11 +179,11 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	case !known || !ok:
 		return d.fail()
 	case !affirm:
-		return i18n.Pairf(formats[1].VI, formats[1].EN, title)
+		return i18n.T(formats[1], title)
 	case kind == "data":
 		return lowerFirst(title)
 	}
-	return i18n.Pairf(formats[0].VI, formats[0].EN, title)
+	return i18n.T(formats[0], title)
 }
 
 // quantifier describes all() or exists() over the outcomes of the children.
@@ -219,7 +219,7 @@ func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
 	if affirm, ok := asOccurrence(a, op, b); ok {
 		return d.happened(a, affirm)
 	}
-	return i18n.Pairf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, b), d.operand(b, a))
+	return i18n.T(comparisonFormats[op], d.operand(a, b), d.operand(b, a))
 }
 
 // asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".

@@ -72,6 +72,8 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 
 // deriveOpinion fills in the template. The dates of the parent's rules are left out, because a case that has
 // outlived them must still be able to ask.
+//
+//i18n:keep stored
 func (d *Definition) deriveOpinion(o *ChildDef) *Definition {
 	role := Named{o.At, i18n.Verbatim(o.At)}
 	if declared := findNamed(d.Roles, o.At); declared != nil {
@@ -111,6 +113,7 @@ func (d *Definition) deriveOpinion(o *ChildDef) *Definition {
 	return opinion
 }
 
+//i18n:keep stored
 func opinionStates(o *ChildDef, within AllowanceDef) []StateDef {
 	written := Need{Name: opinionDocument, Optional: true}
 	asked := StateDef{

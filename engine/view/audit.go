@@ -299,9 +299,7 @@ func (v Audit) Claim() i18n.Text {
 }
 
 func (c *SealCover) claim() i18n.Text {
-	layout := i18n.T("15:04 on 2 January 2006")
-	since := c.Zone.Local(c.Since)
-	date := i18n.Text{VI: since.Format(layout.VI), EN: since.Format(layout.EN)}
+	date := formatTime(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	parts := []i18n.Text{i18n.T("Unchanged since %s, according to %s", date, i18n.T("%d {seal|seals}", c.Count))}
 	if c.Gone > 0 {
 		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {sealed entry|sealed entries}", c.Gone)))

@@ -125,6 +125,7 @@ func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
 // GIÓ" becomes "Xã Đồng Gió".
 func (m DailyReport) PlaceName() string {
 	place := m.Place
+	//i18n:keep vocabulary
 	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
 		runes, n := []rune(place), utf8.RuneCountInString(prefix)
 		if len(runes) > n && strings.EqualFold(string(runes[:n]), prefix) {

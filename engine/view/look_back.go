@@ -61,9 +61,8 @@ func (d *LookBack) Headline(lang i18n.Lang) string {
 		return p.Say("There is no case to count.")
 	}
 	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
-	noun := p.Say("%s", i18n.Text{VI: "hồ sơ", EN: "case" + textIf(d.Cases > 1, "s")})
-	s := p.Say("%s of %s %s would have been late, against %s in fact",
-		number(d.WouldBeLate), number(d.Cases), noun, number(d.WereLate))
+	cases := p.Say("%[2]s {case|cases}", d.Cases, number(d.Cases))
+	s := p.Say("%s of %s would have been late, against %s in fact", number(d.WouldBeLate), cases, number(d.WereLate))
 	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
 		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
 			s += p.Say("; most often at «%s»", worst.Title)

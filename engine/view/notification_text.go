@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -108,23 +107,22 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 		cases[item.Case.ID] = true
 		counts[item.Case.Standing(n.Calendar, n.Now).Urgency]++
 	}
-	format := ""
+	count := p.Cases(len(cases))
 	switch items[0].Topic {
 	case TopicReminder:
-		format = p.Say("a leader asks about %s")
+		return p.Say("a leader asks about %s", count)
 	case TopicReturned:
-		format = p.Say("%s sent back")
+		return p.Say("%s sent back", count)
 	case TopicDue:
-		format = p.Say("%s due soon")
+		return p.Say("%s due soon", count)
 	case TopicLate:
-		format = p.Say("%s to follow up in your units")
+		return p.Say("%s to follow up in your units", count)
 	default:
-		format = p.Say("%s to work on") +
+		return p.Say("%s to work on", count) +
 			textIf(counts[Overdue] > 0, p.Say(", %d overdue", counts[Overdue])) +
 			textIf(counts[StepLate] > 0, p.Say(", %d step late", counts[StepLate])) +
 			textIf(counts[DueToday] > 0, p.Say(", %d due today", counts[DueToday]))
 	}
-	return fmt.Sprintf(format, p.Cases(len(cases)))
 }
 
 func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {

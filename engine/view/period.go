@@ -54,9 +54,10 @@ func (p Period) Dates() (first, last calendar.Date, ok bool) {
 func (p Period) Title() i18n.Text {
 	switch year, month, quarter := p.parse(); {
 	case month > 0:
-		return i18n.Text{VI: fmt.Sprintf("tháng %d/%d", month, year), EN: fmt.Sprintf("%s %d", time.Month(month), year)}
+		return formatTime(time.Date(year, time.Month(month), 1, 0, 0, 0, 0, time.UTC), "date_layout::January 2006")
 	case quarter > 0:
-		return i18n.Text{VI: fmt.Sprintf("quý %s/%d", []string{"I", "II", "III", "IV"}[quarter-1], year), EN: fmt.Sprintf("Q%d %d", quarter, year)}
+		quarters := [...]i18n.Msg{"Q1 %d", "Q2 %d", "Q3 %d", "Q4 %d"}
+		return i18n.T(quarters[quarter-1], year)
 	}
 	return i18n.T("period::%s", string(p))
 }

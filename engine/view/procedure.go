@@ -191,6 +191,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	if match == nil || !m.Fee.HasVietnamese() || d.HasVietnamese() {
 		return m.Fee
 	}
+	//i18n:keep vocabulary
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
 

@@ -60,7 +60,7 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
 	was, is := outline(from, to, lang), outline(to, to, lang)
 	other := i18n.EN
-	if lang == i18n.EN {
+	if lang.Known() != i18n.VI {
 		other = i18n.VI
 	}
 	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)

@@ -156,6 +156,12 @@ func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
 	return i18n.T("%s %s %s", cal.Local(at).Format("15:04"), weekday, ShortDate(d))
 }
 
+// formatTime formats t with a layout of package time, which the catalogues translate.
+func formatTime(t time.Time, layout i18n.Msg) i18n.Text {
+	translated := i18n.T(layout)
+	return i18n.Compose(func(in func(i18n.Text) string) string { return t.Format(in(translated)) })
+}
+
 // ShortDate formats a date without its year: "07/01" or "7 Jan".
 func ShortDate(d calendar.Date) i18n.Text {
 	_, month, day := d.Civil()

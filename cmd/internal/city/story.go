@@ -90,8 +90,6 @@ type storyMove struct {
 
 // In the scripted case, a woman applies for a permit to build a house, which is due in seven working days. The
 // specialists are quick, but the signer sends the draft back three times, with one new wish each time.
-//
-//i18n:keep sample
 var (
 	storyOpening = storyMove{9, 8, 20, "", map[string]string{"owner_name": "Trần Thị Mai", "floors": "7"}}
 	storyOpinion = storyMove{7, 9, 10, "agree", nil} // of the fire police

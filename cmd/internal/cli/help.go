@@ -49,7 +49,7 @@ func (a *App) usage(c *cobra.Command) string {
 	p := render.NewPrinter(a.Lang)
 	p.Line("%s", p.Say("Usage:"))
 	if c.Runnable() {
-		line := translatePlaceholders(c.UseLine(), a.Lang)
+		line := translatePlaceholders(c.UseLine()).In(a.Lang)
 		if c.HasAvailableFlags() {
 			line = strings.TrimSuffix(line, "[flags]") + p.Say("[flags]")
 		}
@@ -104,7 +104,7 @@ func printFlags(p *render.Printer, set *pflag.FlagSet) {
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", --" + f.Name
 		}
-		name += " " + translatePlaceholders(Placeholder(f), p.Lang)
+		name += " " + translatePlaceholders(Placeholder(f)).In(p.Lang)
 		rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(f, p.Lang)})
 	})
 	p.Table("  ", 2, rows...)
@@ -121,46 +121,98 @@ func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
 	return i18n.T("%s (default: %s)", f.Usage, f.DefValue).In(lang)
 }
 
-// placeholders translates the names of arguments and of the values of flags into Vietnamese.
-var placeholders = map[string]string{
-	"ADDRESS": "ĐỊA-CHỈ", "BASE": "MỐC", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "CODE": "MÃ", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
-	"DATABASE": "CƠ-SỞ-DỮ-LIỆU", "DATE": "NGÀY", "DIGEST": "MÃ-BĂM", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ",
-	"DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG", "FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC",
-	"FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY", "ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI",
-	"LEVEL": "CẤP", "MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN", "NEW": "MỚI", "NUMBER": "SỐ",
-	"OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "OLD": "CŨ", "ORDER": "THỨ-TỰ",
-	"OTHER": "KHÁC", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PERIOD": "KỲ", "PROCEDURE": "THỦ-TỤC", "ROLE": "VAI-TRÒ", "RULE": "CÁCH-TÍNH",
-	"SECRET": "KHÓA-BÍ-MẬT", "STATE": "TRẠNG-THÁI", "TASK": "TÁC-VỤ", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM", "TO": "ĐẾN", "UNIT": "ĐƠN-VỊ",
-	"URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ", "VERSION": "PHIÊN-BẢN", "YEAR": "NĂM", "ZONE": "VÙNG-GIỜ",
+// placeholders translates the names of arguments and of the values of flags.
+var placeholders = map[string]i18n.Msg{
+	"ADDRESS":   "placeholder::ADDRESS",
+	"BASE":      "placeholder::BASE",
+	"CASE":      "placeholder::CASE",
+	"CLOCK":     "placeholder::CLOCK",
+	"CODE":      "placeholder::CODE",
+	"COLUMN":    "placeholder::COLUMN",
+	"COMMAND":   "placeholder::COMMAND",
+	"CURSOR":    "placeholder::CURSOR",
+	"DATABASE":  "placeholder::DATABASE",
+	"DATE":      "placeholder::DATE",
+	"DIGEST":    "placeholder::DIGEST",
+	"DISTRICT":  "placeholder::DISTRICT",
+	"DOCUMENT":  "placeholder::DOCUMENT",
+	"DURATION":  "placeholder::DURATION",
+	"EVENT":     "placeholder::EVENT",
+	"FIELD":     "placeholder::FIELD",
+	"FILE":      "placeholder::FILE",
+	"FINDING":   "placeholder::FINDING",
+	"FOLDER":    "placeholder::FOLDER",
+	"FORMAT":    "placeholder::FORMAT",
+	"FROM":      "placeholder::FROM",
+	"HEADING":   "placeholder::HEADING",
+	"HOST":      "placeholder::HOST",
+	"ID":        "placeholder::ID",
+	"INDICATOR": "placeholder::INDICATOR",
+	"KEY":       "placeholder::KEY",
+	"KIND":      "placeholder::KIND",
+	"LEVEL":     "placeholder::LEVEL",
+	"MEANING":   "placeholder::MEANING",
+	"MONTH":     "placeholder::MONTH",
+	"NAME":      "placeholder::NAME",
+	"NEW":       "placeholder::NEW",
+	"NUMBER":    "placeholder::NUMBER",
+	"OFFICER":   "placeholder::OFFICER",
+	"OFFSET":    "placeholder::OFFSET",
+	"OLD":       "placeholder::OLD",
+	"ORDER":     "placeholder::ORDER",
+	"OTHER":     "placeholder::OTHER",
+	"OUTCOME":   "placeholder::OUTCOME",
+	"PORT":      "placeholder::PORT",
+	"PERIOD":    "placeholder::PERIOD",
+	"PROCEDURE": "placeholder::PROCEDURE",
+	"ROLE":      "placeholder::ROLE",
+	"RULE":      "placeholder::RULE",
+	"SECRET":    "placeholder::SECRET",
+	"STATE":     "placeholder::STATE",
+	"TASK":      "placeholder::TASK",
+	"TEXT":      "placeholder::TEXT",
+	"TIME":      "placeholder::TIME",
+	"TO":        "placeholder::TO",
+	"UNIT":      "placeholder::UNIT",
+	"URL":       "placeholder::URL",
+	"VALUE":     "placeholder::VALUE",
+	"VERSION":   "placeholder::VERSION",
+	"YEAR":      "placeholder::YEAR",
+	"ZONE":      "placeholder::ZONE",
 }
 
 var upperCaseWord = regexp.MustCompile(`[A-Z]+`)
 
-func translatePlaceholders(usage string, lang i18n.Lang) string {
-	return upperCaseWord.ReplaceAllStringFunc(usage, func(word string) string {
-		return i18n.Text{VI: cmp.Or(placeholders[word], word), EN: word}.In(lang)
+func translatePlaceholders(usage string) i18n.Text {
+	return i18n.Compose(func(in func(i18n.Text) string) string {
+		return upperCaseWord.ReplaceAllStringFunc(usage, func(word string) string {
+			if msg, ok := placeholders[word]; ok {
+				return in(i18n.T(msg))
+			}
+			return word
+		})
 	})
 }
 
-// cobraErrors translates the error messages of cobra and pflag into Vietnamese.
+// cobraErrors has a message for each error of cobra and pflag. $1, $2 and $3 stand for the groups of the pattern.
 var cobraErrors = []struct {
-	en *regexp.Regexp
-	vi string
+	pattern *regexp.Regexp
+	msg     i18n.Msg
 }{
-	{regexp.MustCompile(`^unknown command (".*?") for "(.*?)"`), "«$2» không có lệnh $1"},
-	{regexp.MustCompile(`^unknown flag: (.*)`), "không có tùy chọn $1"},
-	{regexp.MustCompile(`^unknown shorthand flag: '(.*)' in .*`), "không có tùy chọn -$1"},
-	{regexp.MustCompile(`^flag needs an argument: (?:'.*' in )?(.*)`), "tùy chọn $1 thiếu giá trị"},
-	{regexp.MustCompile(`(?s)^invalid argument (".*") for "(.*)" flag: .*`), "giá trị $1 của $2 không đọc được"},
-	{regexp.MustCompile(`^bad flag syntax: (.*)`), "tùy chọn viết sai: $1"},
-	{regexp.MustCompile(`^accepts (\d+) arg\(s\), received (\d+)`), "cần $1 đối số, nhận được $2"},
-	{regexp.MustCompile(`^requires at least (\d+) arg\(s\), only received (\d+)`), "cần ít nhất $1 đối số, chỉ nhận được $2"},
-	{regexp.MustCompile(`^accepts at most (\d+) arg\(s\), received (\d+)`), "cần nhiều nhất $1 đối số, nhận được $2"},
-	{regexp.MustCompile(`^accepts between (\d+) and (\d+) arg\(s\), received (\d+)`), "cần từ $1 đến $2 đối số, nhận được $3"},
-	{regexp.MustCompile(`^required flag\(s\) (.*) not set`), "thiếu tùy chọn $1"},
-	{regexp.MustCompile(`^if any flags in the group \[.*\] are set none of the others can be; \[(.*)\] were all set`), "các tùy chọn này không đi cùng nhau: $1"},
-	{regexp.MustCompile(`^if any flags in the group \[(.*)\] are set they must all be set; missing \[(.*)\]`), "các tùy chọn $1 phải đi cùng nhau; thiếu $2"},
-	{regexp.MustCompile(`^at least one of the flags in the group \[(.*)\] is required`), "cần ít nhất một trong các tùy chọn $1"},
+	{regexp.MustCompile(`^unknown command (".*?") for "(.*?)"`), "unknown command $1 for \"$2\""},
+	{regexp.MustCompile(`^unknown flag: (.*)`), "unknown flag: $1"},
+	{regexp.MustCompile(`^unknown shorthand flag: '(.*)' in .*`), "unknown flag: -$1"},
+	{regexp.MustCompile(`^flag needs an argument: (?:'.*' in )?(.*)`), "flag needs an argument: $1"},
+	{regexp.MustCompile(`(?s)^invalid argument (".*") for "(.*)" flag: .*`), "invalid argument $1 for \"$2\" flag"},
+	{regexp.MustCompile(`^bad flag syntax: (.*)`), "bad flag syntax: $1"},
+	{regexp.MustCompile(`^accepts (\d+) arg\(s\), received (\d+)`), "accepts $1 arg(s), received $2"},
+	{regexp.MustCompile(`^requires at least (\d+) arg\(s\), only received (\d+)`), "requires at least $1 arg(s), only received $2"},
+	{regexp.MustCompile(`^accepts at most (\d+) arg\(s\), received (\d+)`), "accepts at most $1 arg(s), received $2"},
+	{regexp.MustCompile(`^accepts between (\d+) and (\d+) arg\(s\), received (\d+)`), "accepts between $1 and $2 arg(s), received $3"},
+	{regexp.MustCompile(`^required flag\(s\) (.*) not set`), "required flag(s) $1 not set"},
+	{regexp.MustCompile(`^if any flags in the group \[.*\] are set none of the others can be; \[(.*)\] were all set`), "these flags cannot be used together: $1"},
+	{regexp.MustCompile(`^if any flags in the group \[(.*)\] are set they must all be set; missing \[(.*)\]`), "the flags $1 must be used together; missing $2"},
+	{regexp.MustCompile(`^at least one of the flags in the group \[(.*)\] is required`), "at least one of the flags $1 is required"},
 }
 
 // goDetail matches the detail that strconv and time append to an error, which means nothing to a user.
@@ -169,15 +221,21 @@ var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 // argumentCount matches the most arguments that a command accepts, and how many it got.
 var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$`)
 
-// translateUsageError returns an error of cobra or pflag in both languages.
+// translateUsageError returns an error of cobra or pflag in every language. Without a translation it keeps
+// the library's own words, which may give a reason that the message lacks.
 func translateUsageError(err error) i18n.Text {
-	vi := err.Error()
-	for _, c := range cobraErrors {
-		vi = c.en.ReplaceAllString(vi, c.vi)
-	}
+	problem := i18n.Compose(func(in func(i18n.Text) string) string {
+		for _, c := range cobraErrors {
+			translation := in(i18n.T(c.msg))
+			if translation != string(c.msg) && c.pattern.MatchString(err.Error()) {
+				return c.pattern.ReplaceAllString(err.Error(), translation)
+			}
+		}
+		return goDetail.ReplaceAllString(err.Error(), "")
+	})
 	hint := i18n.T("see --help")
 	if m := argumentCount.FindStringSubmatch(err.Error()); m != nil && m[2] > m[1] {
 		hint = i18n.T("put a value with spaces in quotes, or see --help")
 	}
-	return i18n.Text{VI: vi + "; " + hint.VI, EN: goDetail.ReplaceAllString(err.Error(), "") + "; " + hint.EN}
+	return i18n.T("%s; %s", problem, hint)
 }

@@ -36,7 +36,7 @@ func (p Program) checkCommand(root *cobra.Command, args []string) error {
 	for n := len(words); n >= depth+min(1, len(rest)); n-- {
 		if now, ok := p.Renamed[strings.Join(words[:n], " ")]; ok {
 			former := p.Name + " " + strings.Join(words[:n], " ")
-			return BadInput("«%s» is now «%s %v»; see %s --help", former, p.Name, i18n.Text{VI: translatePlaceholders(now, i18n.VI), EN: now}, c.CommandPath())
+			return BadInput("«%s» is now «%s %v»; see %s --help", former, p.Name, translatePlaceholders(now), c.CommandPath())
 		}
 	}
 	if len(rest) == 0 {

@@ -145,26 +145,23 @@ func hintFor(err error) i18n.Text {
 	isUnknown := e.Kind == engine.ErrNotFound
 	isName := e.Noun == engine.NounOfficer || e.Noun == engine.NounUnit // as a filter, an unknown one is ErrInvalid
 	for _, r := range []struct {
-		is     bool
-		vi, en string
+		is  bool
+		msg i18n.Msg
 	}{
-		{isUnknown && e.Noun == engine.NounCase, "xem motcua case list", "see motcua case list"},
-		{isUnknown && e.Noun == engine.NounDistrict, "xem motcua district show, hoặc nạp bằng motcua district load TỆP hay tên một địa phương mẫu",
-			"see motcua district show, or load one with motcua district load FILE or the name of a sample"},
-		{e.Noun == engine.NounDistrict, "nêu địa phương bằng --district", "name the district with --district"},
-		{isName, "xem motcua district show", "see motcua district show"},
-		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "xem motcua case show", "see motcua case show"},
-		{e.Noun == engine.NounTime, "chỉnh lại đồng hồ của máy; nếu đồng hồ đúng, chạy motcua recover clock NGÀY GIỜ",
-			"correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
-		{e.Noun == engine.NounCalendar, "xem motcua case show --json", "see motcua case show --json"},
-		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --attachments, và ổ đĩa hoặc bucket", "check --attachments, and the disk or the bucket"},
-		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "attach it with --doc DOCUMENT=FILE"},
-		{e.Noun == access.NounToken, "xem motcua token list", "see motcua token list"},
-		{errors.Is(err, store.ErrCorrupt), "chạy motcua audit replay", "run motcua audit replay"},
-		{errors.Is(err, store.ErrNotVirtual), "bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
-			"leave the time out, or create the database with migrate --virtual-clock"},
+		{isUnknown && e.Noun == engine.NounCase, "see motcua case list"},
+		{isUnknown && e.Noun == engine.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
+		{e.Noun == engine.NounDistrict, "name the district with --district"},
+		{isName, "see motcua district show"},
+		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "see motcua case show"},
+		{e.Noun == engine.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
+		{e.Noun == engine.NounCalendar, "see motcua case show --json"},
+		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
+		{e.Noun == engine.NounDocument, "attach it with --doc DOCUMENT=FILE"},
+		{e.Noun == access.NounToken, "see motcua token list"},
+		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay"},
+		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	} {
-		hint := i18n.Text{VI: r.vi, EN: r.en}
+		hint := i18n.T(r.msg)
 		switch {
 		case !r.is:
 		case (isUnknown || isName) && !e.Hint.IsZero():
@@ -220,28 +217,28 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 	state := sqlState(err)
 	for _, r := range []struct {
 		is         bool
-		vi, en     string
+		msg        i18n.Msg
 		isComplete bool
 	}{
-		{errors.Is(err, context.Canceled), "bị dừng", "interrupted", true},
-		{errors.Is(err, fs.ErrNotExist), "không có tệp hoặc thư mục này", "no such file or folder", true},
-		{errors.Is(err, syscall.EISDIR), "đó là thư mục", "it is a folder", true},
-		{errors.Is(err, syscall.ENOSPC), "ổ đĩa đã đầy", "the disk is full", true},
-		{errors.Is(err, fs.ErrPermission), "tài khoản này không có quyền", "permission denied", true},
-		{errors.Is(err, store.ErrReadOnly), "tài khoản này chỉ được đọc", "this account has read-only access", true},
-		{errors.Is(err, syscall.EROFS), "ổ đĩa chỉ cho đọc", "the disk is read-only", true},
-		{errors.Is(err, syscall.EADDRINUSE), "địa chỉ này đang có chương trình khác dùng", "the address is already in use", true},
-		{code == 13 || state == "53100", "ổ đĩa đã đầy", "the disk is full", true},
-		{code == 5 || code == 6, "một chương trình khác đang giữ cơ sở dữ liệu; thử lại sau", "the database is locked by another program; try again later", true},
-		{code == 14, "không có thư mục ấy, hoặc không có quyền ghi ở đó", "the folder does not exist or is not writable", false},
-		{strings.HasPrefix(state, "28"), "sai tên hoặc mật khẩu", "wrong user name or password", false},
-		{errors.As(err, &unknown), "không tìm thấy máy chủ mang tên ấy", "unknown host", false},
-		{errors.As(err, &unreached), "không kết nối được với máy chủ", "cannot connect to the server", false},
-		{errors.Is(err, context.DeadlineExceeded), "chờ quá lâu không có trả lời", "timed out", false},
-		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "dữ liệu hỏng, hoặc không phải cơ sở dữ liệu", "it is corrupt or not a database", false},
+		{errors.Is(err, context.Canceled), "cause::interrupted", true},
+		{errors.Is(err, fs.ErrNotExist), "no such file or folder", true},
+		{errors.Is(err, syscall.EISDIR), "it is a folder", true},
+		{errors.Is(err, syscall.ENOSPC), "the disk is full", true},
+		{errors.Is(err, fs.ErrPermission), "permission denied", true},
+		{errors.Is(err, store.ErrReadOnly), "this account has read-only access", true},
+		{errors.Is(err, syscall.EROFS), "the disk is read-only", true},
+		{errors.Is(err, syscall.EADDRINUSE), "the address is already in use", true},
+		{code == 13 || state == "53100", "the disk is full", true},
+		{code == 5 || code == 6, "the database is locked by another program; try again later", true},
+		{code == 14, "the folder does not exist or is not writable", false},
+		{strings.HasPrefix(state, "28"), "wrong user name or password", false},
+		{errors.As(err, &unknown), "unknown host", false},
+		{errors.As(err, &unreached), "cannot connect to the server", false},
+		{errors.Is(err, context.DeadlineExceeded), "timed out", false},
+		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "it is corrupt or not a database", false},
 	} {
 		if r.is {
-			return i18n.Text{VI: r.vi, EN: r.en}, r.isComplete
+			return i18n.T(r.msg), r.isComplete
 		}
 	}
 	return explanation, false

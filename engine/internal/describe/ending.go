@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -57,7 +58,10 @@ func (c *Case) signerTitle(e *history.Entry) string {
 	for u := org.Unit(e.Before.Holder.Unit); u != nil; u = org.Unit(u.Parent) {
 		chair = u.Head
 	}
-	return textIf(e.Actor != chair, "KT. ") + "CHỦ TỊCH"
+	if e.Actor != chair {
+		return i18n.T("prescribed::FOR THE CHAIR").In(i18n.VI)
+	}
+	return i18n.T("prescribed::CHAIR").In(i18n.VI)
 }
 
 // proposedReason returns the reason of the officer's move that has led to the step in which some entries end, directly or

@@ -132,7 +132,10 @@ func (c *Case) written(field, text string) string {
 	}
 	switch f.Type {
 	case procedure.Money:
-		return i18n.Number(text).In(c.Lang) + textIf(c.Calendar().Zone().IsVietnam(), " đồng")
+		if c.Calendar().Zone().IsVietnam() {
+			return c.say("%s VND", i18n.Number(text))
+		}
+		return i18n.Number(text).In(c.Lang)
 	case procedure.Decimal:
 		return i18n.Number(text).In(c.Lang)
 	case procedure.Integer:

@@ -336,32 +336,35 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	substitute := func(l *organisation.Leave) string {
 		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Say(" substitutes"))
 	}
-	what := r.Say("leave of ")
 	switch {
 	case old == nil:
-		return r.Say("%s", i18n.Text{VI: "thêm ", EN: ""}) + what + r.officer(now.Officer) + " " + when(now) +
-			r.Say("%s", i18n.Text{VI: "", EN: " added"}) + substitute(now) + r.Say("; before: none")
+		return r.Say("leave of %s %s added%s; before: none", r.officer(now.Officer), when(now), substitute(now))
 	case now == nil:
-		return r.Say("%s", i18n.Text{VI: "bỏ ", EN: ""}) + what + r.officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("%s", i18n.Text{VI: "", EN: ": removed"})
+		return r.Say("leave of %s %s%s: removed", r.officer(old.Officer), when(old), substitute(old))
 	}
-	return r.nowAndBefore(what+r.officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
+	return r.nowAndBefore(r.Say("leave of %s", r.officer(now.Officer)), when(old)+substitute(old), when(now)+substitute(now))
 }
 
 // dateRange formats an inclusive range of dates.
 func (r *changeDescriber) dateRange(from, to calendar.Date) string {
-	y, m, d := from.Civil()
-	y2, m2, d2 := to.Civil()
-	vi := fmt.Sprintf("%d/%d/%d", d2, m2, y2)
-	en := fmt.Sprintf("%d %s %d", d2, m2, y2)
+	first, last := startInUTC(from), startInUTC(to)
+	full := r.Say("date_layout::2 January 2006")
+	layout := "2" // of the first date, without what it shares with the last
 	switch {
 	case from == to:
-		return r.Say("%s", i18n.Text{VI: "ngày " + vi, EN: "on " + en})
-	case y != y2:
-		return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d/%d/%d đến ", d, m, y) + vi, EN: fmt.Sprintf("from %d %s %d to ", d, m, y) + en})
-	case m != m2:
-		return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d/%d đến ", d, m) + vi, EN: fmt.Sprintf("from %d %s to ", d, m) + en})
+		return r.Say("dates::on %s", last.Format(full))
+	case first.Year() != last.Year():
+		layout = full
+	case first.Month() != last.Month():
+		layout = r.Say("date_layout::2 January")
 	}
-	return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d đến ", d) + vi, EN: fmt.Sprintf("from %d to ", d) + en})
+	return r.Say("dates::from %s to %s", first.Format(layout), last.Format(full))
+}
+
+// startInUTC returns a date as a time, so that a layout can format it.
+func startInUTC(d calendar.Date) time.Time {
+	year, month, day := d.Civil()
+	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 }
 
 // unit describes each change to a unit.
@@ -382,7 +385,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		for _, o := range now.Officers {
 			parts = append(parts, r.officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
-		return r.Say("unit ") + title + r.Say("%s", i18n.Text{VI: "", EN: " added"}) +
+		return r.Say("unit %s added", title) +
 			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; before: none")
 	}
 	var parts []string
@@ -420,7 +423,7 @@ func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []str
 	for _, o := range now {
 		switch was := find(old, o.ID); {
 		case was == nil:
-			parts = append(parts, r.Say("%s", i18n.Text{VI: "thêm ", EN: ""})+r.officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("%s", i18n.Text{VI: "", EN: " added"}))
+			parts = append(parts, r.Say("%s (%s) added", r.officer(o.ID), r.titleList(&o.Roles, r.roles)))
 		case !slices.Equal(was.Roles, o.Roles):
 			parts = append(parts, r.nowAndBefore(r.Say("roles of ")+r.officer(o.ID),
 				r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))

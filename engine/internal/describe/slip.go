@@ -2,7 +2,6 @@ package describe
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -88,7 +87,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	case view.SlipRefusal:
 		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
 			s.Number = ""
-			s.Title = c.say("%s", i18n.Text{VI: "Thông báo từ chối giải quyết hồ sơ", EN: s.Title})
+			s.Title = c.say("signed::Notice of refusal")
 			s.HeadSigns = true
 			s.Office = ""
 			s.Signer = c.OfficerAt(signed.Actor, signed.At)
@@ -190,15 +189,21 @@ func (c *Case) RegisterRow() view.SlipCase {
 	return row
 }
 
-// forms holds the parts of each form that are the same in every circular.
-var forms = []view.SlipForm{
-	{Kind: view.SlipReceipt, Title: "Giấy tiếp nhận hồ sơ và hẹn trả kết quả"},
-	{Kind: view.SlipSupplement, Title: "Phiếu yêu cầu bổ sung, hoàn thiện hồ sơ"},
-	{Kind: view.SlipRefusal, Title: "Phiếu từ chối tiếp nhận giải quyết hồ sơ"},
-	{Kind: view.SlipApology, Title: "Văn bản xin lỗi và đề nghị gia hạn thời gian giải quyết", HeadSigns: true},
-	{Kind: view.SlipStop, Title: "Thông báo dừng giải quyết hồ sơ", HeadSigns: true},
-	{Kind: view.SlipControl, Title: "Phiếu kiểm soát quá trình giải quyết hồ sơ"},
-	{Kind: view.SlipRegister, Title: "Sổ theo dõi hồ sơ"},
+// prescribedForm holds the parts of a form that are the same in every circular.
+type prescribedForm struct {
+	kind      view.SlipKind
+	title     i18n.Msg
+	headSigns bool
+}
+
+var forms = []prescribedForm{
+	{kind: view.SlipReceipt, title: "prescribed::Receipt and appointment for the result"},
+	{kind: view.SlipSupplement, title: "prescribed::Request to supplement and complete the application"},
+	{kind: view.SlipRefusal, title: "prescribed::Refusal to receive the application"},
+	{kind: view.SlipApology, title: "prescribed::Apology and request for more time", headSigns: true},
+	{kind: view.SlipStop, title: "prescribed::Notice that processing has stopped", headSigns: true},
+	{kind: view.SlipControl, title: "prescribed::Control sheet of the case"},
+	{kind: view.SlipRegister, title: "prescribed::Register of cases"},
 }
 
 // plainTitles are the titles of the forms where none are prescribed.
@@ -221,8 +226,8 @@ var circulars = []struct {
 	source  string
 	numbers [7]string
 }{
-	{calendar.DateOf(2025, time.September, 15), "Thông tư 03/2025/TT-VPCP", [7]string{"01", "02", "03", "04", "05", "06", "07"}},
-	{calendar.DateOf(2026, time.October, 10), "Thông tư 13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
+	{calendar.DateOf(2025, time.September, 15), "03/2025/TT-VPCP", [7]string{"01", "02", "03", "04", "05", "06", "07"}},
+	{calendar.DateOf(2026, time.October, 10), "13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
 }
 
 // formOf is slipForm for a district. Outside Viet Nam nothing is prescribed, and a form has only a title.
@@ -239,18 +244,23 @@ func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.Slip
 // slipForm returns the form in force for a case received on a date. Earlier dates get the
 // first circular.
 func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
-	i := slices.IndexFunc(forms, func(f view.SlipForm) bool { return f.Kind == kind })
+	i := slices.IndexFunc(forms, func(f prescribedForm) bool { return f.kind == kind })
 	if i < 0 {
 		return view.SlipForm{}, false
 	}
-	f, c := forms[i], &circulars[0]
+	c := &circulars[0]
 	for j := range circulars {
 		if circulars[j].from <= received {
 			c = &circulars[j]
 		}
 	}
-	f.Number, f.Source = c.numbers[i], c.source
-	return f, true
+	return view.SlipForm{
+		Kind:      kind,
+		Title:     forms[i].title.In(i18n.VI),
+		HeadSigns: forms[i].headSigns,
+		Number:    c.numbers[i],
+		Source:    i18n.T("prescribed::Circular %s", c.source).In(i18n.VI),
+	}, true
 }
 
 // issuedSlips returns the slips that an entry issues. An applicant who withdraws always gets
@@ -288,7 +298,10 @@ func limitForApplicants(l procedure.Limit) i18n.Text {
 		return l.Text()
 	}
 	hour, minute := l.CutOff/60, l.CutOff%60
-	at := i18n.Text{VI: fmt.Sprintf("%d giờ", hour) + textIf(minute > 0, fmt.Sprintf(" %02d", minute)), EN: fmt.Sprintf("%02d:%02d", hour, minute)}
+	at := i18n.T("time_of_day::%02d:%02d", hour, minute)
+	if minute == 0 {
+		at = i18n.T("time_of_day::%02d:00", hour)
+	}
 	if l.CutOff = 0; l.Unit == calendar.SameDay {
 		return i18n.T("%s; the next working day if received after %s", l.Text(), at)
 	}
@@ -337,8 +350,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 
 // slipDay formats a date as official forms do.
 func (d *District) slipDay(date calendar.Date) string {
-	year, month, day := date.Civil()
-	return d.say("%s", i18n.Text{VI: fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), EN: fmt.Sprintf("%d %s %d", day, month, year)})
+	return startInUTC(date).Format(d.say("formal_date_layout::2 January 2006"))
 }
 
 // slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
@@ -348,7 +360,8 @@ func (d *District) slipTime(cal *calendar.Calendar, t time.Time) string {
 		return ""
 	}
 	date := cal.DueDate(t)
-	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say("%s", i18n.Text{VI: " ngày " + cal.Zone().FormatDate(date), EN: " " + d.slipDay(date)})
+	written := i18n.Text{VI: cal.Zone().FormatDate(date), EN: d.slipDay(date)}
+	day := d.say("weekday_and_date::%s %s", i18n.Weekday(date.Weekday()), written)
 	if t.Equal(cal.Midnight(date + 1)) {
 		return day
 	}

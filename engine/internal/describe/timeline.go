@@ -57,6 +57,7 @@ func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 
 // shortUnitTitle drops the generic first words of a unit's title, for narrow screens.
 func shortUnitTitle(title string) string {
+	//i18n:keep vocabulary
 	for _, kind := range []string{"Trung tâm ", "Phòng ", "Tổ ", "Bộ phận ", "Công chức "} {
 		if rest, ok := strings.CutPrefix(title, kind); ok {
 			return view.Capitalise(rest)

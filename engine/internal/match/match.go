@@ -39,7 +39,7 @@ func (c *Candidate) Label() i18n.Text {
 		}
 		return title + " («" + c.ID + "»)"
 	}
-	return i18n.Text{VI: withID(c.Title.VI), EN: withID(c.Title.EN)}
+	return i18n.Compose(func(in func(i18n.Text) string) string { return withID(in(c.Title)) })
 }
 
 // hasName reports whether a folded text is the candidate's id or one of its names.
@@ -97,7 +97,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 // Unknown returns the ErrNotFound for a name that fits no candidate. Its hint lists up to [MaxSuggestions] of the
 // nearest candidates.
 func (all Candidates) Unknown(noun errs.Noun, typed string) error {
-	err := errs.New(errs.ErrNotFound, "%s", i18n.Text{VI: "không có " + nounsInVietnamese[noun] + " «" + typed + "»", EN: "no " + string(noun) + " «" + typed + "»"}).About(noun)
+	err := errs.New(errs.ErrNotFound, cmp.Or(notFound[noun], "no «%s»"), typed).About(noun)
 	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
 		err.Hint = i18n.T("nearest: %s", suggestions.List(MaxSuggestions))
 	}
@@ -150,8 +150,17 @@ func (all Candidates) List(limit int) i18n.Text {
 	return i18n.Join(labels, ", ")
 }
 
-// nounsInVietnamese translates the nouns, whose values are English.
-var nounsInVietnamese = map[errs.Noun]string{
-	errs.NounDistrict: "địa phương", errs.NounUnit: "đơn vị", errs.NounOfficer: "công chức", errs.NounProcedure: "thủ tục", errs.NounState: "trạng thái",
-	errs.NounCase: "hồ sơ", errs.NounMove: "bước", errs.NounFinding: "dấu hiệu", errs.NounClock: "thời hạn", errs.NounDocument: "giấy tờ", errs.NounTask: "tác vụ",
+// notFound has the message of [Candidates.Unknown] for each noun.
+var notFound = map[errs.Noun]i18n.Msg{
+	errs.NounDistrict:  "mistyped::no district «%s»",
+	errs.NounUnit:      "no unit «%s»",
+	errs.NounOfficer:   "no officer «%s»",
+	errs.NounProcedure: "no procedure «%s»",
+	errs.NounState:     "no state «%s»",
+	errs.NounCase:      "no case «%s»",
+	errs.NounMove:      "no move «%s»",
+	errs.NounFinding:   "no finding «%s»",
+	errs.NounClock:     "no time limit «%s»",
+	errs.NounDocument:  "no document «%s»",
+	errs.NounTask:      "no task «%s»",
 }

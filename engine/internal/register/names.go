@@ -104,14 +104,14 @@ type NameChange struct{ Added, Replaced, Erased []string }
 // Text describes the change. It names officers by their ids, because their names are in question.
 func (ch NameChange) Text() i18n.Text {
 	var parts []i18n.Text
-	add := func(ids []string, text i18n.Text) {
+	add := func(ids []string, msg i18n.Msg) {
 		if len(ids) > 0 {
-			parts = append(parts, i18n.Pairf(text.VI, text.EN, strings.Join(ids, ", ")))
+			parts = append(parts, i18n.T(msg, strings.Join(ids, ", ")))
 		}
 	}
-	add(ch.Added, i18n.T("name recorded for %s"))
-	add(ch.Replaced, i18n.T("name, login or e-mail changed for %s"))
-	add(ch.Erased, i18n.T("name erased for %s"))
+	add(ch.Added, "name recorded for %s")
+	add(ch.Replaced, "name, login or e-mail changed for %s")
+	add(ch.Erased, "name erased for %s")
 	return i18n.Join(parts, "; ")
 }
 

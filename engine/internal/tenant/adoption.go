@@ -142,17 +142,17 @@ func (r *Registry) AdoptionObstacle(ctx context.Context, s *register.State, a *A
 // ObstaclesText says in one line what keeps a district from running the version p.
 func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
 	var parts []i18n.Text
-	add := func(roles []string, text i18n.Text) {
+	add := func(roles []string, msg i18n.Msg) {
 		var all match.Candidates
 		for _, role := range roles {
 			all.Add(role, false, p.Role(role).Title)
 		}
 		if len(all) > 0 {
-			parts = append(parts, i18n.Pairf(text.VI, text.EN, all.List(len(all))))
+			parts = append(parts, i18n.T(msg, all.List(len(all))))
 		}
 	}
-	add(o.Unbound, i18n.T("bind to a unit where someone has the role: %v"))
-	add(o.Vacant, i18n.T("give to an officer: %v"))
+	add(o.Unbound, "bind to a unit where someone has the role: %v")
+	add(o.Vacant, "give to an officer: %v")
 	return i18n.Join(append(parts, o.Others...), "; ")
 }
 

@@ -32,6 +32,8 @@ func titleDigest(title i18n.Text) string {
 }
 
 // oldExport finds the position of the register in the comment that heads a file which version 0.1.0 exported.
+//
+//i18n:keep vocabulary
 var oldExport = regexp.MustCompile(`^\x{FEFF}?# (?:From the register up to record|Theo sổ đăng ký đến mục) (\d+)\.`)
 
 // rebase brings a file that names its base up to date: the result is the district's current file with the changes

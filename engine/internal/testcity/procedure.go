@@ -1,3 +1,5 @@
+//i18n:keep sample
+
 package testcity
 
 import (

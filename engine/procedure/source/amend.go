@@ -89,10 +89,14 @@ func Amend(published, draft []byte, version int) Amendment {
 
 // TotalComment begins the line above the total of an imported table, which repeats what the table says. So a later
 // import can tell a total that was corrected by hand from one that was amended.
+//
+//i18n:keep vocabulary
 const TotalComment = "# Tổng thời gian theo phụ lục: "
 
 // RowComment begins the line above an imported step. Like [TotalComment], it repeats what the table says: the row's
 // time, a bar, and its duty.
+//
+//i18n:keep vocabulary
 const RowComment = "# Theo phụ lục: "
 
 // restate replaces the text of the comment above a key that has a prefix, and returns its former text or "".
@@ -127,6 +131,8 @@ func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bo
 }
 
 // UnnamedDecision stands in the legal basis of an imported table until its decision is named.
+//
+//i18n:keep stored
 const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 
 // keepOpening returns the keys of a long file that a short one can take over.

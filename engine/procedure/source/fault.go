@@ -36,18 +36,21 @@ const Generated = "(generated)"
 
 // In formats the error or warning in one language, as "file:line:col path: Cnn problem; remedy". A warning about a
 // whole file has no code, and is formatted as "file: text".
-func (f Fault) In(l i18n.Lang) string {
+func (f Fault) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
+
+// line puts the position and the code before a wording of the fault.
+func (f Fault) line(text string) string {
 	if f.File == Generated {
-		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + f.Text().In(l))
+		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + text)
 	}
 	if f.Code == "" {
-		return sanitise(f.File + ": " + f.Text().In(l))
+		return sanitise(f.File + ": " + text)
 	}
 	at := fmt.Sprintf("%s:%d:%d", f.File, f.Line, f.Col)
 	if f.Path != "" {
 		at += " " + f.Path
 	}
-	return sanitise(at + ": " + f.Code + " " + f.Text().In(l))
+	return sanitise(at + ": " + f.Code + " " + text)
 }
 
 // sanitise replaces characters that would break the line, or hide or reorder parts of it.
@@ -89,17 +92,17 @@ func (fs Faults) Err() error {
 type Error struct{ Faults Faults }
 
 // Error lists the errors and warnings in English, one per line.
-func (e *Error) Error() string { return e.Faults.lines(i18n.EN) }
+func (e *Error) Error() string { return e.Text().EN }
 
 // Text lists the errors and warnings in both languages, one per line.
 func (e *Error) Text() i18n.Text {
-	return i18n.Text{VI: e.Faults.lines(i18n.VI), EN: e.Faults.lines(i18n.EN)}
+	return i18n.Compose(e.Faults.lines)
 }
 
-func (fs Faults) lines(l i18n.Lang) string {
+func (fs Faults) lines(in func(i18n.Text) string) string {
 	lines := make([]string, len(fs))
 	for i, f := range fs {
-		lines[i] = f.In(l)
+		lines[i] = f.line(in(f.Text()))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -236,44 +236,43 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// syntaxTranslations translates the parser's messages into Vietnamese. Other messages stay in
-// English.
-var syntaxTranslations = map[string]string{
-	"mapping value is not allowed in this context":                       "dấu hai chấm không đúng chỗ",
-	"value is not allowed in this context":                               "giá trị không đúng chỗ, có thể thụt dòng sai",
-	"value is not allowed in this context. map key-value is pre-defined": "giá trị không đúng chỗ: khóa này đã có các khóa con",
-	"non-map value is specified":                                         "ở đây cần «khóa: giá trị»",
-	"unexpected key name":                                                "tên khóa không đúng",
-	"undefined map key":                                                  "khóa chưa có tên",
-	"could not find flow map content":                                    "trong { } thiếu nội dung",
-	"could not find flow mapping end token '}'":                          "thiếu dấu } đóng ngoặc",
-	"',' or '}' must be specified":                                       "thiếu dấu , hoặc }",
-	"',' or ']' must be specified":                                       "thiếu dấu , hoặc ]",
-	"sequence end token ']' not found":                                   "thiếu dấu ] đóng ngoặc",
-	"could not find '[' character corresponding to ']'":                  "dấu ] không có dấu [ mở",
-	"could not find '{' character corresponding to '}'":                  "dấu } không có dấu { mở",
-	"could not find map value":                                           "khóa thiếu giá trị",
-	"could not find end character of double-quoted text":                 "thiếu dấu ngoặc kép đóng",
-	"could not find end character of single-quoted text":                 "thiếu dấu nháy đơn đóng",
-	"unexpected directive value. document not started":                   "dòng bắt đầu bằng % không dùng ở đây",
-	"found an invalid key for this map":                                  "khóa không hợp lệ",
-	"block sequence entries are not allowed in this context":             "dấu - của danh sách phải ở dòng mới",
-	"map key definition includes an implicit line break":                 "khóa bị ngắt dòng",
-	"found a tab character where an indentation space is expected":       "có dấu tab ở chỗ thụt dòng",
-	"found character '\t' that cannot start any token":                   "có dấu tab ở chỗ thụt dòng",
-	"the YAML cannot be parsed":                                          "tệp rối quá",
+// syntaxErrors are the parser's messages that the catalogues translate. Other messages stay in English.
+var syntaxErrors = []i18n.Msg{
+	"mapping value is not allowed in this context",
+	"value is not allowed in this context",
+	"value is not allowed in this context. map key-value is pre-defined",
+	"non-map value is specified",
+	"unexpected key name",
+	"undefined map key",
+	"could not find flow map content",
+	"could not find flow mapping end token '}'",
+	"',' or '}' must be specified",
+	"',' or ']' must be specified",
+	"sequence end token ']' not found",
+	"could not find '[' character corresponding to ']'",
+	"could not find '{' character corresponding to '}'",
+	"could not find map value",
+	"could not find end character of double-quoted text",
+	"could not find end character of single-quoted text",
+	"unexpected directive value. document not started",
+	"found an invalid key for this map",
+	"block sequence entries are not allowed in this context",
+	"map key definition includes an implicit line break",
+	"found a tab character where an indentation space is expected",
+	"found character '\t' that cannot start any token",
+	"the YAML cannot be parsed",
 }
 
 // translateSyntaxError returns the parser's message as "Vietnamese | English", the argument of
 // C00.
 func translateSyntaxError(message string) string {
-	vi, known := syntaxTranslations[message]
-	if strings.HasPrefix(message, "invalid header option") {
-		vi, known = "dấu mở khối đứng đầu lời", true
+	shown := excerpt(strings.ReplaceAll(strings.ReplaceAll(message, "\t", "\\t"), " | ", " "))
+	translated := i18n.T("syntax_error::%s", shown)
+	switch {
+	case slices.Contains(syntaxErrors, i18n.Msg(message)):
+		translated = i18n.T(i18n.Msg(message))
+	case strings.HasPrefix(message, "invalid header option"):
+		translated = i18n.T("invalid header option")
 	}
-	message = strings.ReplaceAll(strings.ReplaceAll(message, "\t", "\\t"), " | ", " ")
-	if message = excerpt(message); known {
-		return vi + " | " + message
-	}
-	return "sai cú pháp: " + message + " | " + message
+	return translated.VI + " | " + shown
 }

@@ -131,6 +131,7 @@ func parseWarning(s string) (procedure.Warning, bool) {
 	}
 	i := strings.LastIndexByte(s, ' ')
 	l, ok := parseLimit(s[:max(i, 0)])
+	//i18n:keep vocabulary
 	after, known := map[string]bool{"before": false, "trước": false, "after": true, "sau": true}[s[i+1:]]
 	return procedure.Warning{Limit: l, After: after}, ok && known
 }
@@ -156,6 +157,8 @@ func isProse(n *node) bool {
 var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
 // Common mistakes in limits.
+//
+//i18n:keep vocabulary
 var (
 	grouped   = regexp.MustCompile(`^[0-9]+[.,][0-9]{3} `)
 	fraction  = regexp.MustCompile(`^[0-9]+[.,/][0-9]+ (months?|years?|tháng|năm)$`)

@@ -3,7 +3,6 @@ package source
 import (
 	"encoding"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -78,21 +77,21 @@ func (m mapping) decode(r *reader, n *node, path string) {
 // section is a mapping with its display name.
 type section struct {
 	mapping
-	vi, en string
+	name i18n.Text
 }
 
 // sectionHint returns a hint that names the sections in which key is valid, if there are any.
 func (r *reader) sectionHint(key string) i18n.Text {
-	var vi, en []string
+	var names []i18n.Text
 	for _, p := range r.sections {
 		if slices.Contains(p.keys(), key) {
-			vi, en = append(vi, p.vi), append(en, p.en)
+			names = append(names, p.name)
 		}
 	}
-	if vi == nil {
+	if names == nil {
 		return i18n.Text{}
 	}
-	return i18n.Text{VI: "«" + excerpt(key) + "» thuộc về " + strings.Join(vi, ", "), EN: "«" + excerpt(key) + "» belongs in " + strings.Join(en, ", ")}
+	return i18n.T("«%s» belongs in %s", excerpt(key), i18n.Join(names, ", "))
 }
 
 // entries decodes a map whose keys the author chooses. item returns the decoder for one entry.

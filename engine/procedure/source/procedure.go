@@ -180,25 +180,25 @@ func procedureKeys(d *procedure.Definition) mapping {
 
 // sections are the mappings of a procedure file, for hints about misplaced keys.
 var sections = []section{
-	{procedureKeys(&procedure.Definition{}), "đầu tệp", "the top of the file"},
-	{legalKeys(&procedure.Legal{}), "legal", "legal"},
-	{documentKeys(&procedure.Document{}), "một giấy tờ của documents", "a document"},
-	{fieldKeys(&procedure.Field{}, ""), "một trường của data", "a field under data"},
-	{clockKeys(&procedure.ClockDef{}, ""), "một thời hạn của clocks", "a clock"},
-	{stateKeys(&procedure.StateDef{}, ""), "một trạng thái", "a state"},
-	{moveKeys(&procedure.MoveDef{}, ""), "một bước chuyển", "a move"},
-	{everywhereKeys(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move under everywhere"},
-	{branchKeys(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
-	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ thành phần của opens", "a child case under opens"},
-	{loopPolicyKeys(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
+	{procedureKeys(&procedure.Definition{}), i18n.T("section::the top of the file")},
+	{legalKeys(&procedure.Legal{}), i18n.Verbatim("legal")},
+	{documentKeys(&procedure.Document{}), i18n.T("section::a document")},
+	{fieldKeys(&procedure.Field{}, ""), i18n.T("section::a field under data")},
+	{clockKeys(&procedure.ClockDef{}, ""), i18n.T("section::a clock")},
+	{stateKeys(&procedure.StateDef{}, ""), i18n.T("section::a state")},
+	{moveKeys(&procedure.MoveDef{}, ""), i18n.T("section::a move")},
+	{everywhereKeys(&procedure.MoveDef{}, ""), i18n.T("section::a move under everywhere")},
+	{branchKeys(&procedure.BranchDef{}), i18n.T("section::a branch of choose")},
+	{childKeys(&procedure.ChildDef{}, ""), i18n.T("section::a child case under opens")},
+	{loopPolicyKeys(&procedure.LoopPolicy{}), i18n.Verbatim("loop_policy")},
 }
 
 // shortSections are the mappings of a file in the short form.
 var shortSections = []section{
-	{(&shortForm{def: &procedure.Definition{}}).keys(), "đầu tệp", "the top of the file"},
-	{new(shortForm).stepKeys(&step{}, ""), "một bước của steps", "a step"},
+	{(&shortForm{def: &procedure.Definition{}}).keys(), i18n.T("section::the top of the file")},
+	{new(shortForm).stepKeys(&step{}, ""), i18n.T("section::a step")},
 	{slices.Concat(procedureKeys(&procedure.Definition{})[len(headerKeys(&procedure.Definition{})):], mapping{key("moves", nil), key("opens", nil)}),
-		"dạng đầy đủ, mà dạng ngắn được khai triển thành", "the long form, into which the short one expands"},
+		i18n.T("section::the long form, into which the short one expands")},
 	sections[1], sections[2], sections[3], sections[10],
 }
 

@@ -194,6 +194,7 @@ func (r *reader) strings(n *node, path string) []string {
 // such as "Điều 7".
 func startsProvision(s string) bool {
 	word, _, _ := strings.Cut(s, " ")
+	//i18n:keep vocabulary
 	parts := []string{"điều", "khoản", "điểm", "mục", "chương", "phụ", "article", "clause"}
 	return slices.Contains(parts, strings.ToLower(word))
 }

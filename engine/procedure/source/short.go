@@ -1,5 +1,3 @@
-//i18n:keep stored: these texts become part of definitions, whose wording is hashed
-
 package source
 
 import (
@@ -64,6 +62,8 @@ func (p *Parsed) Rows() []Row {
 }
 
 // notCounted is what tables write in place of a limit for a step that pauses the clock.
+//
+//i18n:keep stored
 var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not counted"}
 
 // readShort reads a short file into d. It returns nil if the file has an error, because faults
@@ -79,6 +79,7 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 	sorted.pairs = slices.Clone(root.pairs)
 	if i := slices.IndexFunc(sorted.pairs, func(p pair) bool { return p.key.text == "within" }); i >= 0 {
 		total := sorted.pairs[i]
+		//i18n:keep vocabulary
 		s.totalInHours = strings.HasSuffix(strings.ToLower(total.value.text), " giờ")
 		if s.totalInHours && s.follows != oneStop {
 			s.totalInHours = false
@@ -197,11 +198,14 @@ func (s *shortForm) stepKeys(x *step, name string) mapping {
 	return append(keys, key("decides", boolean(&x.decides)))
 }
 
+//i18n:keep vocabulary
 var isInDays = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
 // inKindOfTotal returns the limit of a step with the "làm việc" that tables leave out: after
 // "ngày" under a total in working time, and after "giờ" and "phút" unless the total is in plain
 // hours too. It returns any other value as it is.
+//
+//i18n:keep vocabulary
 func (s *shortForm) inKindOfTotal(n *node) *node {
 	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
 	working := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
@@ -236,7 +240,7 @@ func (s *shortForm) check(r *reader) {
 		handsOver := name == collectState && i == len(s.steps)-1
 		switch {
 		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != "" || s.follows != oneStop && x.isOutside()):
-			r.fault("C10 reserved", path).Hint = i18n.Text{VI: "collect là lúc chờ người nộp đến nhận, không tính thời gian", EN: "collect is the wait for the applicant, whose time is not counted"}
+			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
 		case !handsOver && slices.Contains(templateNames, name), s.follows != oneStop && isReservedIn2(name):
 			r.fault("C10 reserved", path)
 		}
@@ -275,6 +279,7 @@ func (r *reader) fee(n *node, path string) i18n.Text {
 	return r.text(n, path)
 }
 
+//i18n:keep stored
 func feeOf(digits string) i18n.Text { return i18n.Pairf("%s đồng", "%s VND", i18n.Number(digits)) }
 
 // codes reads one national code or a list of them, which it joins with commas.
@@ -297,6 +302,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	}
 	title := cmp.Or(x.state.Title, x.state.Duty)
 	if len([]rune(title.VI)) > 60 { // too long for a button
+		//i18n:keep stored
 		title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
 	}
 	m.Title = cmp.Or(m.Title, title)

@@ -226,6 +226,7 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 }
 
 func officeMinutes(limit string) (int64, bool) {
+	//i18n:keep vocabulary
 	l, ok := parseLimit(limit + " làm việc")
 	if !ok {
 		l, ok = parseLimit(limit)

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+//i18n:keep sample
 var privateChecks = []Check{
 	{Name: "private values are stored and erased without changing the journal", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")

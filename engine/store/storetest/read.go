@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+//i18n:keep sample
 var readChecks = []Check{
 	{Name: "what is not there is not found", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")

@@ -190,6 +190,7 @@ var leaseChecks = []Check{
 	}},
 }
 
+//i18n:keep sample
 var itemChecks = []Check{
 	{Name: "notes are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")

@@ -192,6 +192,8 @@ func cmd(n int) uuid.UUID {
 
 // change returns a change with k entries for a case at seq expect, in a district with one register
 // record. The last entry carries the command id, if there is one.
+//
+//i18n:keep sample
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
 	ch := store.Change{Expect: expect, Register: 1}
 	if expect > 0 {

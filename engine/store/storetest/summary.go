@@ -13,6 +13,8 @@ import (
 )
 
 // summary returns the summary of case c at seq.
+//
+//i18n:keep sample
 func summary(c int, seq int64) store.Summary {
 	return store.Summary{
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
@@ -35,6 +37,7 @@ func paged(t testing.TB, s store.Store, q store.SummaryQuery) (all []store.Summa
 	}
 }
 
+//i18n:keep sample
 var summaryChecks = []Check{
 	{Name: "summaries are kept with the position of their reader, or not at all", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")

@@ -18,6 +18,8 @@ import (
 
 // procedureFile is a procedure in which a case can alternate between two states for ever. Like real ones, it has a
 // clock, a limit for each visit, and a guard on its data.
+//
+//i18n:keep sample
 const procedureFile = `language: 1
 procedure: bench
 version: 1
@@ -47,6 +49,8 @@ states:
 `
 
 // districtFile is the template of every district. NAME stands for its name.
+//
+//i18n:keep sample
 const districtFile = `language: 1
 district: NAME
 calendar: vietnam

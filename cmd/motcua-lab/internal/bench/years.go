@@ -54,6 +54,8 @@ const (
 var lastDay = time.Date(2026, time.December, 30, 2, 0, 0, 0, time.UTC)
 
 // yearsProcedure is procedureFile with an applicant, and with limits that a case can miss.
+//
+//i18n:keep sample
 var yearsProcedure = strings.NewReplacer(
 	"300 working days", "5 working days", "30 working days", "4 working days", "needs: [copies]", "needs: [name, copies]",
 	"data: {", "data: {name: {type: string, personal: true, title: Họ tên | Name}, ",
