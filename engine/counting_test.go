@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -97,4 +98,46 @@ func TestAVoidCorrectsTheMonthBefore(t *testing.T) {
 	wantMarchFigures(c, marchFigures{received: 1})
 	voidLicence(c, opened.Case, march(31, 9).AddDate(0, 0, 1))
 	wantMarchFigures(c, marchFigures{})
+}
+
+func TestAReplacementIsReceivedWhenTheVoidedCaseWas(t *testing.T) {
+	c := licenceCity(t)
+	opened, err := c.OpenCase(t.Context(), openLicence(3, march(31, 9)))
+	Must(t, err)
+	first, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: opened.Case})
+	Must(t, err)
+	april := march(31, 10).AddDate(0, 0, 1)
+	voidLicence(c, opened.Case, april)
+	id := replaceLicence(c, opened.Case, april)
+	wantMarchFigures(c, marchFigures{received: 1})
+	for _, kind := range []view.SlipKind{view.SlipReceipt, view.SlipControl} {
+		slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: kind, Case: id})
+		Must(t, err)
+		if slip.Received != first.Received {
+			t.Errorf("%s: received %v, want %v", kind, slip.Received, first.Received)
+		}
+	}
+}
+
+// The closure moves the due date from 6 to 9 March. A size of 9 selects a limit that is four days longer.
+func TestTheAuditTellsALateClosureFromALongerLimit(t *testing.T) {
+	for _, x := range []struct {
+		size, signed int
+		isListed     bool
+	}{{3, 9, false}, {9, 10, true}} {
+		c := licenceCity(t)
+		o := openLicence(x.size, march(4, 9))
+		o.Follows = newLicence(c)
+		voidLicence(c, o.Follows, march(4, 9))
+		opened, err := c.OpenCase(t.Context(), o)
+		Must(t, err)
+		c.Load(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-03", title: Bão | Storm}`}))
+		c.MustDo(opened.Case, "sign", "chi", march(x.signed, 9))
+		verdict, err := audit.Store(t.Context(), c.Store, nil)
+		Must(t, err)
+		isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckRefiling })
+		if !verdict.OK || isListed != x.isListed {
+			t.Errorf("%+v: %s %+v", x, verdict.Verdict.EN, verdict.Findings)
+		}
+	}
 }

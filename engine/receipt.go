@@ -104,10 +104,7 @@ func (c *call) findReceiptVersions(ctx context.Context, r *request, f *casefile.
 	if stated.IsZero() {
 		return nil
 	}
-	counted := f.Arrived
-	if kept := f.Predecessor.Receipt; !kept.IsZero() && kept.Before(counted) {
-		counted = kept
-	}
+	counted := f.CountsFrom()
 	if counted.Before(stated) {
 		stated = counted
 	}

@@ -428,8 +428,30 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		}
 		c.tallies(16, &pred.Stops)
 		str(c, 17, &pred.Namesake)
+		for i := 0; each(c, 18, &pred.Stints, i); i++ {
+			c.stint(&pred.Stints[i])
+			c.end()
+		}
+		str(c, 19, &pred.District)
 		c.endOptional()
 	}
+}
+
+func (c *codec) stint(x *Stint) {
+	c.instant(1, &x.From)
+	c.instant(2, &x.To)
+	c.holder(3, &x.Holder)
+	str(c, 4, &x.Gap)
+	str(c, 5, &x.State)
+	c.boolean(6, &x.IsOutside)
+	c.boolean(7, &x.IsAsked)
+	c.holder(8, &x.Asked)
+	str(c, 9, &x.Askers)
+	c.instant(10, &x.Started)
+	c.calendarLimit(11, &x.Limit)
+	c.pauses(12, &x.Pauses)
+	c.instant(13, &x.Due)
+	c.calendarLimit(14, &x.Published)
 }
 
 func (c *codec) handover(tag uint64, h *Handover) {

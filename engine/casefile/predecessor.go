@@ -54,6 +54,10 @@ type Predecessor struct {
 	// Stops counts, with Clocks, the requests for documents and the suspensions of the voided case. One that
 	// had not ended at the void is left out, so that the replacement can repeat it. The list is never modified.
 	Stops []Tally
+	// Stints say who owed work since Receipt, in the ids of District. The last one begins with the void, has no end, and
+	// names only the officer. Both are set with Receipt, from rules edition 3. The list is never modified.
+	Stints   []Stint
+	District string
 }
 
 // OfNamesake returns what an opening records of an earlier case, with the given id, that was matched by name alone.
@@ -84,6 +88,8 @@ func (p *Predecessor) dropUnlessTakenOver(cal *calendar.Calendar, opened time.Ti
 	p.Stated = time.Time{}
 	p.Clocks = nil
 	p.Stops = nil
+	p.Stints = nil
+	p.District = ""
 }
 
 // followWithin is how long after a case is voided another one takes over its time of receipt.
@@ -216,9 +222,12 @@ func (d *decider) unmatchedReceipt() time.Time {
 	return time.Time{}
 }
 
-// PredecessorBuilder computes a Predecessor from a case's journal. The zero value is
-// ready for the first entry.
+// PredecessorBuilder computes a Predecessor from a case's journal.
 type PredecessorBuilder struct {
+	// Machine looks a procedure up by its identity. If it is nil, the snapshot lacks its Stints, which an audit requires.
+	Machine func(identity string) (*procedure.Machine, error)
+
+	log     stintLog
 	c       Case
 	last    Holder   // the last holder at a time when the case was not waiting
 	history []Holder // the value of last after each entry
@@ -231,8 +240,9 @@ type PredecessorBuilder struct {
 	isRefused bool // a move has issued a refusal
 }
 
-// Step adds the next entry. It returns the error of Apply.
+// Step adds the next entry. It returns the error of Apply or of Machine.
 func (p *PredecessorBuilder) Step(e *Entry) error {
+	before := p.c.Holder
 	if err := Apply(&p.c, e); err != nil {
 		return err
 	}
@@ -253,8 +263,19 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 	p.isRefused = p.isRefused || slices.Contains(e.Issued, procedure.Refusal)
 	p.history = append(p.history, p.last)
 	p.isTwin = p.isTwin || e.Kind == Voided && e.Correction.Twin != ""
+	if p.Machine == nil {
+		return nil
+	}
+	m, err := p.Machine(p.c.Identity)
+	if err != nil {
+		return err
+	}
+	p.log.add(m, &p.c, e, before)
 	return nil
 }
+
+// Clock returns the named clock of the earlier case, or nil.
+func (p *PredecessorBuilder) Clock(name string) *Timer { return p.c.Clock(name) }
 
 // noteStop keeps track of the requests for documents and the suspensions.
 func (p *PredecessorBuilder) noteStop(e *Entry) {
@@ -332,6 +353,11 @@ func (p *PredecessorBuilder) handOn(pred *Predecessor, procedureName string) {
 	pred.Since = time.Time{}
 	pred.Stated = p.c.statedReceipt()
 	pred.Receipt = calendar.Sooner(pred.Receipt, pred.Stated)
+	if p.Machine != nil {
+		wasRunning := slices.ContainsFunc(p.running, func(timer string) bool { return timer != procedure.VisitClock })
+		pred.Stints = p.log.stints(&p.c, p.endedBy, p.isRefused && !wasRunning)
+		pred.District = p.c.District
+	}
 	if p.c.Procedure != procedureName {
 		pred.Stated = pred.Receipt
 		return
@@ -380,6 +406,9 @@ func (p *PredecessorBuilder) runsOn(clock string) bool {
 	stopped := p.c.Clock(clock).Stopped
 	return p.isRefused && !slices.ContainsFunc(p.c.Clocks, func(t Timer) bool { return t.Stopped.After(stopped) })
 }
+
+// CountsFrom returns the receipt that slips and figures state: the case's own, or that of the voided case that it replaces.
+func (c *Case) CountsFrom() time.Time { return calendar.Sooner(c.Arrived, c.Predecessor.Receipt) }
 
 // Received returns when the case was first received: its own receipt or, if it follows
 // another case, that of the first case of the chain.

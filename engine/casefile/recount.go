@@ -23,6 +23,8 @@ type Premises struct {
 	// Predecessor is an earlier case whose due date still applies for the first run of its clock or,
 	// if the case has no such clock, of the first one.
 	Predecessor *Predecessor
+	// EarlierClock is the clock of that due date, which gains the days that were closed after the earlier case had ended.
+	EarlierClock *Timer
 }
 
 // RecountedRun is one visit of a case, or one run of a clock, counted under other premises.
@@ -67,7 +69,7 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 		if err != nil {
 			return nil, err
 		}
-		run.WouldBeLate = run.WouldBeLate || run == continued && r.missesEarlierDue(&run.timer, due, end)
+		run.WouldBeLate = run.WouldBeLate || run == continued && r.missesEarlierDue(run, due, end)
 		all[i] = run.RecountedRun
 	}
 	return all, nil
@@ -116,6 +118,7 @@ type recordedRun struct {
 	calendar        string
 	end             time.Time // zero while it lasts
 	recorded, tried procedure.Limit
+	rechosen        procedure.Limit   // what a replacement chose in place of the limit that it inherited
 	date            procedure.Value   // of a limit that lasts until a field's date
 	clockLimits     []procedure.Limit // of a visit: what each of Premises.Clocks would get if it started with it
 	isWait          bool
@@ -201,6 +204,9 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 	case run == nil:
 	case change.Kind == TimerCorrect:
 		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
+		if e.Correction == nil {
+			run.rechosen = change.Limit
+		}
 	case change.Kind == TimerMigrate:
 		run.recorded = change.BaseLimit
 	case change.Kind == TimerExtend, change.Kind == TimerFollow:
@@ -325,13 +331,33 @@ func (r *recounter) continuedRun() (found *recordedRun) {
 	return found
 }
 
+// earlierDue returns the due date that the predecessor would have had under the calendar of the run.
+func (r *recounter) earlierDue() time.Time {
+	if r.EarlierClock == nil || r.EarlierClock.Limit.Until != "" {
+		return r.Predecessor.Due
+	}
+	due, err := r.timerDue(r.EarlierClock)
+	if err != nil {
+		return r.Predecessor.Due
+	}
+	return calendar.Later(due, r.Predecessor.Due)
+}
+
 // missesEarlierDue reports whether a run with a due needed the time that it gained over the predecessor.
-func (r *recounter) missesEarlierDue(t *Timer, due, end time.Time) bool {
-	earlier := r.Predecessor.Due
+func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool {
+	t := &run.timer
+	earlier := r.earlierDue()
 	if t.Name == procedure.VisitClock || t.FirstDue.IsZero() {
 		return end.After(earlier)
 	}
-	return end.After(earlier) && t.FirstDue.After(earlier) && !due.IsZero() && r.cal.Between(end, due) <= r.cal.Between(earlier, t.FirstDue)
+	gained := t.FirstDue
+	if k := r.EarlierClock; k != nil && run.rechosen.N > 0 { // an inherited clock keeps its first due date
+		longer, err := r.limitDue(run.rechosen, k.Started, k.Pauses)
+		if err == nil {
+			gained = calendar.Later(gained, longer)
+		}
+	}
+	return end.After(earlier) && gained.After(earlier) && !due.IsZero() && r.cal.Between(end, due) <= r.cal.Between(earlier, gained)
 }
 
 // judge finds out whether a run that lasted until end would have been late, and returns the due that it would have had.

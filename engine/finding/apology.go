@@ -108,7 +108,14 @@ func (s *search) eachPromise(look func(*search, *history.Entry, *casefile.TimerC
 // whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the deadline.
 // While the case had ended by mistake, it is whoever is charged with that time. An absent officer is not named.
 func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Party, bool) {
-	if !by.After(s.Case.Opened) || s.wasShortened(clock, by, e) {
+	t := e.Before.Clock(clock)
+	if s.hasApologisedBeforeVoid(t) {
+		return Party{}, false
+	}
+	if !by.After(s.Case.Opened) {
+		return s.owedApologyBeforeVoid(t, by)
+	}
+	if s.wasShortened(clock, by, e) {
 		return Party{}, false
 	}
 	next := e // the first entry after the deadline

@@ -102,30 +102,6 @@ func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
 	}
 }
 
-// The case is due on 25 May at 17:00. The expert shelves it for three weeks, and the leader has its replacement for two hours.
-func TestAReplacementDoesNotPassADelayToItsNextHolder(t *testing.T) {
-	replace := func(day string) *world {
-		w := newWorld(t, "licence", standard(t))
-		w.do("04/05/2026 08:00 desk open")
-		w.do(day + " 09:00 desk correction.void reason")
-		w.do(day + " 09:00 expert correction.confirm")
-		w.follow()
-		w.do(day + " 15:00 desk open")
-		return w
-	}
-	for day, next := range map[string]string{"25/05/2026": "26/05/2026", "26/05/2026": "27/05/2026"} {
-		w := replace(day)
-		w.do(day + " 15:10 expert submit")
-		w.do(next + " 08:10 leader sign")
-		w.nothingBut()
-		w.wantLateResult("expert")
-	}
-
-	w := replace("25/05/2026")
-	w.do("26/05/2026 09:00")
-	w.wantParties("overdue", "held expert")
-}
-
 func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {

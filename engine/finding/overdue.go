@@ -21,6 +21,7 @@ var (
 	overdueInGap         = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} ended the case by mistake")
 	overdueEnteredLate   = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the application late")
 	overdueSuppliedLate  = i18n.T("«{timer}» ran out on {to}; from {from}, {lost} of working time was lost because {holder} entered the applicant's documents late")
+	overdueReplacedLate  = i18n.T("«{timer}» ran out on {to}; {lost} of working time was lost because {holder} had the case voided, and it was entered again late")
 	overdueOverVisits    = i18n.T("«{timer}» ran out on {to}; {holder} had the same step more than once, and had used up its time by {from}")
 	overdueRequest       = i18n.T("{holder} had not answered another office's request by the deadline, {to}")
 )
@@ -57,7 +58,7 @@ func (s *search) isPremature(timeout *history.Entry) bool {
 
 // report adds the finding about a due date that e proves to have been missed.
 func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, d delay) {
-	if !d.isAnswerable() {
+	if !d.isAnswerable() || s.ranOutInVoidedCase(due) {
 		return
 	}
 	f := Finding{Condition: overdueLongest, From: due, To: due, Lost: d.used, Timer: timer, Parties: []Party{d.party()}}
@@ -80,6 +81,9 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 	case d.isOver() && d.overAt.Before(due) && d.stints[0].visit != d.stints[len(d.stints)-1].visit:
 		f.Condition = overdueOverVisits
 	}
+	if d.debt == owedByHolder && slices.ContainsFunc(d.stints, stint.isInherited) {
+		f.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", f.Condition)
+	}
 	f.Cites = append(s.evidenceOf(d), e.Seq)
 	f.Since = e.At
 	if d.until.After(e.At) {
@@ -100,7 +104,9 @@ func (s *search) gapCondition(gaps []stint) i18n.Text {
 	longest := slices.MaxFunc(gaps, func(a, b stint) int {
 		return cmp.Compare(s.Calendar.Between(a.from, a.to), s.Calendar.Between(b.from, b.to))
 	})
-	switch s.Entries[longest.seq-1].Kind {
+	switch longest.gap {
+	case casefile.Voided:
+		return overdueReplacedLate
 	case casefile.ReceivedEarlier:
 		return overdueEnteredLate
 	case casefile.Moved:

@@ -144,7 +144,7 @@ func (t *stepTime) party() Party {
 type delay struct {
 	*stepTime
 	// isExcused means that the unit could not have done the work, as when its post was vacant, or that the time
-	// went by in a voided case.
+	// went by in a voided case whose stints are unknown.
 	isExcused bool
 	// until is the end of the period that was measured.
 	until time.Time
@@ -161,9 +161,9 @@ func (d delay) isAnswerable() bool {
 // The unit that went furthest over one limit of its step by the due date is responsible. If none had gone over by
 // then, an outside body or a vacancy may explain the delay. Otherwise the step that was under way is followed to its own
 // limit. If that is kept too, the unit that owed work longest is responsible, unless more time had gone by in a
-// voided case that this one replaces.
+// voided case whose stints are unknown.
 func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
-	stints := s.stints()
+	stints := s.stintsSinceReceipt()
 	steps := s.timeUsed(stints, t.Started, due, t.Pauses)
 	if len(steps) == 0 {
 		return delay{stepTime: &stepTime{}, until: due}
@@ -199,9 +199,10 @@ func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 	return delay{stepTime: longest, until: due}
 }
 
-// unitOfVoidedCase returns the unit that last owed work on the voided case from whose receipt this one counts, or "".
+// unitOfVoidedCase returns the unit that last owed work on the voided case from whose receipt this one counts. It is ""
+// if there is no such case, or if the opening records its stints.
 func (s *search) unitOfVoidedCase() string {
-	if s.Case.Predecessor.Receipt.IsZero() {
+	if s.Case.Predecessor.Receipt.IsZero() || len(s.Case.InheritedStints()) > 0 {
 		return ""
 	}
 	return s.Case.Predecessor.Unit
@@ -262,22 +263,32 @@ func longestUnit(steps []*stepTime) *stepTime {
 // delayOf returns who is responsible for the limit that e records as overdue.
 func (s *search) delayOf(e *history.Entry) delay {
 	x := s.Expiry(e)
-	d := s.responsible(x.Before.Timer(x.Deadline.Timer), x.Deadline.Due)
-	if s.wasLateInBacklog(x) || s.wasSpentInBacklog(x.Before.Timer(x.Deadline.Timer), d) {
+	d := s.delayOfRun(x.Before.Timer(x.Deadline.Timer), x.Deadline.Due)
+	d.isExcused = d.isExcused || s.wasClosedByParent(x)
+	return d
+}
+
+// delayOfRun is [search.responsible], unless the time went by in a backlog.
+func (s *search) delayOfRun(t *casefile.Timer, due time.Time) delay {
+	d := s.responsible(t, due)
+	if due.Before(s.backlogEnd()) || s.wasSpentInBacklog(t, d) {
 		return delay{stepTime: &stepTime{debt: owedInBacklog}, isExcused: true, until: d.until}
 	}
-	d.isExcused = d.isExcused || s.wasClosedByParent(x)
 	return d
 }
 
 // wasSpentInBacklog reports whether the unit of a delay kept its limits, and used less of a timer than had passed when a
 // backlog case was entered.
 func (s *search) wasSpentInBacklog(t *casefile.Timer, d delay) bool {
-	return !d.isOver() && s.isBacklog() && runningTime(s.Calendar, t.Started, s.Case.Opened, t.Pauses) > d.used
+	entered := s.backlogEnd()
+	return !d.isOver() && entered.After(t.Started) && runningTime(s.Calendar, t.Started, entered, t.Pauses) > d.used
 }
 
 // firstDelay returns who is responsible for the first limit of the whole case that ran out, if one did.
 func (s *search) firstDelay() (d delay, isLate bool) {
+	if d, isLate := s.delayBeforeVoid(); isLate {
+		return d, true
+	}
 	for i := range s.Entries {
 		if e := &s.Entries[i]; s.makesCaseLate(e) {
 			return s.delayOf(e), true
@@ -304,7 +315,7 @@ func hasRunningClock(c *casefile.Case) bool {
 
 // wasLateInBacklog reports whether the limit that e records as overdue ran out before a backlog case was entered.
 func (s *search) wasLateInBacklog(e *history.Entry) bool {
-	return e.Deadline.Due.Before(s.Case.Opened) && s.isBacklog()
+	return e.Deadline.Due.Before(s.backlogEnd())
 }
 
 // wasClosedByParent reports whether the limit that e records as overdue ran out while the case was closed

@@ -77,7 +77,7 @@ func RowOf(h *History, replacement Replacement, from, to time.Time) Row {
 		result = Settlement{At: h.Settled, IsLate: final == endedLate}
 	}
 	r := Row{
-		Flow:    FlowOf(c.Arrived, h.Settled, result, from, to),
+		Flow:    FlowOf(c.CountsFrom(), h.Settled, result, from, to),
 		IsChild: c.Parent.Case != "", IsOverdue: c.IsOverdue(h.Machine),
 	}
 	if r.IsSettled && !r.IsChild {
@@ -128,7 +128,7 @@ func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
 func (r *Row) measureEnded(h *History) {
 	r.measure(h, h.Until)
 	if isAnswered(h.Case) {
-		r.worked = h.Calendar.Between(h.Case.Arrived, h.Settled)
+		r.worked = h.Calendar.Between(h.Case.CountsFrom(), h.Settled)
 		return
 	}
 	// An abandoned case has one verdict for all due dates, but a closure that is entered afterwards does not improve

@@ -29,11 +29,12 @@ type stint struct {
 	// The party is empty for an outside body, and for an asked office of another district.
 	unit, role, officer string
 	askers              string // who cannot do the work, as in casefile.Case
-	state               string // under its latest name; "" in a gap
+	state               string // under its latest name; no real state in a gap
 	visit               int
 	seq                 int64 // the entry that began the stint, or that records the gap
 	from, to            time.Time
 	limit               allowance
+	gap                 casefile.Kind // as in casefile.Stint
 }
 
 // allowance is the time that one visit or request may take. due is zero if there is no limit.
@@ -151,7 +152,7 @@ func appendStint(all []stint, x stint) []stint {
 		return append(all, x)
 	}
 	last := &all[len(all)-1]
-	isSameParty := last.debt == x.debt && last.unit == x.unit && last.officer == x.officer
+	isSameParty := last.debt == x.debt && last.gap == x.gap && last.unit == x.unit && last.officer == x.officer
 	if !isSameParty || last.visit != x.visit || !last.to.Equal(x.from) {
 		return append(all, x)
 	}
@@ -181,7 +182,7 @@ func withGap(all []stint, e *history.Entry) []stint {
 		return all
 	}
 	x := stint{
-		debt: owedInGap, unit: g.Holder.Unit, officer: g.Holder.Officer, seq: e.Seq,
+		debt: owedInGap, gap: e.Kind, unit: g.Holder.Unit, officer: g.Holder.Officer, seq: e.Seq,
 		from: g.From, to: g.To, limit: allowance{started: g.From, due: g.From},
 	}
 	if e.Kind == casefile.ReceivedEarlier {

@@ -12,7 +12,8 @@ import (
 
 // TimeUse says where the working time of a case went, by the same rules as the findings about delays.
 type TimeUse struct {
-	// Steps has the time of each holding unit in each step, over all its visits.
+	// Steps has the time of each holding unit in each step, over all its visits. It includes the time of a voided
+	// case that this one replaces, with the offices that were asked there.
 	Steps []StepUse
 	// Requests has the time of each asked office, by the id of the child case.
 	Requests map[string]StepUse
@@ -47,8 +48,11 @@ func TimeUseOf(h *History) TimeUse {
 	s := search{History: h}
 	d, isLate := s.firstDelay()
 	use := TimeUse{IsLate: isLate, Requests: map[string]StepUse{}}
-	steps := s.timeUsed(s.stints(), time.Time{}, s.Until, nil)
-	steps = slices.DeleteFunc(steps, func(t *stepTime) bool { return t.debt != owedByHolder && t.debt != owedInGap })
+	steps := s.timeUsed(s.stintsSinceReceipt(), time.Time{}, s.Until, nil)
+	steps = slices.DeleteFunc(steps, func(t *stepTime) bool {
+		wasAskedBeforeVoid := t.debt == owedByAskedOffice && t.unit != "" && t.stints[0].isInherited()
+		return t.debt != owedByHolder && t.debt != owedInGap && !wasAskedBeforeVoid
+	})
 	for _, t := range steps {
 		if t.debt == owedInGap && !isLate { // a gap is not a step, so it is a delay only if the case became late
 			t.overAt = time.Time{}

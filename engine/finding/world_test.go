@@ -320,7 +320,7 @@ func (w *world) recompute(now time.Time) {
 // follow starts another case of the same applicant that follows the current one.
 func (w *world) follow() {
 	w.t.Helper()
-	var past casefile.PredecessorBuilder
+	past := casefile.PredecessorBuilder{Machine: func(string) (*procedure.Machine, error) { return w.machine, nil }}
 	for i := range w.entries {
 		if err := past.Step(&w.entries[i]); err != nil {
 			w.t.Fatal(err)

@@ -171,8 +171,7 @@ func (q *logQuery) selects(c *casefile.Case) bool {
 	if !c.Opened.After(q.to) {
 		return !c.Ended() || !c.At.Before(q.from)
 	}
-	received := calendar.Sooner(c.Arrived, c.Predecessor.Receipt)
-	return q.withLater && (!c.Ended() || !received.After(q.to))
+	return q.withLater && (!c.Ended() || !c.CountsFrom().After(q.to))
 }
 
 // read visits the records of the selected cases.

@@ -52,5 +52,5 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 	expectReceived("after a late case is voided", 2)
 
 	c.MustDo(open(voided), "withdraw", "applicant", may)
-	expectReceived("after a case of May has replaced it", 1)
+	expectReceived("after a case of May has replaced it", 2) // in its place, and with its receipt
 }

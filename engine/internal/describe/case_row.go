@@ -22,7 +22,7 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 	}
 	row := view.CaseRow{
 		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: c.unitTitleOn(deref(doc.Holder).Unit, last), IsOverdue: doc.Overdue,
-		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
+		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.CountsFrom()), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
 		IsStepLate: doc.IsStepLate(),
 	}
 	if !c.History.Settled.IsZero() && row.Decided != 0 && deref(doc.WaitsFor) == string(procedure.WaitsForApplicant) { // the step's title would read as done

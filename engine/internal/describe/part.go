@@ -72,7 +72,7 @@ func (c *Case) addressToRoot(s *view.Slip, issued time.Time) {
 		s.Values = root.entered()
 	}
 	if s.Kind == view.SlipSupplement {
-		s.Received = root.slipTime(root.History.Calendar, root.File.Arrived)
+		s.Received = root.slipTime(root.History.Calendar, root.File.CountsFrom())
 		return
 	}
 	then := root.History.Case // a descendant cannot change the date that the applicant was promised

@@ -65,7 +65,7 @@ func (c *Case) provedSummary() view.Case {
 	f := c.File
 	doc := view.Case{
 		Number: c.Number, Procedure: f.Procedure, Version: f.Version, Title: cmp.Or(c.Machine.Title.In(c.Lang), f.Procedure), District: f.District,
-		State: f.State, StateTitle: c.title(c.Labels.States, f.State), Outcome: orNull(string(f.Outcome)), At: f.At, Received: &f.Arrived, Zone: c.Calendar().Zone(),
+		State: f.State, StateTitle: c.title(c.Labels.States, f.State), Outcome: orNull(string(f.Outcome)), At: f.At, Received: new(f.CountsFrom()), Zone: c.Calendar().Zone(),
 	}
 	if f.Voided {
 		doc.StateTitle = casefile.VoidedTitle.In(c.Lang)

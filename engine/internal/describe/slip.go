@@ -34,7 +34,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	due, limit := promisedDue(after.Clocks)
 	s = view.Slip{
 		SlipForm: form, Case: c.Number, DistrictTitle: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
-		Received: c.slipTime(h.Calendar, c.File.Arrived), Day: c.slipDay(h.Calendar.DateOf(e.At)),
+		Received: c.slipTime(h.Calendar, c.File.CountsFrom()), Day: c.slipDay(h.Calendar.DateOf(e.At)),
 	}
 	if kind == view.SlipControl {
 		s.Day = c.slipDay(h.Calendar.DateOf(h.Until))
@@ -162,7 +162,7 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
 	row := view.SlipCase{
-		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: cal.Zone().FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
+		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: cal.Zone().FormatDate(cal.DateOf(c.File.CountsFrom())), Applicant: c.Applicant(),
 	}
 	address, phone, resultBy := c.contact()
 	row.Contact = address + textIf(address != "" && phone != "", ", ") + phone

@@ -18,6 +18,7 @@ import (
 // timeline returns the picture of the case, which follows the corrected history.
 func (c *Case) timeline(summary *view.Case) view.Timeline {
 	b := timelineBuilder{c: c, use: finding.TimeUseOf(c.History)}
+	b.addVoidedPath()
 	b.addPath()
 	b.addTimeUsed()
 	b.addRequests()
@@ -64,6 +65,21 @@ func shortUnitTitle(title string) string {
 		}
 	}
 	return title
+}
+
+// addVoidedPath adds the segments of the voided cases that this one replaces.
+func (b *timelineBuilder) addVoidedPath() {
+	for _, x := range b.c.History.Case.InheritedStints() {
+		if x.Gap == casefile.Voided {
+			continue
+		}
+		s := view.TimelineSegment{From: x.From, To: x.To, Entry: 1, Title: b.c.say("In the voided case")}
+		s.Lane = b.laneOf(laneKey{unit: x.Holder.Unit}, x.From)
+		if x.IsAsked || x.IsOutside {
+			s.Kind = view.SegmentWaiting
+		}
+		b.Segments = append(b.Segments, s)
+	}
 }
 
 // addPath adds the segments.
@@ -128,7 +144,12 @@ func (b *timelineBuilder) addGap(e *history.Entry) {
 	s.Lane = b.laneOf(laneKey{unit: e.Gap.Holder.Unit}, e.At)
 	if e.Kind == casefile.ReceivedEarlier {
 		s.Title = b.c.say("Received, but not yet entered")
-		b.Segments = slices.Insert(b.Segments, 0, s)
+		if len(b.Segments) > 0 { // a voided case may account for some of that time
+			s.To = calendar.Sooner(s.To, b.Segments[0].From)
+		}
+		if s.To.After(s.From) {
+			b.Segments = slices.Insert(b.Segments, 0, s)
+		}
 		return
 	}
 	s.Title = b.c.say("Until a mistake was put right")
@@ -162,7 +183,7 @@ func (b *timelineBuilder) status(m *procedure.Machine, f *casefile.Case) (view.S
 // addTimeUsed gives each holder's lane its time, and marks the segments that went over a limit.
 func (b *timelineBuilder) addTimeUsed() {
 	for _, step := range b.use.Steps {
-		lane := b.laneOf(laneKey{unit: step.Unit}, step.Starts[0])
+		lane := b.laneOf(laneKey{unit: step.Unit, isAsked: step.IsAsked}, step.Starts[0])
 		addUse(&b.Lanes[lane], step)
 		for i := range b.Segments {
 			s := &b.Segments[i]

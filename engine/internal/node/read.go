@@ -212,13 +212,15 @@ func walkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, ste
 
 // Predecessor fires the timers of a case up to now, and returns what the opening of a case of the
 // given procedure records about it when it follows it.
-func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, now time.Time) (casefile.Predecessor, error) {
+func (n *Node) Predecessor(ctx context.Context, k store.Key, procedureName string, now time.Time) (casefile.Predecessor, error) {
 	if _, err := n.fire(ctx, k, now); err != nil {
 		return casefile.Predecessor{}, err
 	}
-	var b casefile.PredecessorBuilder
+	b := casefile.PredecessorBuilder{
+		Machine: func(identity string) (*procedure.Machine, error) { return n.Machines.Get(ctx, identity) },
+	}
 	_, err := walkJournal(ctx, n.Store, k, math.MaxInt64, b.Step)
-	return b.Predecessor(procedure), err
+	return b.Predecessor(procedureName), err
 }
 
 // ReplacementOf says whether c was voided and another case counts from its receipt. state is the

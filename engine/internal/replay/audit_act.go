@@ -292,7 +292,10 @@ func (ca *caseAudit) refilingActs() []act {
 	if !earlier.Receipt.IsZero() {
 		what = textEnteredAgain
 	}
-	x := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, func(p *casefile.Premises) { p.Predecessor = earlier })
+	x := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, func(p *casefile.Premises) {
+		p.Predecessor = earlier
+		p.EarlierClock = ca.endedClock
+	})
 	x.at = earlier.Ended
 	return []act{x}
 }

@@ -40,6 +40,7 @@ type caseAudit struct {
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
 	fieldValues []store.PrivateValue                     // the search values of searchable fields that the entries call for
 	predecessor casefile.Predecessor                     // as its own journal describes it
+	endedClock  *casefile.Timer                          // the clock of predecessor.Due
 	acts        []act                                    // that the verdict must list
 
 	summary     store.Summary     // rebuilt, as of now
@@ -345,7 +346,7 @@ func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
 	if reflect.DeepEqual(o.Predecessor, none) {
 		return nil
 	}
-	var past casefile.PredecessorBuilder
+	past := casefile.PredecessorBuilder{Machine: ca.storedMachine}
 	for _, district := range append([]string{o.District}, ca.state.Timeline.Latest().Continues()...) {
 		if err := ca.readPredecessor(&past, o, district); err != nil {
 			return err
@@ -353,11 +354,21 @@ func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
 	}
 	if o.Follows != "" { // a case is never recounted by the due date of a namesake
 		ca.predecessor = past.Predecessor(o.Procedure)
+		ca.endedClock = past.Clock(ca.predecessor.Clock)
 	}
 	if cal := ca.state.CalendarAt(e.At); cal == nil || !past.Matches(e, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 	return nil
+}
+
+// storedMachine returns the procedure with an identity, or store.ErrNotFound.
+func (a *audit) storedMachine(identity string) (*procedure.Machine, error) {
+	m := a.machines[identity]
+	if m == nil {
+		return nil, store.ErrNotFound
+	}
+	return m, nil
 }
 
 // readPredecessor feeds past with the journal of the case that o describes, if that case is in

@@ -1,0 +1,177 @@
+package finding_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// void has the desk void the case, which a head confirms.
+func (w *world) void(when, head string) {
+	w.t.Helper()
+	w.do(when + " desk2 correction.void reason")
+	w.do(when + " " + head + " correction.confirm")
+}
+
+// replace opens the case that replaces a voided one.
+func (w *world) replace(when string) {
+	w.t.Helper()
+	w.follow()
+	w.do(when + " desk open")
+}
+
+func (w *world) historyNow() *history.History {
+	w.t.Helper()
+	h, err := history.Of(w, w.machine, w.entries, w.now)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return h
+}
+
+// claimedPermit returns a case that is due on 25 May at 17:00. The step of its appraiser is due on the 20th.
+func claimedPermit(t *testing.T) *world {
+	w := newWorld(t, "permit", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 08:00 appraiser2 claim`)
+	return w
+}
+
+func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
+	shelver := []string{"held appraiser/appraiser2"}
+	for _, c := range []struct {
+		name                    string
+		voids                   []string
+		inVoided, inReplacement []string
+		lost                    time.Duration
+	}{
+		{"the clock runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver, 23 * time.Hour},
+		{"it had run out before", []string{"26/05/2026 16:00"}, shelver, nil, 31 * time.Hour},
+		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, shelver, 23 * time.Hour},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := claimedPermit(t)
+			for _, when := range c.voids {
+				w.void(when, "appraiser")
+				w.wantParties("overdue", c.inVoided...)
+				w.replace(when)
+			}
+			w.do(c.voids[len(c.voids)-1] + " appraiser submit")
+			w.do("27/05/2026 09:00")
+			if x := finding.InheritedLateness(w.historyNow()); x == nil || x.From.Officer != "appraiser2" {
+				t.Errorf("the signer inherits %+v", x)
+			}
+			w.do("27/05/2026 09:00 signer sign")
+			w.wantParties("overdue", c.inReplacement...)
+			w.wantLateResult("appraiser")
+			if unit, lost := finding.LossOf(w.historyNow()); unit != "appraiser" || lost != c.lost {
+				t.Errorf("%s lost %v, want the appraiser and %v", unit, lost, c.lost)
+			}
+			if cause := finding.TimeUseOf(w.historyNow()).Cause; cause == nil || cause.Unit != "appraiser" {
+				t.Errorf("the cause is %+v", cause)
+			}
+		})
+	}
+}
+
+func TestAVoidAfterALateRunDoesNotChargeTheLastHolder(t *testing.T) {
+	w := claimedPermit(t)
+	w.play(`
+		26/05/2026 09:00 appraiser2 ask reason lacks=title
+		27/05/2026 09:00 desk supplied title
+		27/05/2026 10:00 appraiser2 submit`)
+	w.void("27/05/2026 11:00", "signer")
+	w.replace("27/05/2026 11:00")
+	w.play(`
+		27/05/2026 11:00 appraiser submit
+		28/05/2026 11:00 signer sign`)
+	w.wantLateResult("appraiser")
+}
+
+func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
+	w := claimedPermit(t)
+	w.void("15/05/2026 09:00", "appraiser")
+	w.replace("25/05/2026 09:00")
+	w.do("26/05/2026 09:00")
+	w.wantParties("overdue", "held desk/desk2")
+}
+
+// With the closure, the appraiser's step is due on 22 May and the case on the 27th.
+func TestALateClosureReachesTheStepsOfAVoidedCase(t *testing.T) {
+	w := claimedPermit(t)
+	w.void("21/05/2026 16:00", "appraiser")
+	w.replace("21/05/2026 16:00")
+	w.do("21/05/2026 16:00 appraiser submit")
+	w.close("22/05/2026 09:00", "2026-05-12", "2026-05-13")
+	w.do("28/05/2026 09:00 signer sign")
+	for _, step := range finding.TimeUseOf(w.historyNow()).Steps {
+		if isOver := step.Excess() > 0; isOver != (step.Unit == "signer") {
+			t.Errorf("%s went %v over", step.Unit, step.Excess())
+		}
+	}
+}
+
+// The apology is owed by 22 May.
+func TestAVoidNeitherExcusesNorForgetsAnApology(t *testing.T) {
+	w := claimedPermit(t)
+	w.void("25/05/2026 09:00", "appraiser")
+	w.replace("25/05/2026 09:00")
+	w.do("26/05/2026 09:00")
+	w.wantParties("missing-apology", "held appraiser/appraiser2")
+
+	w = claimedPermit(t)
+	w.do("18/05/2026 09:00 appraiser2 apologise reason promised=2026-05-29")
+	w.void("19/05/2026 09:00", "appraiser")
+	w.replace("19/05/2026 09:00")
+	w.do("26/05/2026 09:00")
+	w.wantParties("missing-apology")
+}
+
+// The case is due on 11 May, and the opinion on the 7th.
+func TestTheTimeOfAnOfficeThatWasAskedBeforeAVoidStaysWithIt(t *testing.T) {
+	w := newWorld(t, "papers", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 09:00 expert consult`)
+	w.void("11/05/2026 09:00", "expert")
+	w.replace("11/05/2026 09:00")
+	w.do("12/05/2026 09:00 expert sign")
+	w.wantParties("overdue")
+	if cause := finding.TimeUseOf(w.historyNow()).Cause; cause == nil || !cause.IsAsked {
+		t.Errorf("the cause is %+v, want the asked office", cause)
+	}
+}
+
+func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
+	for _, received := range []string{"20/04/2026", "04/05/2026"} { // late when it is entered, and due on that day
+		w := newWorld(t, "papers", standard(t))
+		w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
+			f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
+		})
+		w.do("11/05/2026 08:00 desk open")
+		w.do("11/05/2026 08:00 desk correction.received_earlier reason stated=" + received + "_09:00")
+		w.void("11/05/2026 09:00", "expert")
+		w.replace("11/05/2026 09:00")
+		w.do("12/05/2026 09:00 expert sign")
+		w.nothingBut()
+		w.wantLateResult("")
+	}
+}
+
+// An opening of an earlier rules edition records no stints.
+func TestAReplacementWithoutStintsBlamesNoBystander(t *testing.T) {
+	w := claimedPermit(t)
+	w.void("25/05/2026 09:00", "appraiser")
+	w.follow()
+	w.c.Predecessor.Stints = nil
+	w.play(`
+		25/05/2026 15:00 desk open
+		25/05/2026 15:10 appraiser submit
+		26/05/2026 08:10 signer sign`)
+	w.nothingBut()
+	w.wantLateResult("appraiser")
+}
