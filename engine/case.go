@@ -158,9 +158,29 @@ func (c *call) askingOffice(ctx context.Context, d *describe.Case) (string, erro
 	return "", nil
 }
 
+// earlierObjection returns [view.CaseDetail.EarlierObjection]. It returns "" if the parent cannot be read.
+func (c *call) earlierObjection(ctx context.Context, d *describe.Case) (string, error) {
+	ref := d.File.Parent
+	if ref.Case == "" || d.File.Ended() || !c.answers(ctx, ref.District) {
+		return "", nil
+	}
+	parent, err := c.loadCase(ctx, node.CaseKey(ref.District, ref.Case))
+	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return d.EarlierObjection(parent.Case), nil
+}
+
 // addChildren adds the child cases, and says which relatives the caller may see.
 func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) (err error) {
 	doc.AskingOffice, err = c.askingOffice(ctx, d)
+	if err != nil {
+		return err
+	}
+	doc.EarlierObjection, err = c.earlierObjection(ctx, d)
 	if err != nil {
 		return err
 	}

@@ -189,6 +189,10 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if err != nil {
 		return err
 	}
+	doc.EarlierObjection, err = l.earlierObjection(ctx, item.own)
+	if err != nil {
+		return err
+	}
 	doc.Latest = item.own.Latest()
 	doc.Lacks = item.own.Progress().Lacks
 	doc.Ending = item.own.Ending()

@@ -233,16 +233,22 @@ func (l *lister) collectTakenIn(ctx context.Context, district string) error {
 }
 
 // takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
-// If the query can match only open cases, it leaves out most of the others.
+// If the query can match only open cases, or those opened in a period, it leaves out most of the others.
 func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string) (ids []uuid.UUID, err error) {
+	filter := store.SummaryQuery{District: log, Opened: store.Span(l.q.Opened)}
+	if l.q.Open || l.q.Mine != "" {
+		filter.Status = store.Open
+	}
+	isFiltered := filter.Status == store.Open || l.q.Opened != Span{}
 	for _, receiver := range receivers {
 		text := record.TakenInSearchText(receiver)
 		found, err := l.store.Search(ctx, log, text, math.MaxInt32)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		if len(found) > 0 && (l.q.Open || l.q.Mine != "") {
-			if found, err = l.withoutEnded(ctx, log, text, found); err != nil {
+		if len(found) > 0 && isFiltered {
+			filter.Search.Prefixes[0] = text
+			if found, err = l.keepMatching(ctx, filter, found); err != nil {
 				return nil, err
 			}
 		}
@@ -251,23 +257,20 @@ func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string)
 	return ids, nil
 }
 
-// withoutEnded removes, from the cases that a search text found in a log, those whose summaries say that they have
-// ended. It reuses the slice.
-func (l *lister) withoutEnded(ctx context.Context, log, text string, found []uuid.UUID) ([]uuid.UUID, error) {
-	changed, err := l.node.Unsummarised(ctx, log)
+// keepMatching removes the cases whose summaries are current and do not match a filter. It reuses the slice.
+func (l *lister) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
+	changed, err := l.node.Unsummarised(ctx, filter.District)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	mayBeOpen := setOf(changed)
-	open := store.SummaryQuery{District: log, Status: store.Open}
-	open.Search.Prefixes[0] = text
-	for s, err := range store.AllSummaries(ctx, l.store, open) {
+	mayMatch := setOf(changed)
+	for s, err := range store.AllSummaries(ctx, l.store, filter) {
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		mayBeOpen[s.Case] = true
+		mayMatch[s.Case] = true
 	}
-	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayBeOpen[id] }), nil
+	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayMatch[id] }), nil
 }
 
 // asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
@@ -278,7 +281,7 @@ func (l *lister) asksForTakenIn(logs []string) bool {
 		return false
 	case q.TakenInBy != "":
 		return slices.Contains(logs, q.TakenInBy)
-	case q.Mine != "":
+	case q.Mine != "" || q.addsTakenIn:
 		return true
 	case l.client.isOperator:
 		return false

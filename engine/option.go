@@ -204,9 +204,7 @@ func (c *call) otherDesksOptions(ctx context.Context, r *request, d *describe.Ca
 		if o.Refusal != nil {
 			c.useDisplayNames(ctx, r, o.Refusal)
 		}
-		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool {
-			return f.Kind == casefile.OfficerField || f.Name == Stated && d.Machine.Field(Stated) == nil
-		})
+		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool { return f.Kind == casefile.OfficerField })
 		offered = append(offered, o)
 	}
 	return d.Options(offered), nil

@@ -82,6 +82,8 @@ type Query struct {
 	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
 	// each case of the page.
 	Applicants, Details bool
+
+	addsTakenIn bool // also list what the district's desk took in for others, as its register does
 }
 
 // Span is a time interval that includes From and excludes Until. A zero bound is open.

@@ -135,7 +135,7 @@ func (c *call) checkOtherDesk(ctx context.Context, r *request, m *procedure.Mach
 	cmd := &r.cmd
 	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
 	namesOfficer := cmd.Officer != "" || cmd.For != "" && cmd.For != Applicant
-	statesTime := cmd.Values[Stated] != "" && m.Field(Stated) == nil || r.opening != nil && r.opening.Received != ""
+	statesTime := r.opening != nil && r.opening.Received != ""
 	switch {
 	case err != nil:
 		return err

@@ -41,6 +41,7 @@ type SlipQuery struct {
 //
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external cases.
+// It includes the cases that the district took in for others, as far as the caller may see them.
 //
 // The receipt and the supplement request of a child case carry the number and the code of the applicant's own case.
 //
@@ -129,7 +130,7 @@ func (c *call) useLanguageOfForms(ctx context.Context, district string) error {
 }
 
 func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, err error) {
-	ctx, q, err := c.beginQuery(ctx)
+	ctx, q, err := c.admitDesks().beginQuery(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -145,7 +146,7 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 		return s, err
 	}
 	opened := Span{From: d.Calendar().Midnight(sq.From), Until: d.Calendar().Midnight(sq.Until)}
-	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true})
+	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true, addsTakenIn: true})
 	s = d.RegisterSlip(sq.From)
 	for _, item := range page {
 		if item.view.Parent == nil && !item.own.Machine.Confidential {

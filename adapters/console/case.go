@@ -154,6 +154,9 @@ func (req *request) caseWarnings(c *view.CaseDetail) (warnings []string) {
 	case holder.Vacant:
 		warnings = append(warnings, req.say("Nobody there has this role; an administrator must add an officer or give the role to a substitute."))
 	}
+	if c.EarlierObjection != "" {
+		warnings = append(warnings, c.EarlierObjection)
+	}
 	if c.Doubt != "" {
 		warnings = append(warnings, sentence(c.Doubt))
 	}

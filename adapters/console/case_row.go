@@ -78,6 +78,9 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	if c.AskingOffice != "" {
 		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", c.AskingOffice)})
 	}
+	if c.EarlierObjection != "" {
+		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
+	}
 	if n := deref(c.Latest.Handover).Return; n > 0 {
 		row.Tags = append(row.Tags, rowTag{req.say("row::Sent back %d {time|times}", n), "warning"})
 	}

@@ -20,12 +20,12 @@ var (
 	// routesForTakenIn show the cases that the desk took in for another district.
 	routesForTakenIn = []string{
 		"GET /cases/{case}", "POST /cases/{case}", "GET /cases/{case}/{slip}", "GET /cases/{case}/correct", "POST /cases/{case}/correct",
-		"GET /{$}", "GET /cases", "POST /many", "GET /reception", "POST /reception",
+		"GET /{$}", "GET /cases", "POST /many", "GET /reception", "POST /reception", "GET /register",
 	}
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{
 		"/", "GET /lookup", "POST /lookup", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
-		"GET /reassign", "POST /reassign", "GET /resume/{token}", "GET /find", "GET /register",
+		"GET /reassign", "POST /reassign", "GET /resume/{token}", "GET /find",
 		"GET /lists", "POST /lists", "GET /lists/apologies", "GET /notifications", "POST /notifications",
 		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/cases", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "POST /coverage/cancel", "GET /procedures/{name}",
@@ -141,7 +141,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 	takenIn := act.takeIn("near:an", "Owner Served")
 	own := act.takeIn("an", "Owner Zhidden")
 	thirds := act.takeIn("third:an", "Owner Zhidden Third")
-	walk := func(user string, isDesk bool) (faults []string) {
+	walk := func(user string, isDesk bool, allowed []string) (faults []string) {
 		hidden := []string{own, thirds}
 		if !isDesk {
 			hidden = append(hidden, takenIn)
@@ -149,7 +149,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 		for _, pattern := range routes {
 			for _, district := range []string{"", "xa-a"} {
 				secrets := append([]string{"Zhidden"}, hidden...)
-				if !isDesk || !slices.Contains(routesForTakenIn, pattern) {
+				if !isDesk || !slices.Contains(allowed, pattern) {
 					secrets = append(secrets, "Served")
 				}
 				visit := func(ref string) string {
@@ -176,13 +176,14 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 		return faults
 	}
 	for user, isDesk := range map[string]bool{"near:an": true, "near:chi": false, "far:an": false} {
-		for _, fault := range walk(user, isDesk) {
+		for _, fault := range walk(user, isDesk, routesForTakenIn) {
 			t.Errorf("%s: %s", user, fault)
 		}
 	}
 
 	// The walk must notice each kind of leak, which an officer of the district itself plays here.
-	faults := strings.Join(walk("an", true), "\n")
+	withoutRegister := slices.DeleteFunc(slices.Clone(routesForTakenIn), func(route string) bool { return route == "GET /register" })
+	faults := strings.Join(walk("an", true, withoutRegister), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows Served", "from a missing case"} {
 		if !strings.Contains(faults, kind) {
 			t.Errorf("the walk does not report %q", kind)
@@ -219,6 +220,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 		act.expect(act.get("near:an", "/reception?"+query), http.StatusOK, `name="paper.drawing"`)
 	}
 	form := act.get("near:an", "/cases/"+number+"?do=bring")
+	act.expect(form, http.StatusOK, `name="value.`+engine.Stated+`"`)
 	act.expect(act.press("near:an", form, number, "bring", url.Values{"paper.drawing": {"on"}}), http.StatusOK, "Nguyễn Văn An (Xã near)", "Đã ghi")
 	act.move(number, "an", "submit")
 	act.expect(act.get("near:an", "/cases/"+number+"/receipt"), http.StatusOK, "Đỗ Minh", "Xã xa-a")

@@ -50,6 +50,9 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	})
 	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.familyRows(&v))...)
 	p.writeDoubt("", v.Doubt)
+	if v.EarlierObjection != "" {
+		p.Line("%s", v.EarlierObjection)
+	}
 	if text := v.DeliveryText(); !text.IsZero() {
 		p.Line("%s.", text.In(lang))
 	}

@@ -113,6 +113,9 @@ func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	}
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
+		if len(x.Awaited) > 0 {
+			p.Line("  %s", p.Say("%s, %s: waiting for an answer from %s", x.UnitTitle, x.StateTitle, strings.Join(x.Awaited, "; ")))
+		}
 		if x.Inherited > 0 {
 			p.Line("  %s", p.Say("%s, %s: %d of %d received already late; the delay arose at %s",
 				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; ")))

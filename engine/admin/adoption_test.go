@@ -935,3 +935,19 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		p.CheckAudit()
 	}
 }
+
+func TestADepartmentDoesNotHoldUpAProcedureOfCommunes(t *testing.T) {
+	p := virtualProvince(t)
+	p.Load(`language: 1
+district: department
+calendar: weekdays
+units: {planning: {title: Quy hoạch, level: province, officers: {quy: [officer]}}}
+roles: {officer: planning}
+`)
+	p.Load(Replaced(commune("b"), "head: an,", "level: commune, head: an,"))
+	table := decided("x", 1, "1/QĐ", "legal:", "level: commune\nlegal:")
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{table}})))
+	if got := p.runs("a") + "," + p.runs("b") + "," + p.runs("department"); got != "x1,x1," {
+		t.Errorf("in force: %s", got)
+	}
+}

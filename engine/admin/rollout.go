@@ -226,9 +226,25 @@ func (r *rollout) keepConcerned() {
 		}
 	} else if !r.isOfProvince() && (!slices.ContainsFunc(r.targets, isConcerned) || slices.ContainsFunc(r.targets, wasBrought)) {
 		r.isEverywhere = true
-		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() }
+		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() && !r.skipsDepartment(t) }
 	}
 	r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.joinsStart(t) && !isConcerned(t) })
+}
+
+// skipsDepartment reports whether the procedure is one of communes, and is new to a district whose units state only other
+// levels. Only a central caller skips such a district: for any other, it may represent wards; see districtsToRead.
+func (r *rollout) skipsDepartment(t *target) bool {
+	if !r.isCentral || r.subject.Level != "commune" || t.From != 0 {
+		return false
+	}
+	statesLevel := false
+	for _, u := range t.state.Timeline.Latest().Units() {
+		if u.Level == "commune" {
+			return false
+		}
+		statesLevel = statesLevel || u.Level != ""
+	}
+	return statesLevel
 }
 
 // joinsStart reports whether a district is scheduled to start running the procedure in this version or a lower one. The

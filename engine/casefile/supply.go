@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -29,6 +30,9 @@ func (d *decider) takesStatedSupply(mv *procedure.Move) bool {
 	if d.m.NextOpenState(mv) != nil {
 		return true
 	}
+	if d.isByOtherDesk() { // a staying move would make the holder owe work from the stated time
+		return false
+	}
 	if mv.Suspends != nil || !awaitsApplicant(d.m, d.c) || !staysInState(mv) {
 		return false
 	}
@@ -36,6 +40,9 @@ func (d *decider) takesStatedSupply(mv *procedure.Move) bool {
 		return acceptsInput(mv, name) || d.c.hasItem(name) && takesItems(d.m, d.c, mv)
 	})
 }
+
+// isByOtherDesk reports whether a move is made at the desk of another district.
+func (d *decider) isByOtherDesk() bool { return strings.Contains(d.cmd.Actor, ":") }
 
 // supplyField returns the optional field in which an officer states when the applicant came.
 func (d *decider) supplyField(now time.Time) Field {
@@ -60,7 +67,9 @@ func (d *decider) stateSupply(e *Entry, mv *procedure.Move) error {
 	}
 	e.Gap = Gap{From: stated, To: e.At}
 	if d.plan.to != nil {
-		e.Gap.Holder = d.c.Holder
+		if !d.isByOtherDesk() { // nobody in this district could have entered it sooner
+			e.Gap.Holder = d.c.Holder
+		}
 		return nil
 	}
 	// The Supplied entry that follows a staying move charges the holder.

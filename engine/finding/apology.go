@@ -121,7 +121,11 @@ func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Part
 	next := e // the first entry after the deadline
 	for i := e.Seq - 2; i > 0; i-- {
 		x := &s.Entries[i]
-		if !x.Gap.Holder.IsZero() && x.Gap.From.Before(by) && by.Before(x.Gap.To) {
+		isInGap := x.Gap.From.Before(by) && by.Before(x.Gap.To)
+		if isInGap && x.HasGapAtOtherDesk() {
+			return Party{}, false
+		}
+		if isInGap && !x.Gap.Holder.IsZero() {
 			return gapHolder(x), x.Gap.Wait == ""
 		}
 		if !x.EffectiveAt().Before(by) {

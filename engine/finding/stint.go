@@ -178,7 +178,7 @@ func cutStints(all []stint, at time.Time) []stint {
 // No time is allowed for a gap.
 func withGap(all []stint, e *history.Entry) []stint {
 	g := &e.Gap
-	if g.Holder.IsZero() {
+	if g.Holder.IsZero() && !e.HasGapAtOtherDesk() {
 		return all
 	}
 	x := stint{
@@ -187,6 +187,9 @@ func withGap(all []stint, e *history.Entry) []stint {
 	}
 	if e.Kind == casefile.ReceivedEarlier {
 		return slices.Insert(all, 0, x)
+	}
+	if e.HasGapAtOtherDesk() {
+		x.debt = owedByOutsideBody
 	}
 	if g.Wait != "" {
 		x.debt = owedByNobody

@@ -296,6 +296,9 @@ func (s *Sum) charge(f *caseCount) {
 // countOpenStep counts the current step of an open case.
 func (s *Sum) countOpenStep(f *caseCount) {
 	if !isWorkState(f.Case) {
+		if f.Case.IsResultOverdue() {
+			s.enqueue(f)
+		}
 		return
 	}
 	s.unit(unitKey{f.district, f.Case.Holder.Unit}).Open++
@@ -332,7 +335,8 @@ func (s *Sum) countWait(h *History, agency i18n.Text, visit *casefile.Timer, unt
 	}
 }
 
-// Queue describes the open cases that wait for a unit at one step.
+// Queue describes the open cases that wait for a unit at one step. Where the unit itself waits for others, it has only
+// the overdue cases.
 type Queue struct {
 	Unit, Procedure, State string
 	Role                   string // the role that can act
@@ -345,6 +349,8 @@ type Queue struct {
 	Overdue int
 	// LateFrom has, for each of Late whose lateness is [Inherited], the unit in which it arose.
 	LateFrom []string
+	// Awaited has the title of the office for each answer that the cases wait for.
+	Awaited []i18n.Text
 	// Since is when the oldest of them arrived.
 	Since time.Time
 }
@@ -363,6 +369,7 @@ func (s *Sum) enqueue(f *caseCount) {
 	}
 	at := &s.Queues[i]
 	at.Cases++
+	at.Awaited = append(at.Awaited, awaitedOffices(f.Machine, c)...)
 	isOverdue := c.IsResultOverdue() || judge(f.History, dueInForce, s.To) == endedLate
 	if isOverdue {
 		at.Overdue++
@@ -376,6 +383,29 @@ func (s *Sum) enqueue(f *caseCount) {
 	if x.Since.Before(at.Since) {
 		at.Since = x.Since
 	}
+}
+
+// awaitedOffices returns the title of the outside body that a case waits for, or those of the roles that it has asked.
+func awaitedOffices(m *procedure.Machine, c *casefile.Case) (titles []i18n.Text) {
+	if agency := history.AgencyOf(m, c); !agency.IsZero() {
+		return []i18n.Text{agency}
+	}
+	if c.Wait != procedure.WaitsForChild {
+		return nil
+	}
+	for i := range c.Children {
+		child := &c.Children[i]
+		asking := m.State(child.State)
+		if asking == nil || !child.Open() || !c.IsCurrent(child) {
+			continue
+		}
+		for _, declared := range asking.Opens {
+			if role := m.Role(declared.At); role != nil && declared.Name == child.Name {
+				titles = append(titles, role.Title)
+			}
+		}
+	}
+	return titles
 }
 
 // isWorkState reports whether the case is in a state in which an office works, even if

@@ -199,6 +199,8 @@ type Progress struct {
 	PromisedBefore *time.Time `json:"promised_before"`
 	// IsReady reports that the result waits to be collected.
 	IsReady bool `json:"ready"`
+	// CollectFrom is the title of the unit that hands the result over. It is omitted unless IsReady.
+	CollectFrom string `json:"collect_from,omitempty"`
 	// Awaits is "" unless the case waits for the applicant. It is then the state's title, which by default is the
 	// officer's duty, with a small first letter. The national statuses 5 and 6 have their own words instead.
 	Awaits string `json:"awaits"`

@@ -87,6 +87,9 @@ type CaseDetail struct {
 	Settled *time.Time `json:"settled"`
 	// AskingOffice is the title of the unit that requested this case or, if that is in another district, of the district.
 	AskingOffice string `json:"asking_office,omitempty"`
+	// EarlierObjection tells the office that has this open request of its objection in an earlier round, which its
+	// agreement would lift. It is omitted if no such objection stands.
+	EarlierObjection string `json:"earlier_objection,omitempty"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the picture of the case: who had it, and where the time was lost.

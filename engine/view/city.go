@@ -33,8 +33,8 @@ type City struct {
 	// delay arose, and any other for the unit that worked on it longest. An external case that no list shows in progress
 	// counts for no unit. They are empty for several districts.
 	Units []UnitCount `json:"units"`
-	// FollowUp are the ids of the districts with the most late results and overdue cases, the worst first. They are at
-	// most five, and at most half of the districts that have cases.
+	// FollowUp are the ids of at most five districts. Those with overdue cases come first, the most first. The others
+	// are in the worse half by their late results and late steps.
 	FollowUp []string `json:"follow_up"`
 	// Praised are the ids of at most five other districts or, for a single district, of its units, the best first. Each
 	// had at least ten results on time. A district had a smaller share of late cases than all together, or none. A unit

@@ -231,7 +231,7 @@ About your case %s (%s):
 		p.Line("%s", p.Say("The case is closed: %s.", c.StateTitle))
 	default:
 		news = p.Say("has a result for you to collect")
-		p.Line("%s", p.Say("The result is ready. Please bring your receipt to collect it from: %s.", c.Holder.UnitTitle))
+		p.Line("%s", p.Say("The result is ready. Please bring your receipt to collect it from: %s.", c.CollectFrom))
 	}
 	if replaces == TopicResult {
 		news += p.Say(" (correction)")

@@ -144,7 +144,8 @@ type CaseFinding struct {
 	Finding
 }
 
-// Backlog counts the open cases that wait for a unit in one state.
+// Backlog counts the open cases that wait for a unit in one state. Where the unit itself waits for others, it counts
+// only the overdue cases.
 type Backlog struct {
 	Unit           string    `json:"unit"`            // the id of the unit that holds the cases
 	UnitTitle      string    `json:"unit_title"`      // the name of that unit
@@ -161,6 +162,8 @@ type Backlog struct {
 	Inherited int `json:"inherited"`
 	// InheritedFrom are the names of the units in which those became late.
 	InheritedFrom []string `json:"inherited_from"`
+	// Awaited are the names of the offices whose answers the cases wait for. They are omitted if there are none.
+	Awaited []string `json:"awaited,omitempty"`
 }
 
 // Vacancy is a role that nobody in a unit has, although cases wait for it. The delay is

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -342,6 +343,25 @@ func (c *Case) Child(i int) view.Child {
 		doc.Objection = c.say("%s objected on %s, and the objection stands", c.unitTitleAt(ch.Unit, ch.EndedAt), day)
 	}
 	return doc
+}
+
+// EarlierObjection describes the standing objection that the office of a request made in an earlier round, or returns "".
+// It reveals nothing of the parent but that office's own answer.
+func (c *Case) EarlierObjection(parent *casefile.Case) string {
+	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
+	if at < 0 || parent.Children[at].IsDropped {
+		return ""
+	}
+	own := &parent.Children[at]
+	for i, earlier := range slices.Backward(parent.Children[:at]) {
+		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
+		if isSameOffice && parent.Objects(&earlier) {
+			number := strings.TrimSuffix(c.Number, strconv.Itoa(at+1)) + strconv.Itoa(i+1)
+			day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(earlier.EndedAt))
+			return c.say("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number)
+		}
+	}
+	return ""
 }
 
 // childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several

@@ -31,3 +31,15 @@ func TestWhoIsFollowedUpAndWhoIsPraised(t *testing.T) {
 		t.Error(doc.FollowUp, doc.Praised)
 	}
 }
+
+func TestDistrictsWithOverdueCasesAreFollowedUpFirst(t *testing.T) {
+	doc := view.City{Districts: []view.DistrictCount{
+		{District: "was-late", Cases: 12, Punctuality: view.Punctuality{Settled: 12, OnTime: 6}},
+		{District: "one", Children: 9, Overdue: 1, ResultOverdue: 1},
+		{District: "two", Cases: 5, Overdue: 2, ResultOverdue: 2},
+	}}
+	SingleOut(&doc, nil)
+	if got := fmt.Sprint(doc.FollowUp); got != "[two one was-late]" {
+		t.Error(got)
+	}
+}

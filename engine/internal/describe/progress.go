@@ -29,6 +29,9 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 		return doc
 	}
 	doc.IsReady = !c.History.Settled.IsZero()
+	if doc.IsReady {
+		doc.CollectFrom = c.collectFrom()
+	}
 	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
 		due, _ := promisedDue(c.File.Clocks)
 		doc.Promised = timeOrNull(due)
@@ -55,6 +58,15 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	}
 	doc.Base = waiting.Base()
 	return doc
+}
+
+// collectFrom returns the title of the unit that hands a result over. If that is the work of a desk, the result
+// returns to the desk of the district that received the application.
+func (c *Case) collectFrom() string {
+	if c.unitOfReceiver() != "" && slices.Contains(c.Machine.Open.By, c.File.Holder.Role) {
+		return c.desk().Title
+	}
+	return c.Summary().Holder.UnitTitle
 }
 
 // addWait adds what an open case waits for from the applicant.

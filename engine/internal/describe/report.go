@@ -229,10 +229,13 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 		if s.Query.Unit != "" && s.Query.Unit != x.Unit {
 			continue
 		}
+		awaited := mapSlice(x.Awaited, func(title i18n.Text) string { return title.In(s.Lang) })
+		slices.Sort(awaited)
 		doc.Backlogs = append(doc.Backlogs, view.Backlog{
 			Unit: x.Unit, UnitTitle: s.UnitTitle(x.Unit), Procedure: x.Procedure, ProcedureTitle: x.Title.In(s.Lang),
 			State: x.State, StateTitle: x.Step.In(s.Lang), Cases: x.Cases, Late: x.Late, ResultOverdue: x.Overdue, Since: x.Since,
 			Inherited: len(x.LateFrom), InheritedFrom: nonNil(mapSlice(slices.Compact(slices.Sorted(slices.Values(x.LateFrom))), s.UnitTitle)),
+			Awaited: slices.Compact(awaited),
 		})
 		if u := s.District.Unit(x.Unit); s.Query.To != "" || u == nil || len(u.OfficersInRole(x.Role)) > 0 {
 			continue

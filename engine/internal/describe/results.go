@@ -82,12 +82,10 @@ func SingleOut(doc *view.City, blamed map[string]bool) {
 	all := total.Punctuality
 	if len(doc.Districts) > 1 {
 		all.Settled += total.Overdue // a district does not look better for leaving its late cases open
-		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Children+w.Settled+w.Overdue == 0 })
-		slices.SortStableFunc(districts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
-		for i := range districts {
-			if w := &districts[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(districts)/2)) {
-				doc.FollowUp = append(doc.FollowUp, w.District)
-			} else {
+		worst := worstDistricts(doc.Districts)
+		doc.FollowUp = followUp(doc.Districts, worst)
+		for _, w := range doc.Districts {
+			if !slices.Contains(worst, w.District) && !slices.Contains(doc.FollowUp, w.District) {
 				candidates[w.District] = w.Plus(view.Punctuality{Settled: w.Overdue})
 			}
 		}
@@ -96,6 +94,34 @@ func SingleOut(doc *view.City, blamed map[string]bool) {
 		delete(candidates, lost.ID)
 	}
 	doc.Praised = praised(candidates, all)
+}
+
+// compareLateness puts the district with more late results and late open cases first.
+func compareLateness(a, b view.DistrictCount) int {
+	return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue)
+}
+
+// worstDistricts returns the ids of the districts that were late most often: at most half of those that have cases.
+func worstDistricts(all []view.DistrictCount) (ids []string) {
+	active := slices.DeleteFunc(slices.Clone(all), func(w view.DistrictCount) bool { return w.Cases+w.Children+w.Settled+w.Overdue == 0 })
+	slices.SortStableFunc(active, compareLateness)
+	for i, w := range active {
+		if w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(active)/2)) {
+			ids = append(ids, w.District)
+		}
+	}
+	return ids
+}
+
+// followUp returns the ids of the districts that have overdue cases now, the most first, and then the other worst ones.
+func followUp(all []view.DistrictCount, worst []string) []string {
+	late := slices.DeleteFunc(slices.Clone(all), func(w view.DistrictCount) bool {
+		return w.ResultOverdue == 0 && !slices.Contains(worst, w.District)
+	})
+	slices.SortStableFunc(late, func(a, b view.DistrictCount) int {
+		return cmp.Or(cmp.Compare(b.ResultOverdue, a.ResultOverdue), compareLateness(a, b))
+	})
+	return nonNil(mapSlice(late[:min(len(late), maxSingledOut)], func(w view.DistrictCount) string { return w.District }))
 }
 
 // faultlessUnits returns the results of the units that have no late result and are not excluded, by id.

@@ -21,7 +21,8 @@ type Review struct {
 	Found []finding.Finding
 	// IsSettledLate reports that the case is a late result of the period.
 	IsSettledLate bool
-	// Lost is the working time that Unit lost in the case. It is 0 in a child case, whose parent counts the time.
+	// Lost is the working time that Unit lost in the case. It is 0 in a child case whose parent is in the same
+	// lineage, and counts the time.
 	Unit string
 	Lost time.Duration
 	// Blamed are the units that the case keeps from being praised.
@@ -40,7 +41,8 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	if row.IsOverdue {
 		r.Blamed = append(r.Blamed, unit)
 	}
-	if r.IsSettledLate || isCurrent && row.IsOverdue && !row.IsChild {
+	isLate := row.IsLate || isCurrent && row.IsOverdue
+	if isLate && (!row.IsChild || c.isAskedByOtherDistrict()) {
 		r.Unit, r.Lost = unit, lost
 	}
 	found, err := c.foundUntil(to)
@@ -54,6 +56,12 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 		}
 	}
 	return r, err
+}
+
+// isAskedByOtherDistrict reports whether the parent of a child case was outside its lineage when the child was opened.
+func (c *Case) isAskedByOtherDistrict() bool {
+	asker := c.File.Parent.District
+	return asker != c.File.District && !slices.Contains(c.Register.Timeline.At(c.File.Opened).Continues(), asker)
 }
 
 // foundUntil is Found as it was at the end of a period.

@@ -61,7 +61,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
 	s.Office = c.unitTitleAt(unit, e.At)
 	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
-		s.Signer = c.OfficerAt(u.Head, e.At)
+		s.Signer = c.signerFor(u.Head, e)
 	} else if !form.HeadSigns && e.ByOfficer() {
 		s.Signer = c.OfficerAt(e.Actor, e.At)
 	}
@@ -110,6 +110,21 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		c.addressToRoot(&s, e.At)
 	}
 	return s, true
+}
+
+// signerFor returns the name of whoever signs the slip of an entry for a head: the head or, during the head's leave, a
+// substitute who is present. If there is none, it returns "", so that the name can be written by hand.
+func (c *Case) signerFor(head string, e *history.Entry) string {
+	org := c.Register.Timeline.At(e.At)
+	if e.Actor == head || org.AwayUntil(head, e.At).IsZero() {
+		return c.OfficerAt(head, e.At)
+	}
+	for _, officer := range append([]string{e.Actor}, org.People()...) {
+		if org.IsSubstitute(officer, head, e.At) && org.AwayUntil(officer, e.At).IsZero() {
+			return c.OfficerAt(officer, e.At)
+		}
+	}
+	return ""
 }
 
 // countsFromStatedReceipt reports whether a clock of the case starts at a confirmed, earlier time of receipt.

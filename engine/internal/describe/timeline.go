@@ -135,13 +135,13 @@ func (b *timelineBuilder) cutPath(at time.Time) {
 	}
 }
 
-// addGap adds the time that e charges to a unit in hindsight, if there is any.
+// addGap adds the time that e accounts for in hindsight, if there is any.
 func (b *timelineBuilder) addGap(e *history.Entry) {
-	if e.Gap.Holder.IsZero() {
+	if e.Gap.Holder.IsZero() && !e.HasGapAtOtherDesk() {
 		return
 	}
 	s := view.TimelineSegment{From: e.Gap.From, To: e.Gap.To, Entry: e.Seq}
-	s.Lane = b.laneOf(laneKey{unit: e.Gap.Holder.Unit}, e.At)
+	s.Lane = b.laneOf(laneKey{unit: cmp.Or(e.Gap.Holder.Unit, e.Before.Holder.Unit)}, e.At)
 	if e.Kind == casefile.ReceivedEarlier {
 		s.Title = b.c.say("Received, but not yet entered")
 		if len(b.Segments) > 0 { // a voided case may account for some of that time
@@ -156,7 +156,7 @@ func (b *timelineBuilder) addGap(e *history.Entry) {
 	if !e.StatedSupply().IsZero() {
 		s.Title = b.c.say("Received, but not yet entered")
 	}
-	if e.Gap.Wait != "" {
+	if e.Gap.Wait != "" || e.HasGapAtOtherDesk() {
 		s.Kind = view.SegmentPaused
 	}
 	b.cutPath(s.From)
