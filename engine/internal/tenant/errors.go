@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/match"
@@ -24,6 +25,7 @@ func Wrap(err error) error {
 	_, isRefusal := errors.AsType[*errs.RefusedError](err)
 	skew, isSkew := errors.AsType[*node.SkewError](err)
 	hold, isHeld := errors.AsType[*node.HoldError](err)
+	_, isBroken := errors.AsType[*casefile.FoldError](err)
 	switch {
 	case isError || isRefusal:
 		return err
@@ -42,7 +44,7 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNotFound):
 		return errs.New(errs.ErrNotFound, "not found in this database").
 			WithCause(err)
-	case errors.Is(err, store.ErrCorrupt):
+	case errors.Is(err, store.ErrCorrupt), isBroken:
 		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
 			WithHint("audit the journals to find the damage").WithCause(err)
 	case errors.Is(err, store.ErrFull):
