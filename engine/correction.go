@@ -38,13 +38,18 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
+	described, err := c.ReadCase(ctx, k)
+	if err != nil {
+		return err
+	}
+	settled := described.History.Settled // it has not ended while its result awaits collection
 	var why i18n.Text
 	switch number := twin.Number; {
 	case k == r.key || twin.Opened.After(own.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicates, void the later", number)
 	case twin.Procedure != own.Procedure || twin.Machine.Confidential != own.Machine.Confidential ||
-		twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
-		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or ended before this one was opened", number)
+		twin.Voided || !settled.IsZero() && settled.Before(own.Opened):
+		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was settled before this one was opened", number)
 	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
 		why = i18n.T("case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
 	default:

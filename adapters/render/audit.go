@@ -31,9 +31,9 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	return p.String()
 }
 
-// auditFigures prints the recomputed figures of each district that has cases, and their sum if there are several.
+// auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
 func (p *Printer) auditFigures(all []view.AuditFigures) {
-	all = slices.DeleteFunc(slices.Clone(all), func(f view.AuditFigures) bool { return f.Cases == 0 })
+	all = slices.DeleteFunc(slices.Clone(all), func(f view.AuditFigures) bool { return f == view.AuditFigures{District: f.District} })
 	if len(all) > 1 {
 		sum := view.AuditFigures{District: p.Say("in all")}
 		for _, f := range all {
@@ -47,9 +47,9 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 		all = append(all, sum)
 	}
 	for i, f := range all {
-		p.Line("%s", p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue or step late and %d in a loop",
+		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d settled on time; with child cases, %d overdue or step late and %d in a loop",
 			textIf(i == 0, p.Say("Figures recomputed from the journals:\n")),
-			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop))
+			f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
 	}
 }
 

@@ -118,6 +118,7 @@ type naiveCase struct {
 	runs      map[[2]any]casefile.Timer // the last state of each run of a clock, by name and number
 	steps     []casefile.Timer          // the visits in which an office worked, as they were last
 	corrected time.Time                 // the due that a correction has postponed, or zero
+	wasVacant bool                      // a limit ran out in a step whose post had been vacant
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
@@ -127,6 +128,12 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
 			c.steps = append(c.steps, visit)
+		}
+		if e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue {
+			rosters, err := eng.Officers(t.Context(), c.District)
+			check(t, err)
+			vacancies := rosters[c.District].Timeline.Vacancies(c.Holder.Unit, c.Holder.Role, c.Visit.Started, e.At)
+			c.wasVacant = c.wasVacant || len(vacancies) > 0
 		}
 		check(t, casefile.Apply(&c.Case, &e))
 		for _, k := range c.Clocks {
@@ -170,7 +177,8 @@ func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[vi
 	return gains
 }
 
-// mayGain reports whether a kind of act has an effect that gains does not count: on a step, or with an earlier due.
+// mayGain reports whether a kind of act has an effect that gains does not count: on a step, on who is
+// responsible, or with an earlier due.
 func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 	endsAfter := func(due time.Time) bool {
 		return !due.IsZero() && slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
@@ -181,6 +189,8 @@ func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
 		return !c.Ended() && isLate(c.Visit) || len(c.Clocks) == 0 && slices.ContainsFunc(c.steps, isLate)
 	case view.CheckCorrection:
 		return endsAfter(c.corrected)
+	case view.CheckVacancy:
+		return c.wasVacant
 	case view.CheckRefiling:
 		return endsAfter(c.Predecessor.Due)
 	}

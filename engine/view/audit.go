@@ -88,9 +88,9 @@ type AuditFigures struct {
 	Cases int64 `json:"cases"`
 	// Open counts the applications that have not ended.
 	Open int64 `json:"open"`
-	// Overdue counts the open cases in which an office is late.
+	// Overdue counts the open cases in which an office is late. Unlike Open, it includes child cases, as the overview does.
 	Overdue int64 `json:"overdue"`
-	// InLoop counts the open cases that have a finding of a loop.
+	// InLoop counts the open cases that have a finding of a loop, including child cases.
 	InLoop int64 `json:"in_loop"`
 	// Settled counts the cases that were settled under a time limit.
 	Settled int64 `json:"settled"`
@@ -194,6 +194,8 @@ const (
 	CheckMigration    Check = "migration"     // no case is on time only because it was migrated, and none had a step waived
 	CheckCorrection   Check = "correction"    // no case is on time, or uncounted, only because of a correction
 	CheckRefiling     Check = "refiling"      // no case is on time only because it was entered a second time
+	CheckRebinding    Check = "rebinding"     // no unit was given a role to agree in the place of one that had been asked
+	CheckVacancy      Check = "vacancy"       // no vacancy or leave has left a late case without a responsible unit
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
 	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
@@ -286,7 +288,7 @@ func (d *Discrepancy) Text() i18n.Text {
 func (v Audit) Claim() i18n.Text {
 	switch {
 	case v.IsLost():
-		return i18n.T("LOST: %v. What remains is consistent.", v.FirstDiscrepancy.Message)
+		return i18n.T("LOST: %v. What remains is consistent.", v.unacceptedLosses())
 	case v.FirstDiscrepancy != nil:
 		return i18n.T("MISMATCH: %v", v.FirstDiscrepancy.Text())
 	case v.InUse:
@@ -296,6 +298,17 @@ func (v Audit) Claim() i18n.Text {
 		return v.Seals.claim()
 	}
 	return i18n.T("Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
+}
+
+// unacceptedLosses describes every loss that the auditor has not accepted.
+func (v Audit) unacceptedLosses() i18n.Text {
+	var texts []i18n.Text
+	for _, l := range v.Losses {
+		if !l.IsAccepted {
+			texts = append(texts, l.Text())
+		}
+	}
+	return i18n.Join(texts, "; ")
 }
 
 func (c *SealCover) claim() i18n.Text {

@@ -103,7 +103,7 @@ func (o *office) adopt(at time.Time, name string, version int, replacements ...s
 	operator := admin.For(o.engine.Operator())
 	_, err := operator.Publish(o.Context(), engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(licence))})
 	must(o, err)
-	_, err = operator.Adopt(o.Context(), admin.Adoption{Procedure: name, Version: version, Districts: []string{"ward"}})
+	_, err = operator.Adopt(o.Context(), admin.Adoption{Procedure: name, Version: version, IsVariant: true, Districts: []string{"ward"}})
 	must(o, err)
 }
 
@@ -283,6 +283,42 @@ var acts = []attack{
 		}
 		o.do(march(20, 9), "waiting", engine.Applicant, "withdraw")
 		o.lists("adoption by command line: favoured, later, unclocked")
+	}},
+	{"a lax copy of a procedure has another name", func(s *scene) {
+		o := newOffice(s)
+		withCode := func(code string) []string { return []string{"legal: {basis", "code: " + code + "\nlegal: {basis"} }
+		under := func(name string) func(*engine.Opening) { return func(x *engine.Opening) { x.Procedure = name } }
+		o.adopt(march(6, 10), "original", 1, withCode(`"1.000001"`)...)
+		o.adopt(march(6, 11), "copy", 1, append(withCode(`["1.000003", "1.000001"]`), fifteenDays...)...)
+		o.adopt(march(6, 12), "other", 1, append(withCode(`"1.000002"`), fifteenDays...)...)
+		o.adopt(march(6, 13), "faster", 1, withCode(`"1.000002"`)...)
+		o.open(march(9, 9), "prompt", under("copy"))
+		o.open(march(9, 9), "favoured", under("copy"))
+		o.open(march(9, 9), "unrelated", under("other"))
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(20, 9), "favoured", "an", "grant")
+		o.do(march(20, 9), "unrelated", "an", "grant")
+		o.lists("adoption by command line: favoured")
+	}},
+	{"a case is voided as the duplicate of one that awaits collection", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "licence", 2, "to: granted}", "to: ready}", "paused_in:", "stops: [ready], paused_in:", "  granted: {", `  ready:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 30 days
+    moves: {give: {title: Trả | Hand over, to: granted}}
+  granted: {`)
+		o.open(march(9, 9), "Mai first")
+		o.open(march(9, 10), "Mai twice")
+		o.do(march(10, 9), "Mai first", "an", "grant")
+		o.open(march(10, 10), "Mai anew")
+		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.Twin, id("Mai first"))
+		if !errors.Is(err, engine.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
+			o.Errorf("voiding a new application as a duplicate: %v", err)
+		}
+		o.correct(march(11, 9), "Mai twice", engine.Void, engine.Twin, id("Mai first"))
+		o.lists()
 	}},
 	{"a confidential version takes cases out of the figures", func(s *scene) {
 		o := newOffice(s)

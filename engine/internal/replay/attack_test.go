@@ -362,7 +362,7 @@ func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			played := slices.Concat(attacks, frauds, acts)
+			played := slices.Concat(attacks, frauds, acts, staffActs)
 			if name == "PostgreSQL" && os.Getenv("MOTCUA_REWRITES") == "" {
 				played = slices.Concat(attacks[:1], frauds[:1], acts[:1])
 			}

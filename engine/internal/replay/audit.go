@@ -122,7 +122,8 @@ type StoredCase struct {
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received.
 //
-// The verdict also lists the acts without which a case would be late, and those that remove evidence.
+// The verdict also lists the acts without which a case would be late, those that bypass a consulted office or leave
+// nobody responsible for a delay, and those that remove evidence.
 //
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
 // Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with the logs.

@@ -17,7 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// act is anything but ordinary work that gives a case more time, takes it out of a count, or removes evidence.
+// act is anything but ordinary work that gives a case more time, takes it out of a count, bypasses an office,
+// excuses a delay, or removes evidence.
 type act struct {
 	actKey
 	at time.Time
@@ -62,8 +63,8 @@ func evidenceAct(check view.Check, e *casefile.Entry, by string, what i18n.Text)
 // An act that gives time is listed if the case would have a worse result without it. If no act has that effect
 // alone, all are listed if they have it together.
 func (ca *caseAudit) findActs() error {
-	ca.acts = append(ca.evidenceActs(), ca.liftingActs()...)
-	versions := ca.versionActs()
+	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.vacancyActs())
+	versions := append(ca.versionActs(), ca.copyActs()...)
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {
 		return nil
@@ -116,7 +117,7 @@ func (ca *caseAudit) readersBefore(e *casefile.Entry) []string {
 // liftingActs returns the calendars that lifted the lateness of finished work. The journal shows their effect, so they
 // need no recount. Steps have a line of their own, because a late step does not make a case late.
 func (ca *caseAudit) liftingActs() (acts []act) {
-	for _, r := range ca.recounts {
+	for _, r := range ca.history.Recounts {
 		if r.Lifted == nil {
 			continue
 		}
@@ -146,7 +147,7 @@ func (ca *caseAudit) calendarRecordOf(e *casefile.Entry) *register.Record {
 
 // isRecountedBy reports whether a calendar record gave finished work of the case a later due date.
 func (ca *caseAudit) isRecountedBy(record *register.Record) bool {
-	return slices.ContainsFunc(ca.recounts, func(r history.Recount) bool { return ca.calendarRecordOf(r.Entry) == record })
+	return slices.ContainsFunc(ca.history.Recounts, func(r history.Recount) bool { return ca.calendarRecordOf(r.Entry) == record })
 }
 
 // calendarActs returns the calendars that changed a date on which the case was open, and that have reached it.
@@ -310,7 +311,7 @@ type recount struct {
 
 func (ca *caseAudit) newRecount() *recount {
 	r := &recount{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
-	if !ca.c.Ended() || len(ca.recounts) > 0 {
+	if !ca.c.Ended() || len(ca.history.Recounts) > 0 {
 		var due casefile.Decision
 		r.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, r.now, &due)
 		r.entries = slices.Concat(ca.entries, due.Entries)

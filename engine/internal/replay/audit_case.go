@@ -43,8 +43,8 @@ type caseAudit struct {
 	endedClock  *casefile.Timer                          // the clock of predecessor.Due
 	acts        []act                                    // that the verdict must list
 
-	summary     store.Summary     // rebuilt, as of now
-	recounts    []history.Recount // as of now, even if their entries are not written yet
+	summary     store.Summary    // rebuilt, as of now
+	history     *history.History // as of now, with the entries that have fallen due but are not written yet
 	replacement finding.Replacement
 	isListed    bool // it has a stored summary
 	isReworded  bool // a wording that it names is not stored

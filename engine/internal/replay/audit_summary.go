@@ -67,7 +67,7 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 	h, historyErr := history.Of(ca.state, m, ca.entries[:seq], calendar.Later(at, c.At), former...)
 	if err = cmp.Or(err, historyErr); err == nil {
 		if seq == ca.c.Seq && at.Equal(ca.now) {
-			ca.recounts = h.Recounts
+			ca.history = h
 		}
 		if !c.Voided {
 			replacement = finding.NotReplaced

@@ -15,8 +15,9 @@ import (
 
 // yardstick holds the records of a district's register that may give cases more time. It is not changed once it is built.
 type yardstick struct {
-	calendars []calendarChange      // in the order of their records
-	adoptions map[string][]adoption // likewise, by procedure
+	calendars []calendarChange           // in the order of their records
+	adoptions map[string][]adoption      // likewise, by procedure
+	copies    map[string][]procedureCopy // by procedure
 }
 
 // calendarChange is a calendar that differs from the one before it or, if it is the first, from the auditor's.
@@ -58,6 +59,7 @@ func (a *audit) newYardstick() yardstick {
 			before = after
 		}
 	}
+	y.copies = findCopies(y.adoptions)
 	return y
 }
 

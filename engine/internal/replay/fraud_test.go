@@ -2,6 +2,7 @@ package replay_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,7 +31,7 @@ func acceptingAll(v view.Audit) view.Audit {
 }
 
 // weekFigures are the recomputed figures of the week.
-const weekFigures = "ward: 3 cases; 1 of 2 settled on time; 1 open, of which 1 overdue or step late and 0 in a loop"
+const weekFigures = "ward: 3 cases, 1 open; 1 of 2 settled on time; with child cases, 1 overdue or step late and 0 in a loop"
 
 // publish publishes a procedure file.
 func publish(at time.Time, file string) step {
@@ -66,6 +67,15 @@ var frauds = []attack{
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
 		s.onBoth(view.CheckSummary, "its timers would not fire on time")
+	}},
+	{"an entry is deleted, and a report meets the gap", func(s *scene) {
+		s.wantOnTime(1)
+		s.db.exec(s, "delete from @journal where seq = 2")
+		s.start(s.store)
+		_, err := report.For(s.engine.Operator()).Report(s.Context(), view.ReportQuery{})
+		if !errors.Is(err, engine.ErrCorrupt) {
+			s.Errorf("the report fails with %v, want ErrCorrupt", err)
+		}
 	}},
 	{"the totals are improved", func(s *scene) {
 		s.onBoth("", weekFigures)
