@@ -37,7 +37,7 @@ type request struct {
 }
 
 func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	return &request{server: s, w: w, r: r.WithContext(engine.WithRegisterCache(r.Context())), lang: requestLanguage(r)}
+	return &request{server: s, w: w, r: r.WithContext(engine.WithRegisterCache(r.Context())), lang: web.PageLanguage(r)}
 }
 
 // load reads what every signed-in page needs.
@@ -152,15 +152,6 @@ func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 	http.SetCookie(w, &http.Cookie{Name: name, Value: value, Path: path, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteLaxMode})
 }
 
-// requestLanguage returns the language from the "lang" cookie, or else from
-// Accept-Language.
-func requestLanguage(r *http.Request) i18n.Lang {
-	if c, err := r.Cookie("lang"); err == nil {
-		return i18n.Lang(c.Value).Known()
-	}
-	return web.Language(r)
-}
-
 // switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
 // same page. It reports whether it has responded.
 func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
@@ -168,7 +159,7 @@ func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	if !q.Has("lang") {
 		return false
 	}
-	setCookie(w, "lang", string(i18n.Lang(q.Get("lang")).Known()), "/", aboutAYear)
+	setCookie(w, web.LanguageCookie, string(i18n.Lang(q.Get("lang")).Known()), "/", aboutAYear)
 	q.Del("lang")
 	http.Redirect(w, r, withQuery(r, q), http.StatusSeeOther)
 	return true

@@ -55,7 +55,7 @@ func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signIn
 		return page, err
 	}
 	rosters, err := s.engine.Officers(r.Context(), info.By.District)
-	page.InvitedBy, _ = displayNames(rosters, info.By, web.Language(r))
+	page.InvitedBy, _ = displayNames(rosters, info.By, web.PageLanguage(r))
 	return page, err
 }
 
@@ -108,7 +108,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		Invitation: secret, Login: cmp.Or(rosters[invitation.District].People[invitation.Officer].Login, invitation.Officer),
 		Next: localURL(r.FormValue("next")), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
 	}
-	page.Name, page.District = displayNames(rosters, invitation.Identity, web.Language(r))
+	page.Name, page.District = displayNames(rosters, invitation.Identity, web.PageLanguage(r))
 	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
 	seed.MaxAge = seedLife
 	http.SetCookie(w, seed)

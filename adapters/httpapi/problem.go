@@ -145,8 +145,8 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 }
 
 // problemFor converts an error that occurred outside any operation.
-func (s *server) problemFor(r *http.Request, err error) *wire.Problem {
-	c := &call{server: s, r: r, lang: web.Language(r), operation: &huma.Operation{}}
+func (s *server) problemFor(r *http.Request, lang i18n.Lang, err error) *wire.Problem {
+	c := &call{server: s, r: r, lang: lang, operation: &huma.Operation{}}
 	return c.toProblem(err)
 }
 
@@ -157,7 +157,7 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
 
 // writeError responds with the problem for an error, without going through huma.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
-	p := completeProblem(s.problemFor(r, err), r)
+	p := completeProblem(s.problemFor(r, web.Language(r), err), r)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))
 	if r.ContentLength != 0 {

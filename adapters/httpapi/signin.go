@@ -150,9 +150,9 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 // renderSignIn renders the page. If formErr is not nil, it is shown and determines the
 // status.
 func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int, page signInPage, formErr error) {
-	lang := web.Language(r)
+	lang := web.PageLanguage(r)
 	if formErr != nil {
-		p := s.problemFor(r, formErr)
+		p := s.problemFor(r, lang, formErr)
 		status, page.Error = p.Status, p.Detail
 		maps.Copy(w.Header(), p.GetHeaders())
 	}
@@ -179,7 +179,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	if page.Invitation != "" {
 		return nil
 	}
-	lang := web.Language(r)
+	lang := web.PageLanguage(r)
 	if who, signedIn := Caller(r.Context()); signedIn && (page.Error == "" || page.PasswordSetAt != "") {
 		rosters, err := s.engine.Officers(r.Context(), who.District)
 		page.Name, page.District = displayNames(rosters, who, lang)

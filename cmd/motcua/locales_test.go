@@ -127,17 +127,25 @@ func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 
 	const switches = `lang="vi">Tiếng Việt</a><a href="/lookup?lang=en" lang="en">English</a><a href="/lookup?lang=fr" lang="fr">Français</a>`
 	address := startServer(t, "--db", db)["url"]
-	for path, want := range map[string]string{"/sign-in": "Anmelden", "/guide": "<h1", "/lookup": switches, "/api/v1/openapi.json": `"fr"`, "/api/v1/docs": "<h1"} {
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+path, nil)
+	for _, c := range []struct{ path, header, value, want string }{
+		{"/sign-in", "Accept-Language", "de", "Anmelden"},
+		{"/sign-in", "Cookie", "lang=de", "Anmelden"},
+		{"/lookup", "Cookie", "lang=de", switches},
+		{"/lookup", "Cookie", "lang=fr", `lang="de">de</a>`},
+		{"/guide", "Accept-Language", "de", "<h1"},
+		{"/api/v1/docs", "Accept-Language", "de", "<h1"},
+		{"/api/v1/openapi.json", "Accept-Language", "de", `"fr"`},
+	} {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+c.path, nil)
 		must(t, err)
-		request.Header.Set("Accept-Language", "de")
+		request.Header.Set(c.header, c.value)
 		response, err := http.DefaultClient.Do(request)
 		must(t, err)
 		body, err := io.ReadAll(response.Body)
 		must(t, err)
 		must(t, response.Body.Close())
-		if response.StatusCode != http.StatusOK || !strings.Contains(string(body), want) {
-			t.Errorf("%s: status %d, want 200 and %q", path, response.StatusCode, want)
+		if response.StatusCode != http.StatusOK || !strings.Contains(string(body), c.want) {
+			t.Errorf("%s: status %d, want 200 and %q", c.path, response.StatusCode, c.want)
 		}
 	}
 }

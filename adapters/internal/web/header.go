@@ -28,6 +28,17 @@ func Language(r *http.Request) i18n.Lang {
 	return cmp.Or(RequestOf(r.Context()).Language, i18n.VI)
 }
 
+// LanguageCookie names the cookie that holds the language which a user chose on a page.
+const LanguageCookie = "lang"
+
+// PageLanguage returns the language of a web page: that of the [LanguageCookie], or else [Language].
+func PageLanguage(r *http.Request) i18n.Lang {
+	if c, err := r.Cookie(LanguageCookie); err == nil {
+		return i18n.Lang(c.Value).Known()
+	}
+	return Language(r)
+}
+
 // anyLanguage is the tag for "*" in Accept-Language.
 var anyLanguage = language.Make("mul")
 
