@@ -67,7 +67,7 @@ const (
 //
 //   - nil accepts the event.
 //   - An [UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
-//   - An [RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
+//   - A [RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
 //   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
 //
 // The event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never dropped.

@@ -186,15 +186,12 @@ type endedCase struct {
 	until time.Time
 }
 
-// logSkew is how much earlier than the entry before it in the log a command may be dated.
-const logSkew = 24 * time.Hour
-
 // endOfTime is later than every record of a register.
 var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // finishEnded finishes the cases that can no longer be reopened once the log has reached an instant.
 func (s *Survey) finishEnded(at time.Time) error {
-	for ; len(s.ended) > 0 && s.ended[0].until.Add(logSkew).Before(at); s.ended = s.ended[1:] {
+	for ; len(s.ended) > 0 && s.ended[0].until.Add(history.LogSkew).Before(at); s.ended = s.ended[1:] {
 		x := s.ended[0]
 		h := s.open[x.id]
 		if h == nil || !h.Case.Ended() || h.Case.Pending != nil || h.Entries[x.seq-1].Outcome == "" {

@@ -11,12 +11,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// logSkew is how much earlier than the entry before it in the log a command may be dated.
-const logSkew = 24 * time.Hour
 
 // rowPage is how many case rows are read at a time.
 const rowPage = 500
@@ -188,7 +186,7 @@ func (r *periodReader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(logSkew)) }
+	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(history.LogSkew)) }
 	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
 		return err
 	}
@@ -213,7 +211,7 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 
 // endPosition returns the position of the first case that was opened after the period, or endOfLog.
 func (r *periodReader) endPosition(ctx context.Context) (int64, error) {
-	after := store.Span{From: r.to.Add(logSkew)}
+	after := store.Span{From: r.to.Add(history.LogSkew)}
 	next, err := r.store.Summaries(ctx, store.SummaryQuery{District: r.district, Opened: after, Limit: 1})
 	if err != nil || len(next) == 0 {
 		return endOfLog, err

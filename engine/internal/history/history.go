@@ -25,6 +25,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
+// LogSkew is how much earlier than the entry before it in a district's log a command may be dated.
+const LogSkew = 24 * time.Hour
+
 // Register is the part of a district's register that a history reads. *register.State
 // implements it.
 type Register interface {
