@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The scenarios P20 and P21 in package enginetest have the rules of rounds and objections.
@@ -78,6 +80,36 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 		t.Errorf("after the head has confirmed, the case is in %s", got)
 	}
 	f.CheckAudit()
+}
+
+// Silence ends the request on 5 March. Two closed days make it due on the 9th, when the office no longer has it.
+func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
+	for name, x := range map[string]struct {
+		closures string
+		isLate   bool
+	}{
+		"without a closure": {"", true},
+		"with a closure":    {`closures: [{date: "2026-03-03", to: "2026-03-04", title: Bão | Storm}]`, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+			check := func(when string) {
+				found := f.CaseOf("police", f.parent().Children[0].ID).Findings
+				if slices.ContainsFunc(found, func(y view.Finding) bool { return y.Indicator == "overdue" }) != x.isLate {
+					t.Errorf("%s the reopening, the request has the findings %+v", when, found)
+				}
+			}
+			Must(t, f.Advance(t.Context(), march(11, 8)))
+			f.Load(Replaced(Police, "opinion", "advice") + x.closures)
+			Must(t, f.Advance(t.Context(), march(11, 9)))
+			check("before")
+
+			f.inChild(0, engine.Reopen, march(11, 10))
+			f.inChild(0, "object", march(11, 11))
+			check("after")
+			f.CheckAudit()
+		})
+	}
 }
 
 func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {

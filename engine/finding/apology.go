@@ -89,6 +89,12 @@ func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*c
 			}
 		}
 	}
+	for _, r := range s.Recounts { // a survey also knows of closures that were entered after its period
+		if r.Entry.At.After(s.Until) && r.Timer == clock && r.OldDue.Equal(due) {
+			cal = s.Register.Calendar(r.Entry.Calendar)
+			due = r.Due
+		}
+	}
 	return cal, due
 }
 

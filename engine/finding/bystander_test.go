@@ -1,6 +1,7 @@
 package finding_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
@@ -117,4 +119,44 @@ func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 		11/05/2026 09:10 desk open
 		12/05/2026 08:10 expert ask reason lacks=plan`)
 	w.nothingBut()
+}
+
+// The case is due on 5 February, and a closure that is entered on the 11th makes that the 9th. The report ends on the 10th.
+func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
+	for name, c := range map[string]struct {
+		story     string
+		isMissing bool
+	}{
+		"in time":  {"06/02/2026 09:00 appraiser apologise reason promised=2026-02-12", false},
+		"too late": {"09/02/2026 09:00 appraiser apologise reason promised=2026-02-12", true},
+		"omitted":  {"10/02/2026 09:00", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play("15/01/2026 09:00 desk open title\n15/01/2026 10:00 appraiser claim\n" + c.story)
+			register := correctedWorld{w, w.calendar, at("11/02/2026 09:00")}
+			w.close("11/02/2026 09:00", "2026-02-03", "2026-02-04")
+
+			survey := finding.Survey{
+				Register: register,
+				Machine:  func(string) (*procedure.Machine, error) { return w.machine, nil },
+				To:       at("10/02/2026 17:00"),
+			}
+			for i := range w.entries {
+				if err := survey.Add(w.c.ID, &w.entries[i]); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if err := survey.Finish(); err != nil {
+				t.Fatal(err)
+			}
+			found := slices.DeleteFunc(survey.Cases, func(f finding.CaseFinding) bool { return f.Indicator != "missing-apology" })
+			if (len(found) > 0) != c.isMissing {
+				t.Fatalf("found %+v", found)
+			}
+			if want := at("06/02/2026 17:00"); c.isMissing && !found[0].From.Equal(want) {
+				t.Errorf("the apology was owed by %v, want %v", found[0].From, want)
+			}
+		})
+	}
 }

@@ -56,6 +56,20 @@ func (s *search) isPremature(timeout *history.Entry) bool {
 	return t != nil && t.Expired && !s.WasLateAt(t, timeout.EffectiveAt())
 }
 
+// wasSilencedEarly reports whether the limit that e records as overdue ran out while a request was closed, because
+// silence had ended it at a due date that a closure later postponed. Reopening the request does not forfeit that excuse.
+func (s *search) wasSilencedEarly(e *history.Entry) bool {
+	due := e.Deadline.Due
+	return s.isRequest() && slices.ContainsFunc(s.Entries, func(x history.Entry) bool {
+		if x.Kind != casefile.Reopened || x.TakesBack == 0 || due.Before(x.Gap.From) || !due.Before(x.Gap.To) {
+			return false
+		}
+		ending := &s.Entries[x.TakesBack-1]
+		t := ending.Before.Timer(e.Deadline.Timer)
+		return ending.Actor == casefile.Engine && t != nil && t.Expired
+	})
+}
+
 // report adds the finding about a due date that e proves to have been missed.
 func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, d delay) {
 	if !d.isAnswerable() || s.ranOutInVoidedCase(due) {

@@ -264,7 +264,7 @@ func longestUnit(steps []*stepTime) *stepTime {
 func (s *search) delayOf(e *history.Entry) delay {
 	x := s.Expiry(e)
 	d := s.delayOfRun(x.Before.Timer(x.Deadline.Timer), x.Deadline.Due)
-	d.isExcused = d.isExcused || s.wasClosedByParent(x)
+	d.isExcused = d.isExcused || s.wasClosedByParent(x) || s.wasSilencedEarly(x)
 	return d
 }
 
