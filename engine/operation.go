@@ -106,7 +106,7 @@ var Rights = []Right{
 	{OpDistrictList, i18n.T("See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpDistrictShow, i18n.T("See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
 	{OpDistrictHistory, i18n.T("See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
-	{OpDistrictLoad, i18n.T("right::Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictLoad, i18n.T("Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpDistrictErase, i18n.T("Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpClockConfirm, i18n.T("Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
 	{OpEpochApprove, i18n.T("Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},

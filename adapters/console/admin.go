@@ -347,7 +347,7 @@ func (a *administration) procedureSection() adminSection {
 		})
 	}
 	if more := len(runs) - maxProcedureRows; more > 0 {
-		s.Rows = append(s.Rows, adminRow{Detail: a.say("admin::and %d more", more)})
+		s.Rows = append(s.Rows, adminRow{Detail: a.say("procedures::and %d more", more)})
 	}
 	return s
 }

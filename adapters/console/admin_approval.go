@@ -38,7 +38,7 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 		form.Losses = append(form.Losses, adminRow{Title: d.Title, Detail: view.Capitalise(e.Message().In(a.lang))})
 	}
 	if more := len(doc.Epochs) - maxLossRows; more > 0 {
-		form.Losses = append(form.Losses, adminRow{Detail: a.say("admin_approval::and %d more", more)})
+		form.Losses = append(form.Losses, adminRow{Detail: a.say("items::and %d more", more)})
 	}
 	return form, nil
 }

@@ -46,6 +46,6 @@ func TestAnAdoptedProcedureIsUntickedAndTicked(t *testing.T) {
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	act.expectFile("no permit")
 	act.change("/admin/departure?officer=chi", url.Values{})
-	act.change("/admin/procedures", url.Values{"procedures": {"permit"}, "role.signer": {"mot-cua an"}}, "Áp dụng Cấp giấy phép, bản 1")
+	act.change("/admin/procedures", url.Values{"procedures": {"permit"}, "role.signer": {"mot-cua an"}}, "Áp dụng Cấp giấy phép, phiên bản 1")
 	act.expectFile("permit")
 }

@@ -198,6 +198,6 @@ func (a *administration) webhookRow(w view.Webhook) programRow {
 		row.Detail = row.Detail + "; " + f.Error
 		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Try again")}}
 	}
-	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Change")}, view.Choice{Value: "remove", Title: a.say("admin_programs::Remove")})
+	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Change")}, view.Choice{Value: "remove", Title: a.say("webhook::Remove")})
 	return row
 }

@@ -234,7 +234,7 @@ func (c *change) editUnit() error {
 		u = c.file.Unit("")
 	}
 	c.title = cmp.Or(u.Title.In(c.lang), c.say("Add a unit"))
-	u.Title = c.ask("title", "text", c.say("admin_staff::Name"), u.Title.In(c.lang)).required().title(u.Title)
+	u.Title = c.ask("title", "text", c.say("of_unit::Name"), u.Title.In(c.lang)).required().title(u.Title)
 	u.Parent = c.choose("parent", c.say("Part of"), u.Parent, c.say("No other unit"), parents).Value()
 	u.Head = c.choose("head", c.say("Head"), u.Head, c.say("Nobody yet"), c.officers()).Value()
 	forApplicants := c.say("Applicants see it.")

@@ -82,7 +82,7 @@ func TestAnAdministratorApprovesARestore(t *testing.T) {
 	const waits = "chưa được báo gì cho đến khi"
 	declare()
 	stale := act.get("khoa", "/admin")
-	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "số hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
+	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "mã hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
 	if strings.Contains(stale.text, "trên trang Quản trị") || strings.Contains(stale.text, "Chú ý: ") {
 		t.Errorf("a banner or an alert repeats the form:\n%s", stale.text)
 	}
@@ -167,7 +167,7 @@ func TestAPreviewNamesAStrandedSignature(t *testing.T) {
 
 func TestAMergerKeepsAHead(t *testing.T) {
 	act, _ := newAdministered(t)
-	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"van-phong"}}, "rưởng: Nguyễn Văn An")
+	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"van-phong"}}, "đứng đầu: Nguyễn Văn An")
 	act.expectFile("head: an")
 	act.change("/admin/merger?unit=van-phong", url.Values{"successor": {"lanh-dao"}}, "Nguyễn Văn An thôi đứng đầu; Phạm Chi vẫn đứng đầu")
 }
@@ -262,10 +262,10 @@ func TestMistakesOfAnAdministratorAreExplained(t *testing.T) {
 		{"officer?officer=khoa&unit=van-phong", "was.roles=administrator&roles=desk", "tự bỏ được quyền quản trị"},
 		{"officer", "name=An&unit=mot-cua", "ít nhất một vai trò"},
 		{"officer", "name=An&unit=nowhere&roles=desk", "Lựa chọn này không còn"},
-		{"officer", "name=An&unit=mot-cua&roles=desk&email=a@b%0d%0aBcc:+c@d", "thư điện tử"},
+		{"officer", "name=An&unit=mot-cua&roles=desk&email=a@b%0d%0aBcc:+c@d", "email"},
 		{"officer", "name=An&unit=mot-cua&roles=desk&login=khoa", "«Mai Văn Khoa» đang đăng nhập bằng tên «khoa»"},
 		{"departure?officer=binh", "on=2026-01-01", "đã qua"},
-		{"absence?officer=binh", "to=2026-01-01", "trước ngày đầu"},
+		{"absence?officer=binh", "to=2026-01-01", "sớm hơn ngày đầu"},
 		{"closure", "date=31/02/2026&reason=x", "Viết ngày như"},
 		{"closure", "date=2026-12-01&to=2062-12-01&reason=x", "không quá 60 ngày"},
 		{"closure", "date=2062-12-01&reason=x", "ngoài phạm vi"},

@@ -24,7 +24,7 @@ func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
 		return []caseFact{req.holderFact(c), req.dutyFact(c), req.dueFact(c)}
 	}
 	ended := view.LongTime(c.Calendar, *c.Ended).In(req.lang)
-	outcome := caseFact{Label: req.say("case::Status"), Value: view.Capitalise(c.StateTitle), Note: view.Capitalise(ended)}
+	outcome := caseFact{Label: req.say("of_case::Status"), Value: view.Capitalise(c.StateTitle), Note: view.Capitalise(ended)}
 	if c.HandedOver != nil {
 		outcome.Note = req.say("Handed over at %s", ended)
 	}
@@ -52,9 +52,9 @@ func (req *request) dutyFact(c *view.CaseDetail) caseFact {
 	wait := view.Capitalise(deref(c.Wait))
 	switch {
 	case c.External != nil:
-		return caseFact{Label: req.say("case::Status"), Value: cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))}
+		return caseFact{Label: req.say("of_case::Status"), Value: cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))}
 	case c.Suspended:
-		return caseFact{Label: req.say("case::Status"), Value: req.say("case::Suspended"), Note: wait}
+		return caseFact{Label: req.say("of_case::Status"), Value: req.say("of_case::Suspended"), Note: wait}
 	}
 	now := c.AsOf.At
 	fact := caseFact{Label: req.dutyLabel(c), Value: view.Capitalise(deref(c.Duty)), Note: wait}

@@ -45,7 +45,7 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 	const ask = "?do=" + engine.AskExplanation + "&officer=binh"
 
 	lines := p.get("binh", address).section("findings")
-	p.expect(lines, http.StatusOK, "Chờ trả lời của Lê Thị Bình", "?do="+engine.AnswerFinding, `?do=sorry#do">Lập phiếu xin lỗi`)
+	p.expect(lines, http.StatusOK, "Chờ giải trình của Lê Thị Bình", "?do="+engine.AnswerFinding, `?do=sorry#do">Lập phiếu xin lỗi`)
 	if n := strings.Count(lines.text, `class="tag warning"`); n != 2 {
 		t.Errorf("a delay and a missing apology take %d lines", n)
 	}

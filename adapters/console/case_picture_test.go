@@ -64,7 +64,7 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 	act.moveAt(6, number, "an", "bring")
 	act.moveAt(7, number, "an", "suspend")
 	got := act.expectPath(240, number,
-		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người dân", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
+		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người nộp", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
 	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Cause != nil || len(got.Loops) > 0 {
 		t.Errorf("want 4 hours at the desk, and neither a cause nor a loop: %+v", got)
 	}

@@ -21,15 +21,15 @@ func (req *request) addResult(p *casePage, c *view.CaseDetail) {
 		return belongs
 	})
 	if c.Decided != nil {
-		title := req.say("case_result::Decided")
+		title := req.say("at_time::Decided")
 		if c.Ending.IsRefusal {
-			title = req.say("case_result::Refused")
+			title = req.say("at_time::Refused")
 		}
 		p.ResultValues = append(p.ResultValues, valueRow{Title: title, Value: view.FormatTime(*c.Decided, c.Zone)})
 	}
 	for _, name := range resultFields {
 		if name == procedure.CollectedBy && c.HandedOver != nil {
-			p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("case_result::Handed over"), Value: view.FormatTime(*c.HandedOver, c.Zone)})
+			p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("at_time::Handed over"), Value: view.FormatTime(*c.HandedOver, c.Zone)})
 		}
 		if i := slices.IndexFunc(p.Values, func(v valueRow) bool { return v.name == name }); i >= 0 {
 			p.ResultValues = append(p.ResultValues, p.Values[i])

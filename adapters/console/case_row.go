@@ -82,7 +82,7 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
 	}
 	if n := deref(c.Latest.Handover).Return; n > 0 {
-		row.Tags = append(row.Tags, rowTag{req.say("row::Sent back %d {time|times}", n), "warning"})
+		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", n), "warning"})
 	}
 	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
 	row.Cause = req.describeCause(&c.Case)
@@ -133,7 +133,7 @@ func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
 	case h.IsUnnamed || c.WaitsFor != nil:
 		return unit, ""
 	}
-	return unit, req.say("row::not claimed")
+	return unit, req.say("not claimed")
 }
 
 // describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it returns "".

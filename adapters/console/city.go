@@ -174,7 +174,7 @@ func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
 func groupDigits(n int, lang i18n.Lang) string {
 	digits := strconv.Itoa(n)
 	for at := len(digits) - 3; at > 0; at -= 3 {
-		digits = digits[:at] + i18n.T("city::,").In(lang) + digits[at:]
+		digits = digits[:at] + i18n.T("thousands::,").In(lang) + digits[at:]
 	}
 	return digits
 }
@@ -232,7 +232,7 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 		head.Doubts = append(head.Doubts, s.Doubts...)
 	}
 
-	scope := b.say("city::%d {district|districts}", len(b.districtRows()))
+	scope := b.say("%d {district|districts}", len(b.districtRows()))
 	if len(doc.Districts) == 1 {
 		scope = doc.Districts[0].Title
 	}

@@ -63,7 +63,7 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 // sources returns the figures of the own cases and, if there are lists, those of the external cases and the total.
 func (b *cityBuilder) sources(total *view.DistrictCount) []figureRow {
 	sum := b.districtRow(b.district, total)
-	sum.Title = b.say("city_workbook::Total")
+	sum.Title = b.say("Total")
 	own := b.resultRow(total.Own().Punctuality, b.district, "own", "")
 	own.Title = b.say("Received here")
 	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, "overdue", "", "own", "")

@@ -218,7 +218,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
 	const notCounted = "không tính hồ sơ của hệ thống chính thức"
 	page := p.get("dung", "/city")
-	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 xã, phường")
+	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 địa phương")
 	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
 		t.Errorf("the districts to follow up are %q", worst)
 	}

@@ -26,9 +26,9 @@ var queueTabs = []struct {
 	queue view.Queue
 	title i18n.Text
 }{
-	{view.QueueApplications, i18n.T("counter::To accept")},
-	{view.QueueResults, i18n.T("counter::To hand over")},
-	{view.QueueSupplements, i18n.T("counter::Supplements")},
+	{view.QueueApplications, i18n.T("queue::To accept")},
+	{view.QueueResults, i18n.T("queue::To hand over")},
+	{view.QueueSupplements, i18n.T("queue::Supplements")},
 }
 
 // newCounterQueue returns the tabs that have cases. The open one is the one that the URL names, or else the first.

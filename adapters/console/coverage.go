@@ -323,7 +323,7 @@ func (c *coverage) changes(procedure string, version int) []string {
 
 func (c *coverage) version(n int) string { return c.say("Version %d", n) }
 
-func (c *coverage) places(n int) string { return c.say("coverage::%d {district|districts}", n) }
+func (c *coverage) places(n int) string { return c.say("%d {district|districts}", n) }
 
 func (c *coverage) group(label string, districts []string) wardGroup {
 	titles := make([]string, len(districts))

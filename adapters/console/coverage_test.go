@@ -53,12 +53,12 @@ func provinceFixture(t *testing.T) *fixture {
 func TestCoverageSaysWhichWardsLackWhat(t *testing.T) {
 	p := provinceFixture(t)
 	page := p.get("tinh:van", "/coverage")
-	p.expect(page, http.StatusOK, "1 trên 3 thủ tục", "cả 12 địa phương", "Bản 2: 7 nơi", "Bản 1: Xã A, Xã B và", "3 nơi khác",
-		"1 hồ sơ đang xử lý vẫn theo bản 1", "Chưa áp dụng: Xã J, Xã K, Xã L", "Áp dụng bản 2", "01/01/2027", "4 ngày làm việc", "Hủy lịch", "Trợ cấp mai táng")
+	p.expect(page, http.StatusOK, "1 trên 3 thủ tục", "cả 12 địa phương", "Phiên bản 2: 7 địa phương", "Phiên bản 1: Xã A, Xã B và", "3 nơi khác",
+		"1 hồ sơ đang giải quyết vẫn theo phiên bản 1", "Chưa áp dụng: Xã J, Xã K, Xã L", "Áp dụng phiên bản 2", "01/01/2027", "4 ngày làm việc", "Hủy lịch", "Trợ cấp mai táng")
 	p.expect(p.get("tinh:van", "/coverage?format=csv"), http.StatusOK, "Đăng ký hộ kinh doanh,Xã I,1", "Đăng ký hộ kinh doanh,Xã J,")
 
 	cancel := url.Values{"procedure": {"permit"}, "version": {"3"}}
-	if page := p.get("xa-b:an", "/coverage"); strings.Contains(page.text, "Hủy lịch") || strings.Contains(page.text, "vẫn theo bản") {
+	if page := p.get("xa-b:an", "/coverage"); strings.Contains(page.text, "Hủy lịch") || strings.Contains(page.text, "vẫn theo phiên bản") {
 		t.Errorf("a clerk of another ward sees: %s", page.text)
 	}
 	p.expect(p.post("an", "/coverage/cancel", cancel), http.StatusForbidden)
@@ -81,7 +81,7 @@ func TestCoverageInABrowser(t *testing.T) {
 	b.Click("Hủy lịch")
 	b.Inspect("coverage")
 	b.Submit("Xác nhận hủy")
-	b.Expect("Áp dụng bản 3")
+	b.Expect("Áp dụng phiên bản 3")
 }
 
 func TestCoverageLeadsToTheWardsThatLackAProcedure(t *testing.T) {

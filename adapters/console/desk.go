@@ -207,13 +207,13 @@ func (b *deskBuilder) addHeadline(p *deskPage, toDo []*view.ListedCase, toExplai
 		counts[c.Standing(cmp.Or(c.Calendar, b.cal), b.now).Urgency]++
 	}
 	if n := counts[view.Overdue]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{b.say("desk::%d overdue", n), "danger"})
+		p.Counts = append(p.Counts, rowTag{b.say("%d overdue", n), "danger"})
 	}
 	if n := counts[view.StepLate]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{b.say("desk::%d step late", n), "warning"})
+		p.Counts = append(p.Counts, rowTag{b.say("%d step late", n), "warning"})
 	}
 	if n := counts[view.DueToday]; n > 0 {
-		p.Counts = append(p.Counts, rowTag{Text: b.say("desk::%d due today", n)})
+		p.Counts = append(p.Counts, rowTag{Text: b.say("worklist::%d due today", n)})
 	}
 	if total := len(toDo) + toExplain; total > 0 {
 		p.Title = "(" + strconv.Itoa(total) + ") " + p.Title

@@ -285,7 +285,7 @@ func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 	act.move(act.fileCase("Ngô Nam"), "an", "submit")
 	b, address := act.browse(new("an"))
 	for lang, want := range map[string][]string{
-		"vi": {"Lê Thị Bình Một cửa", "Lãnh đạo chưa ai nhận", "Hạn trả 01/12"},
+		"vi": {"Lê Thị Bình Một cửa", "Lãnh đạo chưa phân công", "Hạn trả 01/12"},
 		"en": {"Lê Thị Bình Desk", "Leaders not claimed", "Result due 01/12"},
 	} {
 		search := func(text string) {

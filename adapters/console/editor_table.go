@@ -43,7 +43,7 @@ var cellNames = map[string]i18n.Text{
 	"version": i18n.T("Version"), "steps": i18n.T("Steps"), "documents": i18n.T("Documents"), "data": i18n.T("Fields"),
 }
 
-var stepCellNames = map[string]i18n.Text{"owner": i18n.T("editor_table2::Who"), "within": i18n.T("Time"), "duty": i18n.T("Duty")}
+var stepCellNames = map[string]i18n.Text{"owner": i18n.T("actor::Who"), "within": i18n.T("Time"), "duty": i18n.T("Duty")}
 
 var fieldTypes = []struct {
 	name  procedure.Type

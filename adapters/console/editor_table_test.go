@@ -155,7 +155,7 @@ func TestAnnexAccountsForEveryTable(t *testing.T) {
 	post := func(annex string) response { return p.post("an", "/editor/annex", url.Values{"pasted": {annex}}) }
 	page := post(strings.Repeat(treeAnnex, 12) + untimedTable + strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1))
 	p.expect(page, 200, "<b>12 thủ tục mới</b>, <b>1 sửa đổi</b>", "bỏ qua 1 phần", "Dòng 98", "không bước nào có thời hạn", "các bước cộng lại là 4 ngày",
-		"procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n", "procedure: permit\nversion: 2\n", "bản 1 đã công bố", "<p>Người quyết định: «")
+		"procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n", "procedure: permit\nversion: 2\n", "phiên bản 1 đã công bố", "<p>Người quyết định: «")
 	p.expect(post("%PDF-1.7 Quyết định"), http.StatusUnprocessableEntity, "hãy lưu thành .docx", "%PDF-1.7 Quyết định</textarea>")
 	p.expect(post(" "), http.StatusUnprocessableEntity, "Hãy dán bảng")
 	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục mới</b>", "không thấy bảng nào", "Kính gửi</textarea>")

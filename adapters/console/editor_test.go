@@ -49,7 +49,7 @@ func (act *fixture) submit(officer, address string, form url.Values) response {
 // Linter faults link to their lines, and a copy becomes the next version.
 func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	p := newFixture(t)
-	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo bản 1")
+	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo phiên bản 1")
 	page := p.get("an", "/editor?from=permit")
 	p.expect(page, 200, "version: 2", "<b>Cấp giấy phép</b> phải xong trong <b>5 ngày làm việc</b>, qua 2 bước")
 	broken := formOf(page, nil)
@@ -118,7 +118,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	page = p.get("chi", "/editor?from=permit")
 	p.expect(page, 200, `formaction="/editor/publish"`)
 	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "3 lỗi phải sửa", "còn như trong mẫu", `href="#c-procedure"`, `href="#c-title"`, `href="#c-legal"`)
-	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, bản 2, cho mọi địa phương?", `name="sure"`)
+	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, phiên bản 2, cho mọi địa phương?", `name="sure"`)
 	p.expect(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
 	sure := url.Values{"sure": {"1"}}
 	p.expect(p.post("chi", "/editor/publish", formOf(page, sure)), 200, "1 lỗi phải sửa", "national_status")
@@ -128,7 +128,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	if to := got.Header().Get("Location"); to != "/procedures/permit/adopt?version=2" {
 		t.Fatalf("%d, %s\n%s", got.Code, to, got.text)
 	}
-	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
+	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Phiên bản 2", `<b>Xã A</b> <a href="?version=1">phiên bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
 	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "hãy ghi version: 3")
 }

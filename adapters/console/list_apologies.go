@@ -69,7 +69,7 @@ func (req *request) showApologies() error {
 			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		if slip.Reason = reason.Value(); due != 0 {
-			slip.Due = i18n.T("list_apologies::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
+			slip.Due = i18n.T("weekday_and_date::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
 		}
 		p.Slips = append(p.Slips, slipPage{Slip: slip})
 	}

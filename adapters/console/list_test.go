@@ -93,7 +93,7 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
-	act.expect(act.get("chi", "/"), http.StatusOK, "chưa ai nhận", "Lãnh đạo", "261102-0003")
+	act.expect(act.get("chi", "/"), http.StatusOK, "chưa phân công", "Lãnh đạo", "261102-0003")
 	act.expectNone(act.get("an", "/"), "261102-0003")
 }
 
@@ -102,11 +102,11 @@ func TestALateDossierOfAListIsRemindedOf(t *testing.T) {
 	act, form := newListed(t), url.Values{"do": {engine.Remind}, "from": {"city"}}
 	act.expect(act.get("an", "/city"), http.StatusOK, `action="`+address+`"`)
 	act.expectNone(act.get("binh", "/city"), engine.Remind)
-	act.expect(act.post("binh", address, form), http.StatusForbidden, "Chỉ trưởng đơn vị")
+	act.expect(act.post("binh", address, form), http.StatusForbidden, "Chỉ người đứng đầu đơn vị")
 	for range 2 { // a double click
 		act.expect(act.post("an", address, form), http.StatusSeeOther)
 	}
-	if history := act.get("an", "/history").text; strings.Count(history, "hồ sơ theo dõi H9.1-261102-0001") != 1 {
+	if history := act.get("an", "/history").text; strings.Count(history, "hồ sơ của hệ thống chính thức H9.1-261102-0001") != 1 {
 		t.Errorf("the register has:\n%s", history)
 	}
 	for _, page := range []string{"/", address, "/city"} {
@@ -159,7 +159,7 @@ func TestAnAbbreviatedUnitIsTheListedOne(t *testing.T) {
 	act.load(strings.Replace(act.districtFile(), "title: Một cửa", "title: TT PVHCC", 1))
 	list := listHeadings + "H9.1-261102-0001;Cấp đổi sổ;Trần Thị Nở;Trung tâm Phục vụ hành chính công;;Đang xử lý;11/11/2026\n"
 	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
-	act.expect(act.get("binh", "/"), http.StatusOK, "chưa ai nhận", "TT PVHCC", "261102-0001")
+	act.expect(act.get("binh", "/"), http.StatusOK, "chưa phân công", "TT PVHCC", "261102-0001")
 }
 
 func TestAListedCaseSaysWhyItIsNotCounted(t *testing.T) {

@@ -198,7 +198,7 @@ func TestTheLookupOfAConfidentialCase(t *testing.T) {
 	})
 	p.check(err)
 	page := p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode())
-	if p.expect(page, http.StatusOK, "<b>2 giấy tờ</b>", "<h2>Bản vẽ</h2>", "được giữ bí mật"); strings.Contains(page.text, "ông Kha") {
+	if p.expect(page, http.StatusOK, "<b>2 giấy tờ</b>", "<h2>Bản vẽ</h2>", "thuộc diện bảo mật"); strings.Contains(page.text, "ông Kha") {
 		t.Errorf("the page names whom the case concerns:\n%s", page.text)
 	}
 	p.expect(p.get("chi", "/cases/"+number+"/receipt"), http.StatusNotFound)

@@ -65,7 +65,7 @@ func (req *request) askNotifications(form *inputs, s view.NotificationSettings) 
 		language.Choices = append(language.Choices, view.Choice{Value: string(l), Title: languageName(l)})
 	}
 	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
-		phone := form.ask("phone", "tel", req.say("notifications::Telephone"), s.Phone)
+		phone := form.ask("phone", "tel", req.say("Telephone"), s.Phone)
 		phone.Hint = req.say("if you want messages there instead of e-mail")
 		s.Phone = phone.Value()
 	}

@@ -182,7 +182,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 
 func TestTheDeskOfASampleWard(t *testing.T) {
 	p := newSampleWard(t)
-	p.expect(p.get("em", "/"), 200, "11 việc đang chờ", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "chưa ai nhận")
+	p.expect(p.get("em", "/"), 200, "11 việc đang chờ", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
 }
 

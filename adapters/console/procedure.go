@@ -249,7 +249,7 @@ func (d *moveDescriber) roleTitle(name string) string {
 	}
 	return map[string]string{
 		procedure.ByApplicant: d.say("the applicant"),
-		procedure.ByParent:    d.say("procedure::the parent case"),
+		procedure.ByParent:    d.say("the parent case"),
 		procedure.ByProgram:   d.say("a program"),
 	}[name]
 }

@@ -143,7 +143,7 @@ func TestADecisionIsOneAct(t *testing.T) {
 	expectInForce(map[int]int{1: tables * wards})
 	b.Open(s.URL + "/coverage")
 	b.Inspect("decisions")
-	b.Submit("Chuyển hồ sơ của bản 2 sang bản 1")
+	b.Submit("Chuyển hồ sơ của phiên bản 2 sang phiên bản 1")
 	b.Type("Lý do", "Quyết định đã thu hồi")
 	b.Inspect("migrate")
 	b.Submit("Chuyển hồ sơ")
@@ -217,7 +217,7 @@ func TestEditorLooksBack(t *testing.T) {
 	p.move(p.fileCase("Lê Văn Tám"), "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	draft := url.Values{"look": {"1"}, "text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
-	p.expect(p.submit(jurist, "/editor", draft), 200, "So với bản 1", `<b class="danger">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
+	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", `<b class="danger">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
 	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
 }
 
@@ -269,7 +269,7 @@ func TestAmendedCasesCanBeMigrated(t *testing.T) {
 	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{next}})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
-	p.expect(p.get(jurist, "/coverage"), 200, "Chuyển hồ sơ của bản 1 sang bản 2")
+	p.expect(p.get(jurist, "/coverage"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
 }
 
 // Drafts and links start from the version in force, not from a later one that is only published.
@@ -278,9 +278,9 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
 	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
 	p.check(err)
-	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với bản 1")
+	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với phiên bản 1")
 	annex := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1) + untimedTable
-	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}}), 200, "procedure: permit\nversion: 7\n", "bản 1 đã công bố")
+	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
 	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
 		t.Error(page.text)
 	}

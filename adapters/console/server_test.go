@@ -270,7 +270,7 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "<title>(1) Việc của tôi", "<h1>1 việc đang chờ</h1>", "chưa ai nhận", ">Trần Thị Nở</a>", "Cấp giấy phép", "Còn 2 ngày")
+	p.expect(desk, 200, "<title>(1) Việc của tôi", "<h1>1 việc đang chờ</h1>", "chưa phân công", ">Trần Thị Nở</a>", "Cấp giấy phép", "Còn 2 ngày")
 
 	desk = p.press("an", desk, number, "claim", nil)
 	p.expect(desk, 200, "1 việc đang chờ", "Đã ghi “Nhận xử lý”", ">Trình ký</button>")
@@ -278,7 +278,7 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 		t.Error("a row has more than the move that leads on")
 	}
 	desk = p.press("an", desk, number, "release", nil)
-	p.expect(desk, 200, "chưa ai nhận")
+	p.expect(desk, 200, "chưa phân công")
 	desk = p.press("an", desk, number, "claim", nil)
 
 	form := p.get("an", "/?case="+number+"&do=ask")
@@ -289,8 +289,8 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p.expect(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
 	asked := p.press("an", again, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
 	p.expectRows(asked) // the counter lists it now
-	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
-	p.expect(p.press("an", asked, number, "take_back", nil), 200, " Tôi\n", "Đã ghi “Lấy lại bước vừa làm”")
+	p.expect(p.get("an", "/cases/"+number), 200, ">Hoàn tác bước vừa làm</button>")
+	p.expect(p.press("an", asked, number, "take_back", nil), 200, " Tôi\n", "Đã ghi “Hoàn tác bước vừa làm”")
 
 	p.expect(p.press("an", desk, number, "submit", nil), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
@@ -532,7 +532,7 @@ func TestAFormComesAgain(t *testing.T) {
 	}
 	p.expect(send("Thiếu mặt cắt"), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì", "<q>Thiếu bản vẽ</q>")
 	p.move(number, "an", "take_back")
-	p.expect(send("Thiếu bản vẽ"), http.StatusPreconditionFailed, "nên chưa ghi gì", "Lấy lại bước vừa làm")
+	p.expect(send("Thiếu bản vẽ"), http.StatusPreconditionFailed, "nên chưa ghi gì", "Hoàn tác bước vừa làm")
 	corrected := send("Thiếu mặt cắt")
 	p.expect(corrected, http.StatusPreconditionFailed, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
 	p.expect(p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}}), http.StatusOK, "<q>Thiếu mặt cắt</q>")

@@ -246,7 +246,7 @@ func (t *figuresPrinter) histogram(what string, c Histogram) {
 
 // detail prints the events and visits of one case.
 func (t *figuresPrinter) detail(c CaseDetail) {
-	t.Line("\n%s %s", t.Say("correction::Case"), c.Case)
+	t.Line("\n%s %s", t.Say("label::Case"), c.Case)
 	for _, e := range c.Events {
 		t.Line("  %4d  %-27s %s", e.Event, t.instant(e.At), e.Activity)
 	}

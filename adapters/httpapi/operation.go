@@ -93,7 +93,7 @@ var operations = []operation{
 	{"attachment-upload", http.MethodPost, "/attachments", engine.OpCaseOpen, mountUpload,
 		i18n.T("Upload an attachment, for a command to submit as a document")},
 	{"document-get", http.MethodGet, "/cases/{case}/documents/{name}", engine.OpCasePersonal, mountDownload,
-		i18n.T("operation::Download the attachment of a document")},
+		i18n.T("Download the attachment of a document")},
 
 	// case.go
 	{"mine", http.MethodGet, "/mine", engine.OpWorkList, handle((*call).listWork),
@@ -103,7 +103,7 @@ var operations = []operation{
 
 	// report.go
 	{"work-log", http.MethodGet, "/work-log", engine.OpWorkLog, handle((*call).showWorkLog),
-		i18n.T("operation::Show an officer's work log for a month")},
+		i18n.T("Show an officer's work log for a month")},
 
 	// feed.go
 	{"feed", http.MethodGet, "/feed", engine.OpFeed, mountFeed,

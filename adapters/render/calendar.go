@@ -67,7 +67,7 @@ func yearText(y view.Year, lang i18n.Lang) string {
 
 // sessionHours lists the hours of s, or says that its days are closed.
 func (p *Printer) sessionHours(s calendar.Sessions) string {
-	return cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("calendar::closed"))
+	return cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("closed"))
 }
 
 // seasonNote returns the season of s in parentheses, or "" if s applies all year.

@@ -64,7 +64,7 @@ func (p *Printer) dueCell(c *view.Case) string {
 	case c.External != nil:
 		return deref(c.Wait)
 	}
-	return p.Say("case::no due date") + suffix
+	return p.Say("unlimited::no due date") + suffix
 }
 
 // summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
@@ -92,7 +92,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Holder", holder+p.absenceNote(c))
 		row("Duty", deref(c.Duty))
 	}
-	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("case::no due date"))+textIf(c.Overdue, p.dueSuffix(c, " — ")))
+	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows
 }
 

@@ -152,10 +152,10 @@ const microsPerMinute = int64(time.Minute / time.Microsecond)
 
 func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	for _, k := range v.Clocks {
-		text := p.Say("case_detail::stopped")
+		text := p.Say("time_limit::stopped")
 		switch {
 		case k.Running && k.Paused:
-			text = p.Say("case_detail::paused")
+			text = p.Say("paused")
 		case k.Running && k.Due != nil:
 			text = p.Say("until ") + view.FormatDue(*k.Due, v.Zone) + view.ProvisionalNote(k.Provisional).In(p.Lang)
 		case k.Running:

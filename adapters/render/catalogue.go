@@ -21,7 +21,7 @@ func catalogueText(c view.Catalogue, lang i18n.Lang) string {
 	for _, v := range c.Procedures {
 		districts := FormatCount(len(v.Districts))
 		if v.IsWithdrawn {
-			districts = p.Say("catalogue::withdrawn")
+			districts = p.Say("version::withdrawn")
 		}
 		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), districts)
 	}

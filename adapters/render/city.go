@@ -49,7 +49,7 @@ func (p *Printer) writeResults(v *view.City) {
 	p.writeFamilies(v)
 	if l := v.Loop; l != nil {
 		p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
-			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("city::%d {time|times}", l.Sent), p.Say("city::%d {time|times}", l.Returned), p.Cases(l.Cases)))
+			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("handovers::%d {time|times}", l.Sent), p.Say("handovers::%d {time|times}", l.Returned), p.Cases(l.Cases)))
 	}
 }
 

@@ -32,7 +32,7 @@ func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
 // readingSheet has a row for each value of each rate and index.
 func (p *Printer) readingSheet(readings []view.Reading) sheet {
 	s := sheet{name: p.Say("Rates and indices"), bold: map[int]bool{}}
-	s.rows = [][]any{{p.Say("Received here"), p.Say("reading::Value"), p.Say("How the figures are counted")}}
+	s.rows = [][]any{{p.Say("Received here"), p.Say("Value"), p.Say("How the figures are counted")}}
 	for _, r := range readings {
 		s.bold[len(s.rows)] = true
 		s.rows = append(s.rows, []any{r.Title, "", r.Description})
@@ -59,7 +59,7 @@ func (p *Printer) totalSheet(v *view.City) sheet {
 		s.rows[2] = []any{omitsExternal.In(p.Lang)}
 	}
 	s.bold = map[int]bool{len(s.rows): true}
-	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("city_workbook::Total")), sum.ResultOverdue, sum.StepLate), nil,
+	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("Total")), sum.ResultOverdue, sum.StepLate), nil,
 		[]any{p.Say("In a loop (cases received here)"), sum.Circulating},
 		[]any{p.Say("As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
 	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
@@ -82,7 +82,7 @@ var periodicColumns = []struct {
 	counts func(*view.CaseRow) bool
 }{
 	{i18n.T("Carried over"), func(r *view.CaseRow) bool { return r.IsCarriedOver }},
-	{i18n.T("city_workbook::Received"), func(r *view.CaseRow) bool { return r.IsNew }},
+	{i18n.T("in_period::Received"), func(r *view.CaseRow) bool { return r.IsNew }},
 	{i18n.T("Settled"), func(r *view.CaseRow) bool { return r.IsSettled }},
 	{i18n.T("On time"), func(r *view.CaseRow) bool { return r.IsSettled && !r.IsLate }},
 	{i18n.T("Late"), func(r *view.CaseRow) bool { return r.IsLate }},
@@ -112,7 +112,7 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 		return cmp.Or(cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)), cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)))
 	})
 	var field, procedure []any
-	total := addLine(p.Say("city_workbook::Total"), "")
+	total := addLine(p.Say("Total"), "")
 	for i := range rows {
 		r := &rows[i]
 		isNextField := i == 0 || i18n.Fold(r.Field) != i18n.Fold(rows[i-1].Field)

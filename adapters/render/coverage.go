@@ -110,7 +110,7 @@ func CoverageCSV(out io.Writer, c view.Coverage, lang i18n.Lang) error {
 		return err
 	}
 	p, w := NewPrinter(lang), NewCSV(out)
-	_ = w.Write(p.Say("Procedure"), p.Say("District"), p.Say("coverage::Version")) // Flush reports failures
+	_ = w.Write(p.Say("Procedure"), p.Say("District"), p.Say("Version")) // Flush reports failures
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
 			_ = w.Write(x.Title, titleOf(c.Titles, d.District), fmt.Sprint(d.Version))

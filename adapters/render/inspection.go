@@ -32,7 +32,7 @@ func InspectionCSV(out io.Writer, d view.Inspection, lang i18n.Lang) error {
 	}
 	p, w := NewPrinter(lang), NewCSV(out)
 	_ = w.Write( // Flush reports failures at the end
-		p.Say("Case"), p.Say("Procedure"), p.Say("Finding"), p.Say("inspection::From"), p.Say("inspection::To"),
+		p.Say("Case"), p.Say("Procedure"), p.Say("Finding"), p.Say("start_time::From"), p.Say("end_time::To"),
 		p.Say("Times"), p.Say("Unit"), p.Say("Officer"), p.Say("Entries"), p.Say("What was found"))
 	local := func(t time.Time) string { return d.Zone.Local(t).Format("2006-01-02 15:04") }
 	for _, c := range d.Cases {

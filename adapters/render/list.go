@@ -117,5 +117,5 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 	case view.WhyListed:
 		return p.Say("listed by an official system")
 	}
-	return p.Say("list::for ") + c.ForName
+	return p.Say("for ") + c.ForName
 }

@@ -22,7 +22,7 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	}
 	named := strings.Join(titles, ", ")
 	if more := len(m) - len(titles); more > 0 {
-		named += p.Say("missing:: and %d more", more)
+		named += p.Say("districts:: and %d more", more)
 	}
 	p.Line("%s", p.Say("Incomplete: the data of %s cannot be read right now.", named))
 	return p.String()

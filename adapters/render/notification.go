@@ -18,7 +18,7 @@ func notificationSettingsText(s view.NotificationSettings, lang i18n.Lang) strin
 		if slices.Contains(s.Topics, t) {
 			return []string{string(t), p.Say("on"), t.Title().In(lang)}
 		}
-		return []string{string(t), p.Say("notification::off"), t.Title().In(lang)}
+		return []string{string(t), p.Say("switch::off"), t.Title().In(lang)}
 	})...)
 	return p.String()
 }

@@ -65,7 +65,7 @@ func (w *procedurePrinter) writeHeader(p view.Procedure) {
 	for _, d := range p.Legal.Differs {
 		w.Line("%s (%s): %s", w.Say("Differs from the general rule"), d.Name, d.Title.In(w.Lang))
 	}
-	w.writeField(0, "procedure::Fee", deref(p.Fee).In(w.Lang))
+	w.writeField(0, "Fee", deref(p.Fee).In(w.Lang))
 	if p.Confidential {
 		w.Line("%s", w.Say("Confidential: only those who work on a case can see it"))
 	}
@@ -119,7 +119,7 @@ func (w *procedurePrinter) writeState(s view.State) {
 	}
 	w.line(1, "%s%s", s.Name, textIf(s.Title != *s.Duty, "  "+s.Title.In(w.Lang)))
 	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.Role(s.Owner))
-	w.line(3, "%s: %s", w.Say("procedure::Duty"), s.Duty.In(w.Lang))
+	w.line(3, "%s: %s", w.Say("Duty"), s.Duty.In(w.Lang))
 	w.line(3, "%s: %s", w.Say("Within"), s.Allowance.In(w.Lang))
 	w.writeNationalStatus(s)
 	w.writeField(3, "Waits for", w.keyword(s.WaitsFor))

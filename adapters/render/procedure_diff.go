@@ -16,7 +16,7 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 		if v.Procedure != d.To.Procedure {
 			return fmt.Sprintf("%s %d", v.Procedure, v.Version)
 		}
-		return p.Say("procedure_diff::version %d", v.Version)
+		return p.Say("version %d", v.Version)
 	}
 	if d.From == nil {
 		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("new; no earlier version is published"))

@@ -23,7 +23,7 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 		return p.String()
 	}
 	p.Line("%s", p.Say("Proved: a seal of %s covers the following %s of case %s.",
-		v.District, p.Say("audit::%d {entry|entries}", len(v.Entries)), v.Number))
+		v.District, p.Say("short::%d {entry|entries}", len(v.Entries)), v.Number))
 	c := v.Case[lang.Known()]
 	p.writeProvedCase(&c)
 	p.Line("%s", p.Say("Journal:"))

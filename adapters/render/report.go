@@ -254,7 +254,7 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 	rows := Table{{"", "", p.Say("cases"), p.Say("to check"),
 		p.Say("per 100 cases"),
 		p.Say("early steps"), p.Say("on time"), p.Say("step late"),
-		p.Say("report::open"), p.Say("hours")}}
+		p.Say("open"), p.Say("hours")}}
 	for _, u := range d.Units {
 		rows.Row(rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
@@ -267,7 +267,7 @@ func (p *reportPrinter) agencies(d *view.DistrictReport) {
 		return
 	}
 	p.heading("TIME SPENT WAITING FOR OUTSIDE BODIES")
-	rows := Table{{"", p.Say("asked"), p.Say("report::late"), p.Say("hours")}}
+	rows := Table{{"", p.Say("asked"), p.Say("late"), p.Say("hours")}}
 	for _, x := range d.Agencies {
 		rows.Row(truncate(x.Title, 40), FormatCount(x.Asked), FormatCount(x.Late), fmt.Sprint(int(x.Waited/3600)))
 	}
@@ -289,9 +289,9 @@ func (p *reportPrinter) items(d *view.DistrictReport) {
 
 // caseHeads returns the column headings for flowCells.
 func (p *reportPrinter) caseHeads() []string {
-	return []string{p.Say("carried over"), p.Say("report::new"),
-		p.Say("early"), p.Say("on time"), p.Say("report::late"),
-		p.Say("no limit"), p.Say("stopped"), p.Say("report::open"), p.Say("report::overdue")}
+	return []string{p.Say("carried over"), p.Say("in_period::new"),
+		p.Say("early"), p.Say("on time"), p.Say("late"),
+		p.Say("no limit"), p.Say("stopped"), p.Say("open"), p.Say("already::overdue")}
 }
 
 func flowCells(c view.CaseFlow) []string {

@@ -27,7 +27,7 @@ func witnessedText(w view.Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
 	for _, s := range w.Seals {
-		entries := p.Say("audit::%d {entry|entries}", int(s.Entries))
+		entries := p.Say("short::%d {entry|entries}", int(s.Entries))
 		earlier := format(deref(s.Earlier))
 		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
 			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),

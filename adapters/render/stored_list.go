@@ -11,7 +11,7 @@ import (
 func storedListText(l view.StoredList, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s, %s, %s: %s", l.System, view.FormatDate(l.List.Day), l.List.File, l.Digest)
-	rows := [][]string{{p.Say("stored_list::Case"), p.Say("DUE"), p.Say("STATUS"), p.Say("UNIT"), p.Say("OFFICER")}}
+	rows := [][]string{{p.Say("capitals::Case"), p.Say("DUE"), p.Say("STATUS"), p.Say("UNIT"), p.Say("OFFICER")}}
 	for _, d := range l.List.Cases {
 		due := ""
 		if !d.Due.IsZero() {

@@ -17,7 +17,7 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 		return p.String()
 	}
 	p.Line("%s %d, %s %d, %s %d", p.Say("On time"), v.InTime, p.Say("step late"),
-		v.Late, p.Say("case::no due date"), v.NoDue)
+		v.Late, p.Say("unlimited::no due date"), v.NoDue)
 	if v.LateBefore > 0 {
 		p.Line("%s", p.Say("Step already late when received: %d", v.LateBefore))
 	}

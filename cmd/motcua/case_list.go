@@ -126,7 +126,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.viewer, "--as OFFICER", "Show only the cases and names that this officer may see (default: all)")
 	p.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, returned to colleagues, covered for others and waiting")
 	p.Add(&f.Text, "--search TEXT", "Search by case number or key, or by the applicant's name, identity number or telephone")
-	p.Add(&f.district, "--district DISTRICT", "case_list::Filter by district")
+	p.Add(&f.district, "--district DISTRICT", "Filter by district")
 	p.Add(&f.Procedure, "--procedure PROCEDURE", "Filter by procedure")
 	p.Add(&f.State, "--state STATE", "Filter by state")
 	p.Add(&f.Outcome, "--outcome OUTCOME", "Filter by outcome")

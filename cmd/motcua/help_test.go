@@ -35,7 +35,7 @@ func allVerbs() (all [][]string) {
 
 // The Vietnamese help names every argument and value in Vietnamese.
 func TestPlaceholdersAreTranslated(t *testing.T) {
-	syntax := regexp.MustCompile(`(?m)^Cách gọi:\n.*|^ +--\S+ \S+`)
+	syntax := regexp.MustCompile(`(?m)^Cách dùng:\n.*|^ +--\S+ \S+`)
 	word, english := regexp.MustCompile(`[\pL-]+`), regexp.MustCompile(`^[A-Z]{3,}$|^(ID|TO)$`)
 	seen := 0
 	for _, verb := range allVerbs() {
@@ -43,7 +43,7 @@ func TestPlaceholdersAreTranslated(t *testing.T) {
 		for _, w := range word.FindAllString(strings.Join(syntax.FindAllString(help, -1), " "), -1) {
 			if english.MatchString(w) {
 				t.Errorf("%v: %s", verb, w)
-			} else if w == "CÔNG-CHỨC" {
+			} else if w == "CÁN-BỘ" {
 				seen++
 			}
 		}

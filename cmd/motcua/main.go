@@ -37,7 +37,7 @@ is Vietnamese.
 The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
 usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
-		a.Flags(root).Add(&showsVersion, "--version", "main::Print the version of motcua")
+		a.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 		cli.AddSection(root, a.Say("Start"), serveCmd(a), demoCmd(a), todayCmd(a))
 		cli.AddSection(root, a.Say("Work"), caseCmd(a), externalCmd(a))
 		cli.AddSection(root, a.Say("Define"), procedureCmd(a), catalogueCmd(a), districtCmd(a), calendarCmd(a))

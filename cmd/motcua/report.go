@@ -56,7 +56,7 @@ the journals cannot measure. The dates of --from and --to are inclusive.`),
 	f := a.Flags(c)
 	f.Add(&r.district, "--district DISTRICT", "Filter by district")
 	f.Add(&r.Unit, "--unit UNIT", "Show only the cases and findings of this unit")
-	f.Add(&r.Procedure, "--procedure PROCEDURE", "report::Filter by procedure")
+	f.Add(&r.Procedure, "--procedure PROCEDURE", "Filter by procedure")
 	f.Add(&r.From, "--from TIME", "Start at this date or time (default: the beginning)")
 	f.Add(&r.To, "--to TIME", "End at this date or time (default: now)")
 	f.Add(&r.indicators, "--indicators NAME|FILE", "Use this indicator framework instead of the district's own")

@@ -52,7 +52,7 @@ func TestAWardRunsItFromTheBrowser(t *testing.T) {
 
 func (w *wardStory) start() {
 	w.admin.Open(w.started["url"])
-	w.admin.Expect("Chưa thiết lập", "đường dẫn thiết lập")
+	w.admin.Expect("Chưa thiết lập", "liên kết thiết lập")
 	w.admin.Open(w.started["setup_url"])
 	w.admin.Type("Tên in trên giấy hẹn", "Phường An Hòa")
 }
@@ -197,7 +197,7 @@ func (w *wardStory) changeLimit() {
 	b.Type("Tổng thời hạn", "2 ngày làm việc")
 	w.publish()
 	b.Open(w.started["url"] + "/admin")
-	b.Expect("Xác nhận chỗ ở Bản 2")
+	b.Expect("Xác nhận chỗ ở Phiên bản 2")
 }
 
 // publish publishes what is in the editor, and puts it in force.

@@ -56,7 +56,7 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
-		return view.LookBack{}, errs.New(errs.ErrInvalid, "look_back::the period ends before it starts")
+		return view.LookBack{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	}
 	sum := describe.NewLookBack(p.Machine, p.Definition, call.Lang)
 	n := 0

@@ -95,7 +95,7 @@ func init() {
 			check: (*decider).checkOpen, authorise: (*decider).authoriseNote, take: (*decider).note,
 		},
 		{
-			event: EventResume, title: i18n.T("builtin::Resume"), group: ordinaryWork,
+			event: EventResume, title: i18n.T("of_case::Resume"), group: ordinaryWork,
 			check: (*decider).checkResume, authorise: (*decider).authoriseResume, take: (*decider).takeResume,
 		},
 		{

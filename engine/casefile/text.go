@@ -138,7 +138,7 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		case b == procedure.ByHolder:
 			titles = append(titles, i18n.T("the holder of the case"))
 		case b == procedure.ByApplicant:
-			titles = append(titles, i18n.T("text::the applicant"))
+			titles = append(titles, i18n.T("the applicant"))
 		case b == procedure.ByParent:
 			titles = append(titles, i18n.T("the parent case"))
 		case b == procedure.ByProgram:

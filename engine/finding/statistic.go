@@ -75,7 +75,7 @@ func (flowReading) Values(s *Sum) []Value {
 	t, x := &s.Filed, &s.Filed.Due
 	return []Value{
 		countValue("carried", i18n.T("carried over"), t.Carried),
-		countValue("new", i18n.T("statistic::new"), t.New),
+		countValue("new", i18n.T("in_period::new"), t.New),
 		countValue("early", i18n.T("settled early"), x.Early),
 		countValue("in_time", i18n.T("settled on time"), x.InTime),
 		countValue("late", i18n.T("settled late"), x.Late),

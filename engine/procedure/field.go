@@ -80,7 +80,7 @@ func (t Type) TypedText() i18n.Text {
 	case Decimal:
 		return i18n.T("a number with a point before its decimals, such as 1,250.5")
 	case Date:
-		return i18n.T("field::a date, such as 2026-12-24")
+		return i18n.T("typed::a date, such as 2026-12-24")
 	}
 	return t.Text()
 }

@@ -40,11 +40,11 @@ var comparisonFormats = map[string]i18n.Msg{
 
 // outcomeTexts describes how a child case ended.
 var outcomeTexts = map[string]i18n.Text{
-	string(Done):        i18n.T("guard_text::done"),
+	string(Done):        i18n.T("outcome::done"),
 	string(Refused):     i18n.T("refused"),
 	string(Withdrawn):   i18n.T("withdrawn"),
 	string(Lapsed):      i18n.T("lapsed"),
-	string(Transferred): i18n.T("guard_text::transferred"),
+	string(Transferred): i18n.T("transferred"),
 	string(Cancelled):   i18n.T("cancelled"),
 }
 

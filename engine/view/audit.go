@@ -320,7 +320,7 @@ func (c *SealCover) claim() i18n.Text {
 	gap := describeGap(time.Duration(c.LongestGap) * time.Second)
 	parts = append(parts, i18n.T(". Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer)))
 	if c.Unchecked > 0 {
-		entries := i18n.T("audit::%d {entry|entries}", c.Unchecked)
+		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
 		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
 	}
 	if len(c.Absent) > 0 {

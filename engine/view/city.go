@@ -251,7 +251,7 @@ func (v City) ListsTitle() i18n.Text {
 		return title
 	}
 	latest := mapSlice(v.Systems, func(s SystemCount) i18n.Text {
-		return i18n.T("city::%s, %s", s.System, ShortDate(s.Listed))
+		return i18n.T("name_and_date::%s, %s", s.System, ShortDate(s.Listed))
 	})
 	return i18n.T("%s (%s)", title, i18n.Join(latest, "; "))
 }

@@ -74,7 +74,7 @@ func (s ScheduledAdoption) What(lang i18n.Lang) string {
 	case s.Version == 0:
 		return p.Say("no longer run")
 	case s.Withdraws != 0:
-		return p.Say("coverage::back to ") + p.Version(s.Version)
+		return p.Say("version::back to ") + p.Version(s.Version)
 	}
 	return p.Version(s.Version)
 }

@@ -147,10 +147,10 @@ func (r WorkItem) When(m DailyReport) i18n.Text {
 	case r.Urgency == DueTomorrow:
 		return m.NextWorkingDayName()
 	case r.Days > 0:
-		return i18n.T("daily_report::%s overdue", i18n.T("%d {day|days}", r.Days))
+		return i18n.T("duration::%s overdue", i18n.T("%d {day|days}", r.Days))
 	}
 	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return i18n.T("daily_report::%s overdue", i18n.T("%d {hour|hours}", hours))
+		return i18n.T("duration::%s overdue", i18n.T("%d {hour|hours}", hours))
 	}
 	return i18n.T("overdue")
 }

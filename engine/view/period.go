@@ -59,5 +59,5 @@ func (p Period) Title() i18n.Text {
 		quarters := [...]i18n.Msg{"Q1 %d", "Q2 %d", "Q3 %d", "Q4 %d"}
 		return i18n.T(quarters[quarter-1], year)
 	}
-	return i18n.T("period::%s", string(p))
+	return i18n.T("year::%s", string(p))
 }

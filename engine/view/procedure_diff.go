@@ -149,7 +149,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	w.useTitles = true
 	all := section{properties: []property{
 		{"title", w.say("title"), p.Title.In(lang)},
-		{"code", w.say("procedure_diff::code"), p.Code},
+		{"code", w.say("label::code"), p.Code},
 		{"sector", w.say("sector"), w.text(p.Sector)},
 		{"fee", w.say("fee"), w.text(p.Fee)},
 		{"confidential", w.say("confidential"), textIf(p.Confidential, w.say("yes"))},
@@ -157,7 +157,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		{"legal.source", w.say("source"), p.Legal.Source},
 		{"legal.from", w.say("in force from"), formatOptionalDate(p.Legal.From)},
 		{"legal.to", w.say("in force until"), formatOptionalDate(p.Legal.To)},
-		{"legal.unverified", w.say("procedure_diff::unverified"), strings.Join(p.Legal.Unverified, "; ")},
+		{"legal.unverified", w.say("unverified"), strings.Join(p.Legal.Unverified, "; ")},
 	}}
 	differs := property{"legal.differs", w.say("differs from the general rule"), ""}
 	for _, d := range p.Legal.Differs {
@@ -219,7 +219,7 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 	x := section{path: path, title: title, phrase: w.say("the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
 		{".owner", w.say("holder"), w.Role(s.Owner)},
-		{".duty", w.say("procedure_diff::duty"), w.text(s.Duty)},
+		{".duty", w.say("duty"), w.text(s.Duty)},
 		{".title", w.say("title"), s.Title.In(w.lang)},
 		{".owner", w.say("holder"), s.Owner},
 		{".waits_for", w.say("waits for"), w.keyword(s.WaitsFor)},
@@ -241,7 +241,7 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 		}
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
 			{".procedure", w.say("procedure"), written},
-			{".at", w.say("procedure_diff::at"), w.Role(c.At)},
+			{".at", w.say("label::at"), w.Role(c.At)},
 			{".within", w.say("time to answer"), c.WithinText.In(w.lang)},
 			{".silence", w.say("if nobody answers"), textIf(c.Silence != "", w.say("silence counts as agreement"))},
 			{".when", w.say("if"), c.WhenText.In(w.lang)},
@@ -281,7 +281,7 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 		{".title", w.say("title"), title},
 		{".to", w.say("leads to"), strings.Join(targets, "; ")},
 		{".to", w.say("leads to"), strings.Join(branches, "; ")},
-		{".by", w.say("procedure_diff::by"), who},
+		{".by", w.say("label::by"), who},
 		{".not_by", w.say("not by the person who did"), joinMapped(m.NotBy, "; ", w.Event)},
 		{".when", w.say("if"), m.WhenText.In(w.lang)},
 		{".when", w.say("if"), m.When},

@@ -68,7 +68,7 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 		s.Urgency = Overdue
 		s.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:
-		s.Headline = i18n.T("case::Suspended")
+		s.Headline = i18n.T("of_case::Suspended")
 	case c.Overdue && !deadline.IsZero():
 		s.Urgency = StepLate
 		s.Headline = i18n.T("Step late %s", describeExcess(cal, deadline, now))
@@ -98,7 +98,7 @@ func (c *Case) describeTimeLeft(span i18n.Text, deadline time.Time) i18n.Text {
 	case c.ResultDue != nil:
 		return i18n.T("%s left for the step", span)
 	}
-	return i18n.T("standing::%s left", span)
+	return i18n.T("countdown::%s left", span)
 }
 
 // describeResultDue names the applicant's due date, with its year if that is not obvious.
@@ -128,7 +128,7 @@ func describeExcess(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if n := daysLate(cal, due, now); n > 0 {
 		span = describeDaysBriefly(n)
 	}
-	return i18n.T("standing::by %s", span)
+	return i18n.T("countdown::by %s", span)
 }
 
 // describeRemainder describes the working time until a deadline.

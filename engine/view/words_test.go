@@ -65,6 +65,9 @@ var offices = map[string]string{
 	"văn hoá":                         "văn hóa",
 	"tỉ lệ":                           "tỷ lệ",
 	"huỷ":                             "hủy",
+	"khoá":                            "khóa",
+	"hồ sơ mẹ":                        "hồ sơ chính",
+	"hồ sơ mật":                       "hồ sơ bảo mật",
 	"xoá":                             "xóa",
 }
 
@@ -141,7 +144,7 @@ func wordingMistakes(text string) (wrong []string) {
 var quoted = regexp.MustCompile(`^  [HW]\d+: `)
 
 // walkTexts calls visit for each text of a file that users may see: string literals of Go files,
-// and lines of data files and pages, without comments.
+// translations, and lines of data files and pages, without comments.
 func walkTexts(name string, visit func(line int, text string)) error {
 	b, err := os.ReadFile(name)
 	if err != nil {
@@ -153,6 +156,13 @@ func walkTexts(name string, visit func(line int, text string)) error {
 		for line := range strings.Lines(string(b)) {
 			if n++; !strings.HasPrefix(strings.TrimSpace(line), "#") && !quoted.MatchString(line) {
 				visit(n, strings.TrimSpace(line))
+			}
+		}
+	case ".po":
+		for i, line := range strings.Split(string(b), "\n") {
+			keyword, text, _ := strings.Cut(line, " ")
+			if strings.HasPrefix(keyword, "msgstr") {
+				visit(i+1, strings.Trim(text, `"`))
 			}
 		}
 	case ".go":

@@ -197,15 +197,15 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {
 	case p.Event == casefile.EventReopen:
-		say(c.say("correction::Case"), c.reopening(p))
+		say(c.say("label::Case"), c.reopening(p))
 		c.previewRelatives(p.After, say)
 	case p.Twin != "":
-		say(c.say("correction::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.Twin)+
+		say(c.say("label::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.Twin)+
 			textIf(isOverdue, c.say(", although it is overdue")))
 	case doc.Ends && isOverdue:
-		say(c.say("correction::Case"), c.say("Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
+		say(c.say("label::Case"), c.say("Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
 	case doc.Ends:
-		say(c.say("correction::Case"), c.say("Voided and counted in no rate; a case that follows it keeps the time of receipt"))
+		say(c.say("label::Case"), c.say("Voided and counted in no rate; a case that follows it keeps the time of receipt"))
 	case len(doc.Dues) == 0:
 		say(c.say("Time limits"), c.say("Unchanged")+
 			textIf(isOverdue, c.say("; a due date that has passed is never moved later")))

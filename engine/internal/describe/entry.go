@@ -223,7 +223,7 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	case h != nil && h.Return > 0:
 		to = c.say("back to ") + c.unitTitleAt(h.To, e.At)
 	case h != nil:
-		to = c.say("entry::to ") + c.unitTitleAt(h.To, e.At)
+		to = c.say("recipient::to ") + c.unitTitleAt(h.To, e.At)
 	}
 	return what, to
 }

@@ -67,7 +67,7 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, issuedTitles[d].In(c.Lang))
 	}
 	for _, d := range e.IssuedFiles {
-		parts = append(parts, c.say("entry_text::issues: ")+c.DocumentTitle(d.Name))
+		parts = append(parts, c.say("documents::issues: ")+c.DocumentTitle(d.Name))
 	}
 	for _, r := range e.ChildRequests {
 		title := cmp.Or(c.childTitle(r.Name, r.Procedure), r.Name)
@@ -77,7 +77,7 @@ func (c *Case) message(e *casefile.Entry) string {
 }
 
 var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
-	procedure.Receipt:           i18n.T("entry_text::receipt"),
+	procedure.Receipt:           i18n.T("receipt"),
 	procedure.SupplementRequest: i18n.T("supplement request"),
 	procedure.Refusal:           i18n.T("refusal"),
 	procedure.Apology:           i18n.T("apology"),
@@ -179,7 +179,7 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.Forwarded:
 		return who + event + " → " + c.holderTitle(e)
 	case casefile.Suspended:
-		return who + event + c.say("entry_text:: (suspended)")
+		return who + event + c.say("of_case:: (suspended)")
 	case casefile.Supplied:
 		return c.say("all requested documents received; next: ") + event
 	case casefile.ChildEnded:
@@ -270,7 +270,7 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	case isReminder:
 		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
-		return c.say("entry_text::due soon: ") + what + ", " + due + ": " + holder
+		return c.say("before_title::due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
 		return c.say("waiting period ended, ") + due
 	case isStep:

@@ -94,7 +94,7 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 	one := s.UnitTitle(q.Between[0])
 	other := s.UnitTitle(q.Between[1])
 	if q.Finding == "" {
-		doc.Title = i18n.T("inspection::In a loop between %s and %s", one, other).In(s.Lang)
+		doc.Title = i18n.T("In a loop between %s and %s", one, other).In(s.Lang)
 	}
 	for _, r := range rounds {
 		doc.Cases = append(doc.Cases, view.InspectedCase{

@@ -152,7 +152,7 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 	case r != nil && (o.Move != nil || o.Event == casefile.EventResume):
 		return r.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
-		return c.say("text::the applicant")
+		return c.say("the applicant")
 	case by == procedure.ByParent:
 		return c.say("the parent case")
 	case by == procedure.ByProgram:

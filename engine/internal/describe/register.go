@@ -291,7 +291,7 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 	if names == nil {
 		return ""
 	}
-	return cmp.Or(joinMapped(*names, ", ", func(name string) string { return titleOf(titles, name) }), r.Say("register::none"))
+	return cmp.Or(joinMapped(*names, ", ", func(name string) string { return titleOf(titles, name) }), r.Say("value::none"))
 }
 
 // role describes the key of a binding: "role" or "procedure/role".
@@ -370,7 +370,7 @@ func startInUTC(d calendar.Date) time.Time {
 // unit describes each change to a unit.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
-		return r.Say("register::unit ") + titleOf(r.units, id) + r.Say(" dissolved")
+		return r.Say("existing::unit ") + titleOf(r.units, id) + r.Say(" dissolved")
 	}
 	title := now.Title.In(r.Lang)
 	if old == nil {
@@ -450,7 +450,7 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 // calendar describes changes of edition, hours and closures.
 func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition }
-	what := r.Say("register::calendar")
+	what := r.Say("calendar")
 	if old == nil {
 		return r.nowAndBefore(what, "", edition(now))
 	}

@@ -169,7 +169,7 @@ func (b *timelineBuilder) status(m *procedure.Machine, f *casefile.Case) (view.S
 	step = cmp.Or(step, f.State)
 	switch {
 	case f.Suspended():
-		return view.SegmentPaused, b.c.say("case::Suspended")
+		return view.SegmentPaused, b.c.say("of_case::Suspended")
 	case f.Wait == procedure.WaitsForApplicant:
 		return view.SegmentPaused, b.c.say("timeline::Waiting for the applicant")
 	case f.Wait == procedure.WaitsForDate:

@@ -388,7 +388,7 @@ func (a *audit) reportActs() {
 		shown := tally{cases: line.cases[:min(len(line.cases), maxActCases)]}
 		effect := i18n.T("cases that would be late without that")
 		if k.isEvidence {
-			effect = i18n.T("audit_act::cases")
+			effect = i18n.T("count::cases")
 		}
 		a.report(view.AuditFinding{
 			Check: k.check, By: k.by, At: &line.first, Record: k.record, Count: line.count, Cases: line.cases,

@@ -174,7 +174,7 @@ func (r *reader) buildDocument(f *ast.File) *node {
 		}
 	}
 	if body == nil {
-		r.faultAt(Position{1, 1}, "C00", "", i18n.T("expected::the file is empty").String())
+		r.faultAt(Position{1, 1}, "C00", "", i18n.T("the file is empty").String())
 		return nil
 	}
 	return r.build(body, "")
