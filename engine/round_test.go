@@ -82,6 +82,24 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 	f.CheckAudit()
 }
 
+// The request is reopened on Monday 9 March, so the office has until Tuesday at 17:00.
+func TestAnOfficeCannotStallACaseByReopeningItsSilence(t *testing.T) {
+	f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+	Must(t, f.Advance(t.Context(), march(9, 9)))
+	f.inChild(0, engine.Reopen, march(9, 10))
+	f.do("", confirm("chi", march(9, 14)))
+
+	Must(t, f.Advance(t.Context(), march(10, 17)))
+	if got := f.parent().State; got != "ask" {
+		t.Errorf("at the last moment, the case is in %s", got)
+	}
+	Must(t, f.Advance(t.Context(), march(10, 18)))
+	if got := f.parent(); got.State != "sign" || !got.Children[0].IsSilent {
+		t.Errorf("an hour later, the case is in %s with %+v", got.State, got.Children[0])
+	}
+	f.CheckAudit()
+}
+
 // Silence ends the request on 5 March. Two closed days make it due on the 9th, when the office no longer has it.
 func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
 	for name, x := range map[string]struct {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
@@ -285,6 +286,7 @@ func (c *Case) enterState(e *Entry) {
 	f.usedMoves = f.usedMoves[:0]
 	f.refusedPairs = f.refusedPairs[:0]
 	f.parentMove = ""
+	f.requestReopened = time.Time{}
 	f.pruneDeadlines(c)
 	for i := range e.ChildRequests {
 		req := &e.ChildRequests[i]

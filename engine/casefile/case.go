@@ -95,6 +95,7 @@ type foldState struct {
 	answers         []openAnswer     // the answers that await a leader's review
 	lastMove        lastMove         // the move that may be taken back
 	lastMover       mover            // the last officer who moved the case, from rules edition 3
+	requestReopened time.Time        // when its own office reopened this request in the current visit, from rules edition 3
 
 	parentCorrected int64 // the last entry of the parent whose correction has arrived
 	parentHeard     int64 // the last entry of the parent whose ending or reopening has arrived

@@ -224,6 +224,7 @@ func (c *codec) foldState(m *foldState) {
 	c.boolean(33, &m.knowsRounds)
 	str(c, 34, &m.lastMover.actor)
 	str(c, 35, &m.lastMover.principal)
+	c.instant(36, &m.requestReopened)
 }
 
 func (c *codec) namedReader(r *Reader) {

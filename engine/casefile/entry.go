@@ -242,8 +242,6 @@ const (
 	// Vacant means that a timeout would have ended a child case that no officer could
 	// answer.
 	Vacant NotTakenReason = "vacant"
-	// AwaitsAnswer means that a timeout would have ended a child case that its office has just reopened.
-	AwaitsAnswer NotTakenReason = "awaits_answer"
 	// Unobserved means that an imported log did not make the move when it fell due.
 	Unobserved NotTakenReason = "unobserved"
 )

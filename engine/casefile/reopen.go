@@ -328,6 +328,9 @@ func (c *Case) applyReopening(e *Entry) {
 	if hasNews || !e.Correction.Stated.IsZero() {
 		c.fold.notBefore = e.At
 	}
+	if e.Rules >= 3 && c.Parent.Case != "" && e.Child.ID == "" && c.Wait == "" {
+		c.fold.requestReopened = e.At
+	}
 }
 
 var (

@@ -97,9 +97,6 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	if err == nil && d.endsUnanswerable(a) {
 		return d.skipMove(a, Vacant)
 	}
-	if err == nil && d.endsInSilence(a) && d.isReopenedToAnswer() {
-		return d.skipMove(a, AwaitsAnswer)
-	}
 	d.plan.isAutomatic = true
 	if err != nil {
 		return d.skipIfRefused(a, err)
@@ -138,13 +135,6 @@ func (d *decider) endsUnanswerable(a *alarm) bool {
 	}
 	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
 	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
-}
-
-// isReopenedToAnswer reports whether this decision has reopened a request at the wish of its own office. The office's
-// answer may have been lost in a restore, or cut off by a closure that was entered late.
-func (d *decider) isReopenedToAnswer() bool {
-	isOwnReopening := func(e Entry) bool { return e.Kind == Reopened && e.Child.ID == "" }
-	return d.edition() >= 3 && d.c.Wait == "" && slices.ContainsFunc(d.out.Entries, isOwnReopening)
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
@@ -417,8 +407,9 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 			}
 		case procedure.TriggerLimit:
 			a.at, err = d.afterLimit(mv)
+			a.at = d.afterTimeToAnswer(a.at)
 		default:
-			a.at = d.afterExpiry(mv)
+			a.at = d.afterTimeToAnswer(d.afterExpiry(mv))
 		}
 		if err != nil {
 			return err
@@ -428,6 +419,23 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 		}
 	}
 	return nil
+}
+
+// answerWithin is how long an office has to answer a request that it has reopened, before a timeout applies again.
+var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+
+// afterTimeToAnswer postpones a timeout, unless it is zero, until the office that has reopened a request could answer it.
+// Its answer may have been lost in a restore, or cut off by a closure that was entered late.
+func (d *decider) afterTimeToAnswer(timeout time.Time) time.Time {
+	reopened := d.c.fold.requestReopened
+	if timeout.IsZero() || reopened.IsZero() {
+		return timeout
+	}
+	due, _, err := d.cal.Due(answerWithin, reopened, nil)
+	if err != nil { // the calendar ends sooner
+		return time.Time{}
+	}
+	return calendar.Later(timeout, due.Add(calendar.Tick))
 }
 
 // isUsed reports whether an automatic move was used up in this visit for the given child

@@ -332,12 +332,11 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 
 // notTakenTexts describes why an automatic move was not taken.
 var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
-	casefile.GuardFalse:   i18n.T("its condition was not met"),
-	casefile.GuardFailed:  i18n.T("its condition could not be evaluated"),
-	casefile.Unbound:      i18n.T("no unit could take the case"),
-	casefile.Vacant:       i18n.T("nobody was available to answer"),
-	casefile.AwaitsAnswer: i18n.T("the office has reopened the request in order to answer"),
-	casefile.Unobserved:   i18n.T("the log does not show it"),
+	casefile.GuardFalse:  i18n.T("its condition was not met"),
+	casefile.GuardFailed: i18n.T("its condition could not be evaluated"),
+	casefile.Unbound:     i18n.T("no unit could take the case"),
+	casefile.Vacant:      i18n.T("nobody was available to answer"),
+	casefile.Unobserved:  i18n.T("the log does not show it"),
 }
 
 // childOf returns the number and the labels of the child case that an entry is about.
