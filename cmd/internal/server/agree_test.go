@@ -258,7 +258,9 @@ func (w *town) try(t *rapid.T) {
 	option := rapid.SampledFrom(next).Draw(t, "move")
 	command, form := w.fill(t, &option)
 	form.Set("base", c.Base)
-	if option.Possible && casefile.IsCorrection(option.Event) { // what it replaces decides whether it must wait for another
+	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
+	dependsOnInput := casefile.IsCorrection(option.Event) || command.Unit != "" && command.Officer != ""
+	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
 	var response *httptest.ResponseRecorder
