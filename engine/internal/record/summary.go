@@ -16,7 +16,7 @@ import (
 // LowestSummaryEdition is the lowest edition that this program writes; no query believes a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
-const LowestSummaryEdition = 8 << 40
+const LowestSummaryEdition = 9 << 40
 
 // SummaryEdition returns the edition of a district's summaries. A corrected calendar raises it,
 // because it may refute findings.
