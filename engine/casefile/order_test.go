@@ -351,6 +351,9 @@ func (o *office) noteOutcome(f *fact, path []fact, entries []Entry) []fact {
 	hasMoved := false
 	for i := range entries {
 		hasMoved = hasMoved || entries[i].Kind.ChangesState()
+		if e := &entries[i]; e.Kind == Moved && e.ByOfficer() { // a replacement does not know which unit had the case before
+			f.cmd.Unit = e.Holder.Unit
+		}
 		for _, change := range entries[i].TimerChanges {
 			f.isExtended = f.isExtended || change.Kind == TimerExtend || change.Kind == TimerMove
 		}
