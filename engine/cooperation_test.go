@@ -85,6 +85,9 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			if (len(c.Findings) > 0) != isWardsFault {
 				t.Errorf("findings: %+v", c.Findings)
 			}
+			if heading := c.Timeline.Heading; strings.Contains(heading, "(near)") == isWardsFault {
+				t.Errorf("the picture says %q", heading)
+			}
 			overview, err := report.For(d.Within("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
 			if err != nil || (len(overview.Lost) > 0) != isWardsFault {
 				t.Errorf("time lost: %+v, %v", overview.Lost, err)
@@ -92,6 +95,37 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			d.CheckAudit()
 		})
 	}
+}
+
+// As above, but the other desk enters the supplement two hours before the deadline, and the case is then replaced.
+func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
+	d := newCooperatingWards(t, "")
+	id := d.receive("near", "Minh").Case
+	reason := map[string]string{engine.Reason: "See the letter"}
+	Must(t, d.Advance(t.Context(), march(3, 9)))
+	Must(t, ErrOf(d.AsOfficer("ward", "chi").Do(t.Context(), id, engine.Command{Event: "request", Lacks: []string{"plan"}, Values: reason})))
+	Must(t, d.Advance(t.Context(), march(6, 15)))
+	supplied := engine.Command{Event: "supplied", Values: map[string]string{engine.Stated: "2026-03-04T09:00"}}
+	Must(t, ErrOf(d.AsOfficer("near", "binh").Do(t.Context(), id, supplied)))
+	Must(t, ErrOf(d.AsOfficer("ward", "binh").Do(t.Context(), id, engine.Command{Event: engine.Void, Values: reason})))
+	Must(t, d.send("ward", "chi", id, engine.Confirm))
+	Must(t, d.Advance(t.Context(), march(6, 16)))
+	replacement := d.receive("near", "Minh").Case
+	Must(t, d.Advance(t.Context(), march(9, 8)))
+
+	if c := d.CaseOf("ward", replacement); !c.ResultOverdue || len(c.Findings) > 0 {
+		t.Errorf("overdue: %t, with the findings %+v", c.ResultOverdue, c.Findings)
+	}
+	if text := d.CaseOf("ward", id).Timeline.ResultText; text != "" {
+		t.Errorf("the picture of the voided case says %q", text)
+	}
+	receipt, err := d.ReceiptCode(t.Context(), replacement)
+	Must(t, err)
+	progress, err := d.Receipt(t.Context(), receipt.Number, receipt.Code, i18n.EN)
+	if err != nil || !progress.CountsFrom.Equal(Monday) {
+		t.Errorf("the look-up has the receipt %s: %v", progress.CountsFrom, err)
+	}
+	d.CheckAudit()
 }
 
 func TestTheResultIsCollectedWhereTheApplicationWasReceived(t *testing.T) {

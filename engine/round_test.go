@@ -75,6 +75,11 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 	if got := f.parent(); got.State != "sign" || !got.Children[0].IsInDoubt() {
 		t.Fatalf("before the head has decided, the case is in %s with %+v", got.State, got.Children[0])
 	}
+	doubted, err := f.In(i18n.EN).Within("ward").Case(t.Context(), f.id)
+	Must(t, err)
+	if !strings.Contains(doubted.Doubt, "The new answer is an objection") {
+		t.Errorf("the warning is %q", doubted.Doubt)
+	}
 	f.do("", confirm("chi", march(9, 14)))
 	if got := f.parent().State; got != "refused" {
 		t.Errorf("after the head has confirmed, the case is in %s", got)

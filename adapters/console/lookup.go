@@ -150,7 +150,7 @@ func formatHours(spans []calendar.Span) string {
 // way returns the stages of a case in the applicant's words. The duties of officers are not among them.
 func (req *request) way(c *view.Progress) []stage {
 	day := func(at time.Time) string { return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang) }
-	received := stage{Title: req.say("for_applicant::Received"), Note: day(c.Opened)}
+	received := stage{Title: req.say("for_applicant::Received"), Note: day(c.CountsFrom)}
 	if c.Ended != nil {
 		return []stage{received, {Title: c.StateTitle, Note: day(*c.Ended), Current: true}}
 	}

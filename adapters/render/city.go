@@ -120,7 +120,7 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 		return sheet{name: p.Say("By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("District")),
-		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Slowest unit"))
+		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Most delays at"))
 	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
 		return append(punctualityRow(d.Punctuality, d.Title), d.ResultOverdue, d.StepLate, d.Circulating, d.Slowest)
 	})

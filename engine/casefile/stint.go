@@ -20,7 +20,7 @@ type Stint struct {
 	// replacement. A gap has none of the fields below.
 	Gap   Kind
 	State string
-	// IsOutside means that an outside body had the case.
+	// IsOutside means that an outside body had the case, or that the desk of another district had the applicant's documents.
 	IsOutside bool
 	// IsAsked means that the case waited for requests. Asked is the office that answered last, or zero if that office is
 	// in another district. Askers is as in its ChildRequest.
@@ -92,7 +92,7 @@ func (l *stintLog) add(m *procedure.Machine, c *Case, e *Entry, before Holder) {
 		}
 	}
 	l.addRequests(m, e)
-	l.addGap(e)
+	l.addGap(e, before)
 	x := stintOf(m, c)
 	x.From = calendar.Later(e.EffectiveAt(), e.Gap.To)
 	mayPrecede := e.Kind.ChangesState() || e.Kind == Supplied
@@ -117,7 +117,7 @@ func (l *stintLog) addRequests(m *procedure.Machine, e *Entry) {
 	}
 }
 
-func (l *stintLog) addGap(e *Entry) {
+func (l *stintLog) addGap(e *Entry, before Holder) {
 	gap := turn{Stint{From: e.Gap.From, Gap: e.Kind}, e.Seq}
 	if e.Gap.Wait == "" {
 		gap.Holder = e.Gap.Holder
@@ -125,6 +125,9 @@ func (l *stintLog) addGap(e *Entry) {
 	switch {
 	case e.Kind == ReceivedEarlier:
 		l.turns = slices.Insert(l.turns, 0, gap)
+	case e.HasGapAtOtherDesk():
+		gap.Stint = Stint{From: e.Gap.From, Holder: before, IsOutside: true, Started: e.Gap.From, Due: e.Gap.From}
+		l.turns = append(l.turns, gap)
 	case !e.Gap.Holder.IsZero():
 		l.turns = append(l.turns, gap)
 	}

@@ -190,6 +190,8 @@ func (h *Holder) OfficerLabel() string { return cmp.Or(h.OfficerName, deref(h.Of
 // Uploads and Base are those of that descendant. Of several, it is the one that is due first.
 type Progress struct {
 	Case
+	// CountsFrom is the time of receipt that the applicant's slip states.
+	CountsFrom time.Time `json:"-"`
 	// Promised is when the result can be collected: the date on the receipt, or a later one
 	// from an apology. It is null if no clock runs.
 	Promised *time.Time `json:"promised"`

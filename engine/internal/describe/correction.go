@@ -147,6 +147,9 @@ func (c *Case) Doubt() string {
 	if len(children) > 0 {
 		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait", strings.Join(children, ", "), cmp.Or(textIf(pending.Child != "", heads), anyHead))
 	}
+	if slices.ContainsFunc(f.Children, func(ch casefile.Child) bool { return ch.IsInDoubt() && f.Objects(&ch) }) {
+		add("The new answer is an objection")
+	}
 	return strings.Join(sentences, ". ")
 }
 

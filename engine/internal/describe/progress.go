@@ -18,6 +18,7 @@ func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()
 func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	doc := view.Progress{Case: WithoutOfficers(c.Summary()), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
 	doc.Desk, doc.Now = c.desk(), c.Now
+	doc.CountsFrom = c.File.CountsFrom()
 	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
 		doc.Subject = ""
 	}

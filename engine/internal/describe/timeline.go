@@ -137,11 +137,15 @@ func (b *timelineBuilder) cutPath(at time.Time) {
 
 // addGap adds the time that e accounts for in hindsight, if there is any.
 func (b *timelineBuilder) addGap(e *history.Entry) {
-	if e.Gap.Holder.IsZero() && !e.HasGapAtOtherDesk() {
+	if e.HasGapAtOtherDesk() {
+		b.addGapAtOtherDesk(e)
+		return
+	}
+	if e.Gap.Holder.IsZero() {
 		return
 	}
 	s := view.TimelineSegment{From: e.Gap.From, To: e.Gap.To, Entry: e.Seq}
-	s.Lane = b.laneOf(laneKey{unit: cmp.Or(e.Gap.Holder.Unit, e.Before.Holder.Unit)}, e.At)
+	s.Lane = b.laneOf(laneKey{unit: e.Gap.Holder.Unit}, e.At)
 	if e.Kind == casefile.ReceivedEarlier {
 		s.Title = b.c.say("Received, but not yet entered")
 		if len(b.Segments) > 0 { // a voided case may account for some of that time
@@ -156,8 +160,26 @@ func (b *timelineBuilder) addGap(e *history.Entry) {
 	if !e.StatedSupply().IsZero() {
 		s.Title = b.c.say("Received, but not yet entered")
 	}
-	if e.Gap.Wait != "" || e.HasGapAtOtherDesk() {
+	if e.Gap.Wait != "" {
 		s.Kind = view.SegmentPaused
+	}
+	b.cutPath(s.From)
+	b.Segments = append(b.Segments, s)
+}
+
+// addGapAtOtherDesk adds the time for which documents lay at the desk of another district, in a lane of that desk.
+func (b *timelineBuilder) addGapAtOtherDesk(e *history.Entry) {
+	title := b.c.say("The desk that received the case")
+	if b.c.unitOfReceiver() != "" {
+		title = b.c.desk().Title
+	}
+	s := view.TimelineSegment{From: e.Gap.From, To: e.Gap.To, Entry: e.Seq, Title: b.c.say("Received, but not yet entered")}
+	s.Lane = b.laneOf(laneKey{title: title}, e.At)
+	used := b.c.History.Calendar.Between(s.From, s.To)
+	b.Lanes[s.Lane].Used += used
+	if b.use.IsLate { // as for any other gap
+		b.Lanes[s.Lane].Excess += used
+		s.OverAt = s.From
 	}
 	b.cutPath(s.From)
 	b.Segments = append(b.Segments, s)
@@ -284,7 +306,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 		if !k.Active && k.Stopped.Equal(h.Settled) && !k.Due.IsZero() {
 			b.Due = k.Due
 			b.IsOverdue = k.Due.Before(h.Settled)
-			if h.Case.Outcome == procedure.Withdrawn && h.Decided().IsZero() && !b.IsOverdue { // there is no result that was early
+			if !b.IsOverdue && endedWithoutResult(h) {
 				return
 			}
 			b.Result = h.Settled
@@ -294,10 +316,37 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 	}
 }
 
+// endedWithoutResult reports whether a case was withdrawn, cancelled or ended by silence, so that nothing was done early.
+func endedWithoutResult(h *history.History) bool {
+	switch h.Case.Outcome {
+	case "":
+		return false
+	case procedure.Withdrawn:
+		return h.Decided().IsZero()
+	case procedure.Cancelled:
+		return true
+	}
+	return h.FinalEntry().IsSilence
+}
+
+// slowestElsewhere returns the title of the lane of another district that went furthest over its time, or "".
+func (b *timelineBuilder) slowestElsewhere() (title string) {
+	var most time.Duration
+	for i, lane := range b.Lanes {
+		if b.keys[i].unit == "" && lane.Excess > most {
+			title, most = lane.Title, lane.Excess
+		}
+	}
+	return title
+}
+
 func (b *timelineBuilder) addHeading() {
+	elsewhere := b.slowestElsewhere()
 	switch {
 	case b.use.Cause != nil:
 		b.addCause(b.use.Cause)
+	case b.use.IsLate && elsewhere != "":
+		b.Heading = b.c.say("Time was lost elsewhere: %s", elsewhere)
 	case b.use.IsLate, b.IsOverdue:
 		b.Heading = b.c.say("The delay is not charged to any unit here")
 	case slices.ContainsFunc(b.Lanes, func(l view.TimelineLane) bool { return l.Excess > 0 }):

@@ -261,8 +261,3 @@ func (h *History) beginHolds(e *Entry) {
 		h.Holds[l] = append(holds, next)
 	}
 }
-
-// HasGapAtOtherDesk reports whether the desk of another district states that the applicant came before the entry.
-func (e *Entry) HasGapAtOtherDesk() bool {
-	return e.Kind == casefile.Moved && !e.StatedSupply().IsZero() && e.Gap.Holder.IsZero()
-}
