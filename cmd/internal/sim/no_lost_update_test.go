@@ -72,14 +72,20 @@ func (n *noLostUpdate) checkFile(w *world) {
 	if before.file == nil || w.restored == w.index || w.step().action() == "forget" {
 		return
 	}
-	var intended []string
+	var intended, dismissed []string
 	isAdopting := false
 	for _, wr := range w.sent {
 		if wr.isAccepted && (wr.index == w.index || wr.step.has("on") && w.survives(wr.index)) {
 			intended, isAdopting = append(intended, wr.base.differences(wr.edited)...), isAdopting || wr.step.action() == "adopt"
+			if officer := wr.step.get("officer"); wr.base.employs(officer) && !wr.edited.employs(officer) {
+				dismissed = append(dismissed, officer)
+			}
 		}
 	}
 	for _, key := range before.file.differences(after) {
+		if after[key] == "" && isPostOf(dismissed, key, before.file[key]) {
+			continue
+		}
 		if !isIntended(key, intended) && !isLeaveOfDeparted(key, w.districts[wardA]) && !isOfRemovedUnit(key, intended, after) {
 			w.fail("%s changes from %q to %q, which no author meant", key, before.file[key], after[key])
 		}
@@ -101,6 +107,24 @@ var leaveFact = regexp.MustCompile(`^leave/.*\bofficer:([^ \]]+)`)
 func isLeaveOfDeparted(key string, d *view.District) bool {
 	m := leaveFact.FindStringSubmatch(key)
 	return m != nil && !slices.Contains(staffOf(d, ""), m[1])
+}
+
+// employs reports whether a file lists an officer in any unit.
+func (f facts) employs(officer string) bool {
+	for key := range f {
+		if strings.Contains(key, "/officers/"+officer+"/") {
+			return true
+		}
+	}
+	return false
+}
+
+// isPostOf reports whether a statement gives a post to one of some officers. A scheduled file that removes an officer from
+// the district also removes the posts that they were given meanwhile.
+func isPostOf(officers []string, key, value string) bool {
+	return slices.ContainsFunc(officers, func(officer string) bool {
+		return strings.Contains(key, "/officers/"+officer+"/") || strings.HasSuffix(key, "/head") && value == officer
+	})
 }
 
 // isOfRemovedUnit reports whether a statement is about a unit that an author has removed. A scheduled file removes it
