@@ -118,9 +118,10 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	return doc
 }
 
-// mayRestOnLostWork reports whether a finding says that something was not done in a period of which a restore lost a part.
+// mayRestOnLostWork reports whether a restore lost a part of a finding's period. Work may then seem undone, or may have
+// been entered again. Handovers are no less real for that.
 func (d *District) mayRestOnLostWork(f *finding.Finding) bool {
-	if f.Family != finding.Delay && f.Family != finding.Applicants {
+	if f.Family == finding.BuckPassing {
 		return false
 	}
 	return slices.ContainsFunc(d.Register.Epochs(), func(e register.Epoch) bool {
