@@ -158,7 +158,8 @@ func (c *call) askingOffice(ctx context.Context, d *describe.Case) (string, erro
 	return "", nil
 }
 
-// earlierObjection returns [view.CaseDetail.EarlierObjection]. It returns "" if the parent cannot be read.
+// earlierObjection returns [view.CaseDetail.EarlierObjection]. It reveals nothing of the parent but the office's own answer,
+// and is "" if either cannot be read.
 func (c *call) earlierObjection(ctx context.Context, d *describe.Case) (string, error) {
 	ref := d.File.Parent
 	if ref.Case == "" || d.File.Ended() || !c.answers(ctx, ref.District) {
@@ -171,7 +172,19 @@ func (c *call) earlierObjection(ctx context.Context, d *describe.Case) (string, 
 	if err != nil {
 		return "", err
 	}
-	return d.EarlierObjection(parent.Case), nil
+	objection := d.EarlierObjection(parent.Case)
+	if objection == nil {
+		return "", nil
+	}
+	earlier, err := c.loadCase(ctx, node.CaseKey(objection.District, objection.ID))
+	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	day := d.Calendar().Zone().FormatDate(d.Calendar().DateOf(objection.EndedAt))
+	return i18n.T("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, earlier.Number).In(d.Lang), nil
 }
 
 // addChildren adds the child cases, and says which relatives the caller may see.

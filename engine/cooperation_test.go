@@ -85,6 +85,11 @@ func TestASupplementCountsFromWhenItCameToEitherDesk(t *testing.T) {
 			if (len(c.Findings) > 0) != isWardsFault {
 				t.Errorf("findings: %+v", c.Findings)
 			}
+			sheet, err := d.In(i18n.VI).Within("ward").Slip(t.Context(), engine.SlipQuery{Case: id, Kind: view.SlipControl})
+			Must(t, err)
+			if last := sheet.Handovers[len(sheet.Handovers)-1]; last.Result != "" || !strings.Contains(last.Note, "04/03/2026") {
+				t.Errorf("the control sheet ends with %+v", last)
+			}
 			if heading := c.Timeline.Heading; strings.Contains(heading, "(near)") == isWardsFault {
 				t.Errorf("the picture says %q", heading)
 			}

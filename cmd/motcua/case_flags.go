@@ -169,12 +169,16 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 	if err := s.within(ctx, &f.district); err != nil {
 		return err
 	}
+	typedDistrict := f.district
 	if typedCase == "" {
 		f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, "")
 	} else {
 		f.district, f.ref, err = s.locate(ctx, typedCase, f.Actor)
 	}
 	if err != nil {
+		return err
+	}
+	if err := f.checkActorsDistrict(ctx, s, typedDistrict); err != nil {
 		return err
 	}
 	s.Client = s.Within(f.district)
@@ -185,6 +189,27 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 		return err
 	}
 	return f.checkEvent()
+}
+
+// checkActorsDistrict refuses an officer of the typed district if the case is a request that it sent to another district,
+// where the same id names somebody else.
+func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, typedDistrict string) error {
+	if typedDistrict == "" || typedDistrict == f.district {
+		return nil
+	}
+	typed, err := s.District(ctx)
+	if err != nil {
+		return err
+	}
+	if slices.Contains(typed.Continues, f.district) || typed.ContinuedBy == f.district {
+		return nil
+	}
+	for _, unit := range typed.Units {
+		if _, isMember := unit.Officers[f.Actor]; isMember {
+			return cli.BadInput("this case is in the district «%s», and not in «%s»; name that district and one of its officers", f.district, typedDistrict)
+		}
+	}
+	return nil
 }
 
 // resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because

@@ -92,7 +92,7 @@ func testDemoRoles(t *testing.T, site string) {
 		b.Press("Enter")
 	}
 	choose("Other roles")
-	b.Expect("Xã Đông Anh")
+	b.Expect("Dong Anh commune")
 	for _, role := range []struct{ button, officer, page string }{
 		{"Open this case", "Trần Văn Sang", "cases"},
 		{"View as the chair", "Nguyễn Đức Anh", "city"},

@@ -274,8 +274,8 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 	return nil
 }
 
-// Clock returns the named clock of the earlier case, or nil.
-func (p *PredecessorBuilder) Clock(name string) *Timer { return p.c.Clock(name) }
+// Case returns the earlier case after the entries so far. The caller must not change it.
+func (p *PredecessorBuilder) Case() *Case { return &p.c }
 
 // noteStop keeps track of the requests for documents and the suspensions.
 func (p *PredecessorBuilder) noteStop(e *Entry) {

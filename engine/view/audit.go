@@ -193,7 +193,7 @@ const (
 	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
 	CheckMigration    Check = "migration"     // no case is on time only because it was migrated, and none had a step waived
 	CheckCorrection   Check = "correction"    // no case is on time, or uncounted, only because of a correction
-	CheckRefiling     Check = "refiling"      // no case is on time only because it was entered a second time
+	CheckRefiling     Check = "refiling"      // no case is on time, or rid of an objection, only because it was entered a second time
 	CheckRebinding    Check = "rebinding"     // no unit was given a role to agree in the place of one that had been asked
 	CheckVacancy      Check = "vacancy"       // no vacancy or leave has left a late case without a responsible unit
 	CheckErasure      Check = "erasure"       // no personal value was erased

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -329,7 +328,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 func (c *Case) Child(i int) view.Child {
 	ch := &c.File.Children[i]
 	doc := view.Child{
-		Number: c.Number + "." + strconv.Itoa(i+1), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
+		Number: c.childNumber(i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
 		Title: c.childTitle(ch.Name, ch.Procedure), District: ch.District,
 		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), StateTitle: c.title(c.childLabels(ch.Procedure).States, ch.EndState),
 		Replaced: !c.File.IsCurrent(ch), Silent: ch.IsSilent, ObjectionStands: c.File.Objects(ch),
@@ -345,23 +344,33 @@ func (c *Case) Child(i int) view.Child {
 	return doc
 }
 
-// EarlierObjection describes the standing objection that the office of a request made in an earlier round, or returns "".
-// It reveals nothing of the parent but that office's own answer.
-func (c *Case) EarlierObjection(parent *casefile.Case) string {
-	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
-	if at < 0 || parent.Children[at].IsDropped {
-		return ""
-	}
-	own := &parent.Children[at]
-	for i, earlier := range slices.Backward(parent.Children[:at]) {
-		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
-		if isSameOffice && parent.Objects(&earlier) {
-			number := strings.TrimSuffix(c.Number, strconv.Itoa(at+1)) + strconv.Itoa(i+1)
-			day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(earlier.EndedAt))
-			return c.say("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number)
+// childNumber returns the number of a child, which has a mark if it was requested after a restore.
+func (c *Case) childNumber(i int) string {
+	isRequest := func(r casefile.ChildRequest) bool { return r.ID == c.File.Children[i].ID }
+	asked := slices.IndexFunc(c.Entries, func(e casefile.Entry) bool { return slices.ContainsFunc(e.ChildRequests, isRequest) })
+	mark := ""
+	for _, epoch := range c.Register.Epochs() {
+		if asked >= 0 && epoch.Cause.IsLoss() && epoch.Record <= c.Entries[asked].Register {
+			mark = epoch.ChildMark(c.File.Opened)
 		}
 	}
-	return ""
+	return c.Number + "." + mark + strconv.Itoa(i+1)
+}
+
+// EarlierObjection returns the request in which the office of this one made a standing objection, or nil.
+func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
+	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
+	if at < 0 || parent.Children[at].IsDropped {
+		return nil
+	}
+	own := &parent.Children[at]
+	for _, earlier := range slices.Backward(parent.Children[:at]) {
+		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
+		if isSameOffice && parent.Objects(&earlier) {
+			return &earlier
+		}
+	}
+	return nil
 }
 
 // childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several

@@ -355,6 +355,10 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 			x.Result = c.say("Late")
 		}
 		x.Note = c.Labels.Events[e.Event].In(c.Lang)
+		if stated := e.StatedSupply(); !stated.IsZero() {
+			x.Result = "" // the limit was the applicant's, and says nothing of the time until the entry
+			x.Note += c.say(" (the applicant came at %s)", c.slipTime(h.Calendar, stated))
+		}
 		if to.Return > 0 {
 			x.Note += c.say(" (return %d)", to.Return)
 		}

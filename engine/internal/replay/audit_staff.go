@@ -49,6 +49,30 @@ func (ca *caseAudit) rebindingActs() (acts []act) {
 	return acts
 }
 
+// bypassingActs returns the opening of a case that was granted although an objection stood in the applicant's earlier
+// case, and the objector has not agreed since.
+func (ca *caseAudit) bypassingActs() (acts []act) {
+	opening := &ca.entries[0]
+	issuesResult := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Result) }
+	isGranted := ca.history.Case.Outcome == procedure.Done || slices.ContainsFunc(ca.history.Entries, issuesResult)
+	if ca.earlier == nil || ca.earlier.Outcome == procedure.Done || opening.Rules < 3 || !isGranted {
+		return nil
+	}
+	org := ca.state.Timeline.Latest()
+	for _, objection := range ca.earlier.Children {
+		objector := ca.askedUnit(org, &objection)
+		hasAgreed := func(x casefile.Child) bool {
+			return x.Outcome == procedure.Done && !x.IsSilent && !x.IsDropped && speaksFor(org, ca.askedUnit(org, &x), objector)
+		}
+		if objection.Unit == "" || !ca.earlier.Objects(&objection) || slices.ContainsFunc(ca.history.Case.Children, hasAgreed) {
+			continue
+		}
+		what := i18n.T("opened a new case after an objection by «%s», and it was granted without that unit's agreement", objector)
+		acts = append(acts, evidenceAct(view.CheckRefiling, opening, opening.Actor, what))
+	}
+	return acts
+}
+
 // agreementInPlaceOf returns the earliest of the later requests by which another unit has overridden the first one. It
 // returns nil if there is none, or if the unit that was first asked, or its successor, has agreed too.
 func (ca *caseAudit) agreementInPlaceOf(first *casefile.Child, later []casefile.Child) (agreement *casefile.Child) {
