@@ -121,6 +121,10 @@ func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	if c := d.CaseOf("ward", replacement); !c.ResultOverdue || len(c.Findings) > 0 {
 		t.Errorf("overdue: %t, with the findings %+v", c.ResultOverdue, c.Findings)
 	}
+	isTimeVoided := func(s view.TimelineSegment) bool { return s.From.Equal(march(6, 15)) && s.To.Equal(march(6, 16)) }
+	if drawn := d.CaseOf("ward", replacement).Timeline.Segments; !slices.ContainsFunc(drawn, isTimeVoided) {
+		t.Errorf("the picture lacks the hour between the two cases: %+v", drawn)
+	}
 	if text := d.CaseOf("ward", id).Timeline.ResultText; text != "" {
 		t.Errorf("the picture of the voided case says %q", text)
 	}

@@ -71,6 +71,7 @@ func shortUnitTitle(title string) string {
 func (b *timelineBuilder) addVoidedPath() {
 	for _, x := range b.c.History.Case.InheritedStints() {
 		if x.Gap == casefile.Voided {
+			b.addTimeVoided(x.From, x.To)
 			continue
 		}
 		s := view.TimelineSegment{From: x.From, To: x.To, Entry: 1, Title: b.c.say("In the voided case")}
@@ -79,6 +80,17 @@ func (b *timelineBuilder) addVoidedPath() {
 			s.Kind = view.SegmentWaiting
 		}
 		b.Segments = append(b.Segments, s)
+	}
+}
+
+// addTimeVoided adds the time between a void and the replacement, in the lane of the unit that is charged with it.
+func (b *timelineBuilder) addTimeVoided(from, to time.Time) {
+	for _, step := range b.use.Steps {
+		if slices.ContainsFunc(step.Starts, from.Equal) {
+			lane := b.laneOf(laneKey{unit: step.Unit}, from)
+			b.Segments = append(b.Segments, view.TimelineSegment{Lane: lane, From: from, To: to, Entry: 1, Title: b.c.say("Voided, and not yet entered again")})
+			return
+		}
 	}
 }
 
