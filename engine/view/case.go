@@ -191,7 +191,7 @@ func (h *Holder) OfficerLabel() string { return cmp.Or(h.OfficerName, deref(h.Of
 type Progress struct {
 	Case
 	// CountsFrom is the time of receipt that the applicant's slip states.
-	CountsFrom time.Time `json:"-"`
+	CountsFrom time.Time `json:"counts_from"`
 	// Promised is when the result can be collected: the date on the receipt, or a later one
 	// from an apology. It is null if no clock runs.
 	Promised *time.Time `json:"promised"`
