@@ -77,7 +77,7 @@ func (n *noLostUpdate) checkFile(w *world) {
 	for _, wr := range w.sent {
 		if wr.isAccepted && (wr.index == w.index || wr.step.has("on") && w.survives(wr.index)) {
 			intended, isAdopting = append(intended, wr.base.differences(wr.edited)...), isAdopting || wr.step.action() == "adopt"
-			if officer := wr.step.get("officer"); wr.base.employs(officer) && !wr.edited.employs(officer) {
+			if officer := wr.step.get("officer"); wr.step.has("on") && wr.base.employs(officer) && !wr.edited.employs(officer) {
 				dismissed = append(dismissed, officer)
 			}
 		}

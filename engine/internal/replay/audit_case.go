@@ -40,7 +40,7 @@ type caseAudit struct {
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
 	fieldValues []store.PrivateValue                     // the search values of searchable fields that the entries call for
 	predecessor casefile.Predecessor                     // as its own journal describes it
-	earlier     *casefile.Case                           // that the opening describes, or nil
+	earlier     *casefile.Case                           // that it follows, or nil
 	acts        []act                                    // that the verdict must list
 
 	summary     store.Summary    // rebuilt, as of now
@@ -354,8 +354,8 @@ func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
 	}
 	if o.Follows != "" { // a case is never recounted by the due date of a namesake
 		ca.predecessor = past.Predecessor(o.Procedure)
+		ca.earlier = past.Case()
 	}
-	ca.earlier = past.Case()
 	if cal := ca.state.CalendarAt(e.At); cal == nil || !past.Matches(e, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
