@@ -230,7 +230,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return err
 	}
-	now, err := c.Now(ctx)
+	now, err := c.registry.QueryTime(ctx)
 	if err != nil {
 		return err
 	}

@@ -230,6 +230,7 @@ type remoteStore struct {
 	store.Store
 	ahead atomic.Int64 // of ours
 	gone  atomic.Bool
+	delay atomic.Int64 // until the next reading of the clock arrives
 }
 
 func (r *remoteStore) IsElsewhere(context.Context) (bool, error) { return true, nil }
@@ -238,7 +239,31 @@ func (r *remoteStore) WallTime(context.Context) (time.Time, error) {
 	if r.gone.Load() {
 		return time.Time{}, store.ErrUnavailable
 	}
-	return time.Now().Add(time.Duration(r.ahead.Load())), nil
+	now := time.Now().Add(time.Duration(r.ahead.Load()))
+	time.Sleep(time.Duration(r.delay.Swap(0)))
+	return now, nil
+}
+
+// A node's clock is behind the store's by as long as its last reading took to arrive. That must hide nothing.
+func TestAQuerySeesWhatAnotherNodeHasAcknowledged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(Monday))
+		r := &remoteStore{Store: memory.New(memory.Config{})}
+		writer, reader := NewCity(t, r, nil), AnotherNode(t, r, nil)
+		time.Sleep(time.Minute)
+		r.delay.Store(int64(300 * time.Millisecond))
+		_, err := reader.Now(t.Context())
+		Must(t, err)
+
+		id := writer.OpenNow()
+		client := reader.Operator().Within("ward")
+		if _, err := client.Case(t.Context(), id); err != nil {
+			t.Errorf("the case that was just opened: %v", err)
+		}
+		if _, err := client.AtEntry(id, 1).Case(t.Context(), id); err != nil {
+			t.Errorf("the case as of its first entry: %v", err)
+		}
+	})
 }
 
 func TestANodeGoesByTheStoresClock(t *testing.T) {

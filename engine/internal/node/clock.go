@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,20 @@ func (n *Node) Now(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 	return now, nil
+}
+
+// QueryTime is [Node.Trusted] for a query, which hides all later entries. The node's clock may be behind that of
+// another node, so it asks the store's, which is behind none. A query thus sees every command acknowledged before it.
+func (n *Node) QueryTime(ctx context.Context) (time.Time, error) {
+	now, err := n.Now(ctx)
+	if hold, ok := errors.AsType[*HoldError](err); ok {
+		return hold.Trusted, nil
+	}
+	if err != nil || n.Virtual || n.clock.wall == nil {
+		return now, err
+	}
+	storeTime, err := n.clock.wall.WallTime(ctx)
+	return calendar.Later(now, calendar.Truncate(storeTime)), err
 }
 
 // A reading of the store's clock is refreshed after clockRefresh, and unusable after clockExpiry.

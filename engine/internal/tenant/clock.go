@@ -65,9 +65,9 @@ func (r *Registry) advancePast(ctx context.Context, at time.Time) error {
 // QueryTime is [Registry.Now] for a query. A command at the very time of a change to a register is dated one tick
 // later. If the clock has not moved since this engine made such a change, the query must look that far too.
 func (r *Registry) QueryTime(ctx context.Context) (time.Time, error) {
-	now, err := r.Now(ctx)
+	now, err := r.Node.QueryTime(ctx)
 	if !r.IsVirtual && now.UnixMicro() == r.lastChange.Load() {
 		now = now.Add(calendar.Tick)
 	}
-	return now, err
+	return now, Wrap(err)
 }
