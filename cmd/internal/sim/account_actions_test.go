@@ -58,4 +58,5 @@ func drawAudit(_ *world, d dice, s step) (step, bool) {
 // requestAudit has an auditor or a leader ask for an audit, which the background work then runs.
 func (w *world) requestAudit(s step) {
 	w.change(s, http.MethodPost, "/districts/"+wardA+"/audits", nil)
+	w.coverage.addItems(w) // the queue is empty again by the end of the step
 }

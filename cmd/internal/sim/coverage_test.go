@@ -121,11 +121,7 @@ func (c *coverage) addStored(w *world) {
 			c.seen["entry "+string(e.Kind)] = true
 		}
 	}
-	items, err := w.store.Items(w.ctx, "", "")
-	w.check(err)
-	for _, item := range items {
-		c.seen["item "+item.Kind] = true
-	}
+	c.addItems(w)
 	if w.step() != ending[0] { // a register only grows
 		return
 	}
@@ -135,6 +131,18 @@ func (c *coverage) addStored(w *world) {
 		for _, change := range history.Changes {
 			c.seen["record "+change.Kind] = true
 		}
+	}
+}
+
+// addItems records the kinds of item that the database holds now.
+func (c *coverage) addItems(w *world) {
+	if c == nil {
+		return
+	}
+	items, err := w.store.Items(w.ctx, "", "")
+	w.check(err)
+	for _, item := range items {
+		c.seen["item "+item.Kind] = true
 	}
 }
 
