@@ -128,6 +128,51 @@ func TestTheRecentCaseOfACommonNameIsFound(t *testing.T) {
 	}
 }
 
+// The clerk tells the applicant the date that the form shows, so it must be the date on the receipt.
+func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu, mai := filer{name: "Hà Văn Tư"}, filer{name: "Lê Thị Mai"}
+	voided := tu.file(c, march(2, 9)).ID
+	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	Must(t, c.Advance(t.Context(), march(4, 9)))
+	blank := engine.Opening{Procedure: "permit", Follows: voided, Command: engine.Command{Actor: "an"}}
+	for name, x := range map[string]struct {
+		opening engine.Opening
+		due     time.Time
+	}{
+		"the same name":     {tu.opening(), march(6, 17)},
+		"a named case":      {blank, march(6, 17)},
+		"another applicant": {mai.opening(), march(10, 17)},
+	} {
+		form, err := c.Options(t.Context(), "", x.opening)
+		Must(t, err)
+		if !Deref(form.ResultDue).Equal(x.due) {
+			t.Errorf("%s: the form shows %v, want %v", name, form.ResultDue, x.due)
+		}
+	}
+}
+
+func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
+	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
+	portal := &engine.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}
+	online := func(id string) *engine.Client {
+		return c.As(engine.Identity{District: "ward", Applicant: id, Service: portal})
+	}
+	o := engine.Opening{Procedure: "permit", Command: engine.Command{Values: map[string]string{"name": "Hà Văn Tư"}}}
+	Must(t, c.Advance(t.Context(), march(2, 10)))
+	first, err := online("tu").OpenCase(t.Context(), o)
+	Must(t, err)
+	Must(t, ErrOf(c.Do(t.Context(), first.Case, engine.Command{Event: engine.Void, Actor: "an", Values: anyReason})))
+	Must(t, c.Advance(t.Context(), march(4, 9)))
+	for id, due := range map[string]time.Time{"tu": march(6, 17), "namesake": march(10, 17)} {
+		form, err := online(id).Options(t.Context(), "", o)
+		Must(t, err)
+		if !Deref(form.ResultDue).Equal(due) {
+			t.Errorf("%s: the form shows %v, want %v", id, form.ResultDue, due)
+		}
+	}
+}
+
 func TestAConfidentialCaseIsNotLinkedByName(t *testing.T) {
 	c := CityRunning(t, permitWithNumber+"confidential: true")
 	tu := filer{name: "Hà Văn Tư"}

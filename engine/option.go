@@ -80,7 +80,10 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describ
 	if _, err := c.beginOpening(ctx, r, o); err != nil {
 		return nil, err
 	}
-	if err := c.foreseeVersion(ctx, r); err != nil {
+	if err := c.foreseePredecessor(ctx, r); err != nil {
+		return nil, err
+	}
+	if err := c.chooseVersion(ctx, r); err != nil {
 		return nil, err
 	}
 	empty, err := c.node.Peek(ctx, r.target())

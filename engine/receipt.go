@@ -57,35 +57,23 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 	return err
 }
 
-// foreseeVersion is chooseVersion for an opening that will not be sent. It first finds the case that the opening
-// would follow.
-func (c *call) foreseeVersion(ctx context.Context, r *request) error {
-	if c.registerIfVersionChanged(ctx, r.key.District, r.opening.Procedure) == nil {
-		return nil
+// foreseePredecessor gives an opening that will not be sent the case that it would follow, on which its version and
+// its due date depend.
+func (c *call) foreseePredecessor(ctx context.Context, r *request) error {
+	if who := &c.client.who; who.isOutsider() && !who.isApplicant() {
+		return nil // a service may read the form before it knows for whom it acts
 	}
-	trial := *r
-	trial.open(r.key.District, new(*r.opening))
-	err := c.linkAndChooseVersion(ctx, &trial)
-	r.version = trial.version
-	return err
-}
-
-// linkAndChooseVersion finds the case that a trial opening follows, if there is one, and then chooses its version.
-func (c *call) linkAndChooseVersion(ctx context.Context, trial *request) error {
-	if trial.opening.Follows == "" {
-		if err := c.recognise(ctx, trial); err != nil {
-			return tenant.Wrap(err)
-		}
-		return c.chooseVersion(ctx, trial)
+	if err := c.nameApplicant(r.opening); err != nil {
+		return err
 	}
-	earlier, err := c.findFollowed(ctx, trial)
+	if r.opening.Follows == "" {
+		return tenant.Wrap(c.recognise(ctx, r))
+	}
+	earlier, err := c.findFollowed(ctx, r)
 	if err != nil {
 		return err
 	}
-	if err := c.follow(ctx, trial, earlier); err != nil {
-		return err
-	}
-	return c.chooseVersion(ctx, trial)
+	return c.follow(ctx, r, earlier)
 }
 
 // findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is
