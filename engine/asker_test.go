@@ -266,6 +266,18 @@ func TestAnotherDistrictIsAskedOnlyWithItsConsent(t *testing.T) {
 	a.MustBackUp(backup.Options{District: "brigade"}) // which must take the ward's procedure along
 }
 
+func TestARequestThatOpensAfterARestoreIsShownUnderItsNumber(t *testing.T) {
+	a := newAsking(t, askedBrigade, wardAskingBrigade)
+	request := a.ask("an")
+	a.advance(Monday.Add(time.Hour))
+	Must(t, ErrOf(backup.BeginEpoch(t.Context(), a.Engine, "ward")))
+	a.Load(askedBrigade + "answers: [ward]\n")
+	a.advance(Monday.Add(2 * time.Hour))
+	if got, want := a.request().Number, a.CaseOf("brigade", request).Number; got != want {
+		t.Errorf("the parent shows %s, want %s", got, want)
+	}
+}
+
 func TestARequestWaitsForTheUnitThatItNames(t *testing.T) {
 	a := newAsking(t, askedBrigade+"answers: [ward]\n", strings.Replace(wardAskingBrigade, ":prevention", ":typo", 1))
 	a.ask("an")

@@ -215,6 +215,9 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
 			err = c.addVacancy(ctx, &child, k)
 		}
+		if err == nil && len(d.Register.Epochs()) > 0 {
+			err = c.addStoredNumber(ctx, &child, k)
+		}
 		if err != nil {
 			return err
 		}
@@ -231,6 +234,19 @@ func (c *call) isVisible(ctx context.Context, d *describe.Case, k store.Key) (bo
 	}
 	isHidden, err := c.Hides(ctx, k)
 	return !isHidden, err
+}
+
+// addStoredNumber gives a child case the number under which it was opened. The parent's journal does not show it if
+// a restore came between the request and the opening.
+func (c *call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
+	rows, err := c.node.Rows(ctx, []store.Key{k})
+	if err != nil {
+		return tenant.Wrap(err)
+	}
+	if number := rows[0].Number; number.Count > 0 {
+		doc.Number = number.String()
+	}
+	return nil
 }
 
 // addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
