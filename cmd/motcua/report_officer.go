@@ -16,7 +16,8 @@ func reportOfficerCmd(a *app) *cobra.Command {
 		Long: a.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
 received and the steps that they completed, with the dates on which each arrived, was due and was done.
 
-Steps that were already late on arrival are marked. Notes, claims and forwards do not count as work.`),
+Steps that were already late on arrival, or that only leave made late, are marked.
+Notes, claims and forwards do not count as work.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {

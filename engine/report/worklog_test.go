@@ -2,6 +2,8 @@ package report_test
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -47,6 +49,33 @@ func TestAReleaseDoesNotMakeACaseLateOnArrival(t *testing.T) {
 		Must(t, err)
 		if passed := done.Items[len(done.Items)-1]; !passed.Late || passed.LateBefore != wantLateBefore {
 			t.Errorf("with %q in between: %+v", between, passed)
+		}
+	}
+}
+
+// An takes the case on Monday, 2 March, at 09:00, and the step is due on Tuesday at 17:00. An has one day of leave, and
+// completes the step at 09:00 on a later day.
+func TestLeaveExcusesOnlyTheTimeThatItTakes(t *testing.T) {
+	for name, x := range map[string]struct {
+		leave     string
+		daysLater int
+		hours     float64
+		isExcused bool
+	}{
+		"done on return":           {"2026-03-03", 2, 8, true},
+		"left for another day":     {"2026-03-03", 3, 16, false},
+		"leave after the due date": {"2026-03-04", 3, 16, false},
+	} {
+		c := VirtualCity(t)
+		c.Load(Ward + fmt.Sprintf("leave: [{officer: an, from: %q, to: %q}]\n", x.leave, x.leave))
+		id := c.Open("").Case
+		c.MustDo(id, engine.Claim, "an", time.Time{})
+		c.MustDo(id, "pass", "an", Monday.AddDate(0, 0, x.daysLater))
+		done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
+		Must(t, err)
+		passed := done.Items[len(done.Items)-1]
+		if math.Round(passed.Worked) != x.hours*3600 || !passed.Late || passed.LateBefore != x.isExcused {
+			t.Errorf("%s: %+v", name, passed)
 		}
 	}
 }

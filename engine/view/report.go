@@ -267,7 +267,7 @@ type Manifestation struct {
 	Measured   finding.Measured `json:"measured"`   // how far journals can show it
 	Official   bool             `json:"official"`   // whether Title is an authority's own wording
 	Indicators []string         `json:"indicators"` // the ids of the indicators that measure it
-	Found      *int             `json:"found"`      // the number of their findings; null if no indicator measures it
+	Found      *int             `json:"found"`      // the number of their findings, which is an upper bound if they measure other conduct too; null if no indicator measures it
 }
 
 // TimeAccount splits the working time of a case from the viewpoint of one unit or officer.

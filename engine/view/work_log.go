@@ -49,12 +49,12 @@ type CompletedWork struct {
 	For        *string                    `json:"for"`                // whom they acted for: an officer's id, "applicant", or null
 	ForName    string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
 	Issued     []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
-	Received   time.Time                  `json:"received"`           // when the step came to the officer
+	Received   time.Time                  `json:"received"`           // when the step came to the officer or, if only their leave made it late, when that ended
 	Due        *time.Time                 `json:"due"`                // the due date of the step; null if it had none or the office was waiting
 	Done       time.Time                  `json:"done"`               // when the move was made
 	Late       bool                       `json:"late"`               // whether Done is after Due
 	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
-	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step, in seconds
+	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step and were not on leave, in seconds
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet.
 	DueIsProvisional bool `json:"due_is_provisional"`
 

@@ -51,7 +51,27 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 		}
 		receivedAfter = append(receivedAfter, receivedAt)
 	}
+	for i := range all {
+		c.excuseLeave(&all[i], officer)
+	}
 	return all, nil
+}
+
+// excuseLeave treats a step that fell due during an officer's leave as one that reached them late, on their return.
+// That holds only if they were late by no more working time than the leave took from them.
+func (c *Case) excuseLeave(p *view.CompletedWork, officer string) {
+	if !p.Late || p.LateBefore {
+		return
+	}
+	cal := c.Calendar()
+	overrun := cal.Between(*p.Due, p.Done)
+	for _, leave := range c.Register.Timeline.Absences(officer, p.Received, p.Done) {
+		coversDue := leave.From.Before(*p.Due) && !leave.To.Before(*p.Due)
+		if coversDue && overrun <= cal.Between(leave.From, leave.To) {
+			p.Received = leave.To
+			p.LateBefore = true
+		}
+	}
 }
 
 // completedWork describes the work that an entry completes. before and ledger stand before the entry.
@@ -75,11 +95,18 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	p.Duty = orNull(state.Duty.In(c.Lang))
 	p.Did = state.Move(e.Event).Title.In(c.Lang)
 	p.Received = appointedAt(c.Register.Timeline, e.Actor, before.Holder, receivedAt, e.At)
+	cal := c.Register.Calendar(before.Calendar)
+	held := func(from, to time.Time) time.Duration {
+		return casefile.AccountOf(ledger.Between(cal, from, to), "", e.Actor).Worked
+	}
+	worked := held(before.Visit.Started, e.At)
+	for _, leave := range c.Register.Timeline.Absences(e.Actor, before.Visit.Started, e.At) {
+		worked -= held(leave.From, leave.To)
+	}
+	p.Worked = worked.Seconds()
 	if state.Works() { // otherwise the office was not the one waited for
 		c.judgeWork(&p, before.Visit.Due)
 	}
-	shares := ledger.Between(c.Register.Calendar(before.Calendar), before.Visit.Started, e.At)
-	p.Worked = casefile.AccountOf(shares, "", e.Actor).Worked.Seconds()
 	return p
 }
 
