@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -128,6 +129,19 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 		if v := is.CaseOf("ward", id); !v.IsReadable || v.Values["name"] != "" {
 			t.Errorf("the copy knows %v", v.Values)
 		}
+	}
+}
+
+func TestABackupThatCannotBeOpenedFailsTheAudit(t *testing.T) {
+	c := VirtualCity(t)
+	c.Open("")
+	to := memory.New(memory.Config{Virtual: true})
+	Must(t, ErrOf(backup.Write(t.Context(), c.Engine, to, backup.Options{})))
+	Must(t, kv.Restore.Put(t.Context(), to, kv.WholeStore, "", "not an epoch"))
+	verdict, err := audit.Store(t.Context(), to, nil)
+	Must(t, err)
+	if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "use another backup") {
+		t.Errorf("the first discrepancy is %+v", verdict.FirstDiscrepancy)
 	}
 }
 

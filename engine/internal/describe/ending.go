@@ -33,21 +33,6 @@ func (c *Case) Ending() (doc view.Ending) {
 	return doc
 }
 
-// signatureOf returns the entry that signed the refusal which the entry with index at issues. It returns nil if the refusal
-// was not signed, as when the desk declines to receive a case.
-func (c *Case) signatureOf(at int) *history.Entry {
-	for _, e := range slices.Backward(c.History.Entries[:at+1]) {
-		switch rank, _ := procedure.SplitRole(e.Before.Holder.Role); {
-		case e.Kind != casefile.Moved:
-		case rank == procedure.RankSigner, rank == procedure.RankHead:
-			return &e
-		case rank != procedure.RankClerk:
-			return nil
-		}
-	}
-	return nil
-}
-
 // signerTitle returns in what capacity a leader of the committee has signed: as its chair, who heads the topmost unit, or in
 // the chair's stead (Nghị định 30/2020/NĐ-CP, art. 13). It returns "" for any other signature.
 func (c *Case) signerTitle(e *history.Entry) string {
@@ -83,7 +68,7 @@ func (c *Case) proposedReason(entries []casefile.Entry) string {
 // that is the reason which was signed, whatever the clerk has entered.
 func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 	at := slices.IndexFunc(c.History.Entries, func(x history.Entry) bool { return x.Seq == e.Seq })
-	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) || c.History.Entries[at].Before.Holder.Role != procedure.RankClerk || c.signatureOf(at) == nil {
+	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) || c.History.Entries[at].Before.Holder.Role != procedure.RankClerk || c.History.SignatureOf(at) == nil {
 		return c.reasons()[e.Seq]
 	}
 	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), c.reasons()[e.Seq])

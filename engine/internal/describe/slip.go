@@ -85,7 +85,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			s.Documents = append(s.Documents, c.DocumentTitle(name))
 		}
 	case view.SlipRefusal:
-		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
+		if signed := c.History.SignatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
 			s.Number = ""
 			s.Title = c.say("signed::Notice of refusal")
 			s.HeadSigns = true

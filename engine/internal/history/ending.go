@@ -68,3 +68,18 @@ func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	}
 	return m.State(c.State).Agency
 }
+
+// SignatureOf returns the entry that signed the result or refusal which the entry with index at issues. It returns nil if
+// no signer or head did, as when the desk declines to receive a case.
+func (h *History) SignatureOf(at int) *Entry {
+	for _, e := range slices.Backward(h.Entries[:at+1]) {
+		switch rank, _ := procedure.SplitRole(e.Before.Holder.Role); {
+		case e.Kind != casefile.Moved:
+		case rank == procedure.RankSigner, rank == procedure.RankHead:
+			return &e
+		case rank != procedure.RankClerk:
+			return nil
+		}
+	}
+	return nil
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"hash"
 	"hash/maphash"
@@ -239,7 +240,7 @@ func (a *audit) run() error {
 		a.reportCases()
 	}
 	a.districtScope = districtScope{}
-	if err := inOrder(a.auditStore, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
+	if err := inOrder(a.auditStore, a.auditBackupMark, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
 		return err
 	}
 	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
@@ -265,6 +266,21 @@ func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 var ClockTolerance = 5 * time.Minute
 
 // readClock reads what the store says of its clock and of itself.
+// auditBackupMark checks that the item which marks a backup can be read, because no engine opens the store otherwise.
+func (a *audit) auditBackupMark() error {
+	if a.IsLive() {
+		return nil
+	}
+	value, err := a.Item(kv.Restore, kv.WholeStore, "")
+	if err != nil || value == nil {
+		return a.attribute(err, "", 0)
+	}
+	if json.Unmarshal(value, new(register.Epoch)) != nil {
+		return a.discrepancy("", 0, i18n.T("the record that marks this database as a backup is damaged, so it cannot be opened; use another backup"))
+	}
+	return nil
+}
+
 func (a *audit) readClock() (err error) {
 	if a.now, a.isVirtual, err = a.Clock(); err != nil {
 		return a.attribute(err, "", 0)

@@ -63,7 +63,11 @@ func evidenceAct(check view.Check, e *casefile.Entry, by string, what i18n.Text)
 // An act that gives time is listed if the case would have a worse result without it. If no act has that effect
 // alone, all are listed if they have it together.
 func (ca *caseAudit) findActs() error {
-	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), ca.bypassingActs(), ca.vacancyActs())
+	bypassing, err := ca.bypassingActs()
+	if err != nil {
+		return err
+	}
+	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.vacancyActs())
 	versions := append(ca.versionActs(), ca.copyActs()...)
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {

@@ -346,11 +346,9 @@ func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
 	if reflect.DeepEqual(o.Predecessor, none) {
 		return nil
 	}
-	past := casefile.PredecessorBuilder{Machine: ca.storedMachine}
-	for _, district := range append([]string{o.District}, ca.state.Timeline.Latest().Continues()...) {
-		if err := ca.readPredecessor(&past, o, district); err != nil {
-			return err
-		}
+	past, err := ca.readPredecessor(cmp.Or(o.Follows, o.Predecessor.Namesake), o.Predecessor.Seq)
+	if err != nil {
+		return err
 	}
 	if o.Follows != "" { // a case is never recounted by the due date of a namesake
 		ca.predecessor = past.Predecessor(o.Procedure)
@@ -371,10 +369,19 @@ func (a *audit) storedMachine(identity string) (*procedure.Machine, error) {
 	return m, nil
 }
 
-// readPredecessor feeds past with the journal of the case that o describes, if that case is in
-// district.
-func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
-	id := cmp.Or(o.Follows, o.Predecessor.Namesake)
+// readPredecessor reads the journal of an earlier case of the lineage, up to the entry seq.
+func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.PredecessorBuilder, error) {
+	past := &casefile.PredecessorBuilder{Machine: ca.storedMachine}
+	for _, district := range append([]string{ca.row.District}, ca.state.Timeline.Latest().Continues()...) {
+		if err := ca.feedPredecessor(past, district, id, seq); err != nil {
+			return nil, err
+		}
+	}
+	return past, nil
+}
+
+// feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
+func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
 	row, err := record.EncodeCase(&casefile.Case{ID: id, District: district}, [32]byte{})
 	if err != nil {
 		return ca.discrepancy(1, journal.Unreadable(err))
@@ -383,7 +390,7 @@ func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casef
 		if err != nil {
 			return ca.attribute(err, id, rec.Seq)
 		}
-		if rec.Seq > o.Predecessor.Seq {
+		if rec.Seq > seq {
 			break
 		}
 		e, err := record.DecodeEntry(rec)

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -49,28 +50,73 @@ func (ca *caseAudit) rebindingActs() (acts []act) {
 	return acts
 }
 
-// bypassingActs returns the opening of a case that was granted although an objection stood in the applicant's earlier
-// case, and the objector has not agreed since.
-func (ca *caseAudit) bypassingActs() (acts []act) {
-	opening := &ca.entries[0]
-	issuesResult := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Result) }
-	isGranted := ca.history.Case.Outcome == procedure.Done || slices.ContainsFunc(ca.history.Entries, issuesResult)
-	if ca.earlier == nil || ca.earlier.Outcome == procedure.Done || opening.Rules < 3 || !isGranted {
-		return nil
+// bypassingActs returns the grant of a case, if an objection stood in one of the applicant's earlier cases and the
+// objector has not agreed since.
+func (ca *caseAudit) bypassingActs() (acts []act, err error) {
+	if ca.earlier == nil || ca.entries[0].Rules < 3 {
+		return nil, nil
+	}
+	grant := ca.grant()
+	if grant == nil {
+		return nil, nil
+	}
+	attempts, err := ca.earlierAttempts()
+	if err != nil {
+		return nil, err
 	}
 	org := ca.state.Timeline.Latest()
-	for _, objection := range ca.earlier.Children {
-		objector := ca.askedUnit(org, &objection)
-		hasAgreed := func(x casefile.Child) bool {
-			return x.Outcome == procedure.Done && !x.IsSilent && !x.IsDropped && speaksFor(org, ca.askedUnit(org, &x), objector)
+	later := ca.history.Case.Children
+	var objectors []string
+	for _, attempt := range attempts {
+		for _, objection := range attempt.Children {
+			objector := ca.askedUnit(org, &objection)
+			hasAgreed := func(x casefile.Child) bool {
+				return x.Outcome == procedure.Done && !x.IsSilent && !x.IsDropped && speaksFor(org, ca.askedUnit(org, &x), objector)
+			}
+			if objection.Unit != "" && attempt.Objects(&objection) && !slices.ContainsFunc(later, hasAgreed) {
+				objectors = append(objectors, objector)
+			}
 		}
-		if objection.Unit == "" || !ca.earlier.Objects(&objection) || slices.ContainsFunc(ca.history.Case.Children, hasAgreed) {
-			continue
-		}
-		what := i18n.T("opened a new case after an objection by «%s», and it was granted without that unit's agreement", objector)
-		acts = append(acts, evidenceAct(view.CheckRefiling, opening, opening.Actor, what))
+		later = slices.Concat(attempt.Children, later)
 	}
-	return acts
+	slices.Sort(objectors)
+	for _, objector := range slices.Compact(objectors) {
+		what := i18n.T("signed or completed a case that was filed again after an objection by «%s», without that unit's agreement", objector)
+		acts = append(acts, evidenceAct(view.CheckRefiling, grant, grant.Actor, what))
+	}
+	return acts, nil
+}
+
+// grant returns the entry that signed the result, or else the one that issued it or completed the case. It returns nil
+// if the case was not granted.
+func (ca *caseAudit) grant() (grant *casefile.Entry) {
+	for i, e := range slices.Backward(ca.history.Entries) {
+		if slices.Contains(e.Issued, procedure.Result) {
+			return cmp.Or(ca.history.SignatureOf(i), &e).Entry
+		}
+		if grant == nil && e.To != "" && ca.history.Case.Outcome == procedure.Done {
+			grant = e.Entry
+		}
+	}
+	return grant
+}
+
+// earlierAttempts returns the case that this one follows, the one before it, and so on, until one was completed.
+func (ca *caseAudit) earlierAttempts() (attempts []*casefile.Case, err error) {
+	seen := map[string]bool{} // forged journals may follow each other in a circle
+	for c := ca.earlier; c != nil && c.Outcome != procedure.Done && !seen[c.ID]; {
+		seen[c.ID] = true
+		attempts = append(attempts, c)
+		if c.Follows == "" {
+			break
+		}
+		past, err := ca.readPredecessor(c.Follows, c.Predecessor.Seq)
+		if err != nil {
+			return nil, err
+		}
+		c = past.Case()
+	}
+	return attempts, nil
 }
 
 // agreementInPlaceOf returns the earliest of the later requests by which another unit has overridden the first one. It
