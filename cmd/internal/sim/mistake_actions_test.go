@@ -53,6 +53,17 @@ func (w *world) confirm(label string) bool {
 	return false
 }
 
+// lacksHead reports whether neither a unit of a case's district nor any unit above it has a head. A correction that needs
+// one is then refused, until the district names one.
+func (w *world) lacksHead(label, unit string) bool {
+	units := w.answersFor(w.cases[label].District).Units
+	i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })
+	if i < 0 || units[i].Head != nil {
+		return false
+	}
+	return units[i].Parent == nil || w.lacksHead(label, *units[i].Parent)
+}
+
 // family returns the labels of a case, its parent and its siblings or children.
 func (w *world) family(label string) []string {
 	root, _, _ := strings.Cut(label, ".")
@@ -70,6 +81,7 @@ func drawMisstep(w *world, d dice, s step) (step, bool) {
 // case reopened. Some moves cannot be undone by design, such as those that issue a slip. They simply stand.
 func (w *world) misstep(s step) {
 	label := s.get("case")
+	unit := deref(deref(w.cases[label]).Holder).Unit
 	isDisputed := slices.ContainsFunc(w.family(label), func(relative string) bool { return w.cases[relative].Pending != nil })
 	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != nil || !w.do(s) {
 		w.pass(s.duration("for"))
@@ -81,7 +93,7 @@ func (w *world) misstep(s step) {
 	m, undo := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", s.get("by"))
 	switch {
 	case w.do(undo.with("event", engine.TakeBack)):
-	case !hasEnded, len(w.cases[label].Followers) > 0:
+	case !hasEnded, len(w.cases[label].Followers) > 0, w.lacksHead(label, unit):
 		return
 	case !slices.ContainsFunc(append([]string{s.get("by")}, staffOf(w.answersFor(w.cases[label].District), "")...), func(by string) bool {
 		return w.do(step("correct").with("case", label).with("by", by).with("event", engine.Reopen))
@@ -126,6 +138,9 @@ func (w *world) misentry(s step) {
 	}
 	switch {
 	case !w.do(correction):
+		if w.lacksHead(label, deref(w.cases[label].Holder).Unit) {
+			return
+		}
 		m.obstacle = "the correction is refused"
 	case !w.confirm(label):
 		return // the heads have left
