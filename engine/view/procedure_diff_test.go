@@ -70,6 +70,27 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 	}
 }
 
+func TestAnotherOutsideBodyIsTold(t *testing.T) {
+	text, _ := procedures.Load("record-answer")
+	before, _ := compile("p", text)
+	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
+	got := view.NewProcedureDiff(before, after, i18n.EN).Differences
+	if len(got) != 1 || got[0].Was != "Commune police" || got[0].Is != "Provincial police" {
+		t.Error(got)
+	}
+}
+
+func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlevel: commune\nlegal: {basis: [Luật], decision: 12/QĐ-UBND}\n" +
+		"follows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine}}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.NewReplacer("commune", "province", "12/", "34/").Replace(file)))
+	got := view.NewProcedureDiff(before, after, i18n.EN).Differences
+	if len(got) != 2 || got[0].Path != "level" || got[1].Path != "legal.decision" {
+		t.Error(got)
+	}
+}
+
 func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
 		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét}}\n"
