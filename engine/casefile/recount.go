@@ -147,6 +147,11 @@ func (r *recounter) step(e *Entry) error {
 		e = new(*e)
 		e.Data, e.TimerChanges = nil, nil
 	}
+	if e.Kind == Migrated && len(r.Without) > 0 {
+		// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
+		e = new(*e)
+		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), r.isOfFinishedTimer)
+	}
 	for i := range e.TimerChanges {
 		r.change(e, &e.TimerChanges[i])
 	}
@@ -173,6 +178,12 @@ func (r *recounter) step(e *Entry) error {
 		run.timer, run.end = t, t.Stopped
 	}
 	return nil
+}
+
+// isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
+func (r *recounter) isOfFinishedTimer(change TimerChange) bool {
+	t := r.c.Timer(change.Timer)
+	return t != nil && (t.Expired || !t.Active)
 }
 
 // change notes a change of a timer that has not been applied yet.
