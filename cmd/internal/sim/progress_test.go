@@ -82,6 +82,9 @@ func (p *progress) checkAlerts(w *world) {
 // isOwedNews reports whether a case says that its applicant is not informed, although their mailbox exists.
 func isOwedNews(w *world, label string) bool {
 	c := w.readCase(w.cases[label].ID)
+	if c.Ended != nil && w.now.Sub(*c.Ended) > 30*24*time.Hour { // such old news is given up
+		return false
+	}
 	n, address := c.ApplicantNotification, c.Values[procedure.Phone]
 	return n != nil && n.Sent == nil && !isConfidential(&c) && address != "" && !strings.HasPrefix(address, "nobody")
 }
