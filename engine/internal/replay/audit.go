@@ -265,7 +265,6 @@ func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 // includes the time from dating a command to committing it. Only a test whose clock runs fast changes it.
 var ClockTolerance = 5 * time.Minute
 
-// readClock reads what the store says of its clock and of itself.
 // auditBackupMark checks that the item which marks a backup can be read, because no engine opens the store otherwise.
 func (a *audit) auditBackupMark() error {
 	if a.IsLive() {
@@ -281,6 +280,7 @@ func (a *audit) auditBackupMark() error {
 	return nil
 }
 
+// readClock reads what the store says of its clock and of itself.
 func (a *audit) readClock() (err error) {
 	if a.now, a.isVirtual, err = a.Clock(); err != nil {
 		return a.attribute(err, "", 0)
