@@ -61,7 +61,7 @@ func serve() error {
 	if os.Getenv(nodeBlind) != "" {
 		skew = -1
 	}
-	n.engine, err = engine.Open(ctx, engineOn(engine.Config{
+	n.engine, err = openWhenAvailable(ctx, engineOn(engine.Config{
 		Store: fenceReporter{Store: s, node: n}, Lease: lease, Skew: skew, Poll: 100 * time.Millisecond,
 		Now: func() time.Time { return n.machineNow().Add(time.Duration(n.clock.Load()) * time.Microsecond) },
 		Log: slog.New(errorReporter{slog.DiscardHandler}),
@@ -98,6 +98,17 @@ func (n *node) open(ctx context.Context) (*postgres.Store, error) {
 		pause(ctx, 100*time.Millisecond)
 	}
 	return nil, nil
+}
+
+// openWhenAvailable retries while the database is down, because it may have crashed since the store was opened.
+func openWhenAvailable(ctx context.Context, config engine.Config) (*engine.Engine, error) {
+	for {
+		e, err := engine.Open(ctx, config)
+		if !errors.Is(err, engine.ErrUnavailable) || ctx.Err() != nil {
+			return e, err
+		}
+		pause(ctx, 100*time.Millisecond)
+	}
 }
 
 // listen carries out the storm's instructions.
