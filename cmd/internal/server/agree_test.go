@@ -336,6 +336,7 @@ func (w *town) compare(t *rapid.T) {
 		}
 		if route.page == path { // older reasons are only in the full journal
 			page.Body.Write(w.send(reader, path+"?journal", nil).Body.Bytes())
+			w.addUndoneValues(reader, path, api)
 		}
 		onPage, inAPI := matches(secretPattern, page), matches(secretPattern, api)
 		if page.Code != api.Code || !slices.Equal(onPage, inAPI) {
@@ -358,6 +359,24 @@ func (w *town) compare(t *rapid.T) {
 	w.checkListsHide(reader)
 	if api.Code == http.StatusOK {
 		w.compareMoves(reader, path, decode[view.CaseDetail](w, api).Next)
+	}
+}
+
+// addUndoneValues appends to the API's response about a case the values of each move that was undone. The page lists
+// them in the journal, and the API gives them in the case as it stood after that move.
+func (w *town) addUndoneValues(reader, path string, api *httptest.ResponseRecorder) {
+	if api.Code != http.StatusOK {
+		return
+	}
+	journal := decode[view.CaseDetail](w, api).Journal
+	for _, e := range journal {
+		if e.TakesBack == 0 {
+			continue
+		}
+		past := decode[view.CaseDetail](w, w.send(reader, fmt.Sprintf("/api/v1%s?entry=%d", path, e.TakesBack), nil))
+		for name := range journal[e.TakesBack-1].Data {
+			fmt.Fprintln(api.Body, past.Values[name])
+		}
 	}
 }
 
