@@ -30,8 +30,8 @@ type act struct {
 // actKey is what the acts on one line of the verdict have in common.
 type actKey struct {
 	check  view.Check
-	record int64 // in the register, or 0 for an entry
-	by     string
+	record int64  // in the register, or 0 for an entry
+	by     string // "" if the journal does not show who answers for it
 	what   i18n.Text
 	// isEvidence marks an act that is listed whatever its effect.
 	isEvidence bool

@@ -88,6 +88,9 @@ func author(by string) i18n.Text {
 
 // origin says when and by whom something was done, and in which record of the register, unless that is 0.
 func (a *audit) origin(at time.Time, by string, record int64) i18n.Text {
+	if by == "" && record == 0 {
+		return i18n.Verbatim(a.minute(at))
+	}
 	if record == 0 {
 		return i18n.T("%s, by %v", a.minute(at), author(by))
 	}

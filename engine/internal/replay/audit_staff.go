@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -50,14 +49,15 @@ func (ca *caseAudit) rebindingActs() (acts []act) {
 	return acts
 }
 
-// bypassingActs returns the grant of a case, if an objection stood in one of the applicant's earlier cases and the
-// objector has not agreed since.
+// bypassingActs returns the filing of a granted case, if an objection stood in one of the applicant's earlier cases and
+// the objector has not agreed since. The act has no author: the journal does not show who knew of the objection.
 func (ca *caseAudit) bypassingActs() (acts []act, err error) {
 	if ca.earlier == nil || ca.entries[0].Rules < 3 {
 		return nil, nil
 	}
-	grant := ca.grant()
-	if grant == nil {
+	h := ca.history
+	issuesResult := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Result) }
+	if h.Case.Outcome != procedure.Done && !slices.ContainsFunc(h.Entries, issuesResult) {
 		return nil, nil
 	}
 	attempts, err := ca.earlierAttempts()
@@ -65,7 +65,7 @@ func (ca *caseAudit) bypassingActs() (acts []act, err error) {
 		return nil, err
 	}
 	org := ca.state.Timeline.Latest()
-	later := ca.history.Case.Children
+	later := h.Case.Children
 	var objectors []string
 	for _, attempt := range attempts {
 		for _, objection := range attempt.Children {
@@ -81,24 +81,11 @@ func (ca *caseAudit) bypassingActs() (acts []act, err error) {
 	}
 	slices.Sort(objectors)
 	for _, objector := range slices.Compact(objectors) {
-		what := i18n.T("signed or completed a case that was filed again after an objection by «%s», without that unit's agreement", objector)
-		acts = append(acts, evidenceAct(view.CheckRefiling, grant, grant.Actor, what))
+		what := i18n.T("an application was filed again after an objection by «%s», and then granted without that unit's agreement", objector)
+		key := actKey{check: view.CheckRefiling, what: what, isEvidence: true}
+		acts = append(acts, act{actKey: key, at: ca.entries[0].At})
 	}
 	return acts, nil
-}
-
-// grant returns the entry that signed the result, or else the one that issued it or completed the case. It returns nil
-// if the case was not granted.
-func (ca *caseAudit) grant() (grant *casefile.Entry) {
-	for i, e := range slices.Backward(ca.history.Entries) {
-		if slices.Contains(e.Issued, procedure.Result) {
-			return cmp.Or(ca.history.SignatureOf(i), &e).Entry
-		}
-		if grant == nil && e.To != "" && ca.history.Case.Outcome == procedure.Done {
-			grant = e.Entry
-		}
-	}
-	return grant
 }
 
 // earlierAttempts returns the case that this one follows, the one before it, and so on, until one was completed.
