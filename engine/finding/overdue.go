@@ -98,6 +98,9 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 	if d.debt == owedByHolder && slices.ContainsFunc(d.stints, stint.isInherited) {
 		f.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", f.Condition)
 	}
+	if s.wasBackdatedAfter(e, timer, due) {
+		f.Condition = i18n.T("%v. This goes by the due date known at the time; an earlier receipt was recorded afterwards", f.Condition)
+	}
 	f.Cites = append(s.evidenceOf(d), e.Seq)
 	f.Since = e.At
 	if d.until.After(e.At) {
@@ -111,6 +114,15 @@ func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, 
 	if !s.isInLoop(d.unit, f.From, f.From) {
 		s.addDelay(f, e.Before)
 	}
+}
+
+// wasBackdatedAfter reports whether an earlier receipt shortened a limit that e had already recorded as overdue. The
+// finding keeps its due date, because a correction could otherwise pass a unit's delay to the desk.
+func (s *search) wasBackdatedAfter(e *history.Entry, timer string, due time.Time) bool {
+	shortens := func(x casefile.TimerChange) bool { return x.Timer == timer && x.OldDue.Equal(due) && x.Due.Before(due) }
+	return slices.ContainsFunc(s.Entries[e.Seq:], func(later history.Entry) bool {
+		return later.Kind == casefile.ReceivedEarlier && slices.ContainsFunc(later.TimerChanges, shortens)
+	})
 }
 
 // gapCondition returns the condition that names the cause of the longest of some gaps.
