@@ -19,7 +19,7 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 	p.Line("%s %d, %s %d, %s %d", p.Say("On time"), v.InTime, p.Say("step late"),
 		v.Late, p.Say("unlimited::no due date"), v.NoDue)
 	if v.LateBefore > 0 {
-		p.Line("%s", p.Say("Step already late when received: %d", v.LateBefore))
+		p.Line("%s", p.Say("Step already late when received, or on return from leave: %d", v.LateBefore))
 	}
 	rows := [][]string{{
 		p.Say("PROCEDURE"), p.Say("WORK"), p.Say("COUNT"),
@@ -40,7 +40,7 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 		}
 		switch {
 		case x.LateBefore:
-			progress = p.Say("step already late when received")
+			progress = p.Say("step already late when received, or on return from leave")
 		case x.Late:
 			progress = p.Say("step late")
 		}

@@ -16,7 +16,7 @@ func reportOfficerCmd(a *app) *cobra.Command {
 		Long: a.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
 received and the steps that they completed, with the dates on which each arrived, was due and was done.
 
-Steps that were already late on arrival, or that only leave made late, are marked.
+Steps that were already late on arrival, or that fell due during leave and were late only because of it, are marked.
 Notes, claims and forwards do not count as work.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
