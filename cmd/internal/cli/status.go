@@ -158,7 +158,7 @@ func hintFor(err error) i18n.Text {
 		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
 		{e.Noun == engine.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{e.Noun == access.NounToken, "see motcua token list"},
-		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay"},
+		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	} {
 		hint := i18n.T(r.msg)
