@@ -115,7 +115,7 @@ func Find(r Register, h *History, designed bool) []Finding {
 func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
 	found = s.run(r, false)
-	if !h.Case.Ended() {
+	if !h.Case.Ended() || h.Case.HasLateWork() { // a closure also reaches work that ended late
 		s.next = calendar.Sooner(s.next, h.Wake())
 		// A record takes effect a tick after its instant, and a detector may look at the organisation a tick before the end.
 		if at := r.Organisation().NextChange(h.Until.Add(-calendar.Tick)); !at.IsZero() {

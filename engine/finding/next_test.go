@@ -64,6 +64,22 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 	}
 }
 
+func TestAClosureCanStillChangeACaseThatEndedLate(t *testing.T) {
+	w := newOpinion(t, "expert")
+	w.do("08/05/2026 08:00")
+	closed := at("08/05/2026 09:00")
+	register := correctedWorld{w, w.calendar, closed}
+	w.close("08/05/2026 09:00", "2026-05-06", "2026-05-07")
+
+	h, err := history.Of(register, w.machine, w.entries, closed.Add(-calendar.Tick))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if found, next := finding.FindWithNext(register, h); len(found) == 0 || !next.Equal(closed) {
+		t.Errorf("the findings %+v may change at %v, want %v", found, next, closed)
+	}
+}
+
 // sendOnLeave gives some officers of the holding unit a leave without a substitute.
 func (w *walk) sendOnLeave() {
 	today := w.register.LatestCalendar().DateOf(w.now)
