@@ -135,7 +135,7 @@ func (c *Calendar) baseDate(l Limit, start int64) (base int64, provisional bool,
 // countOpenDays finds the close of the nth open day after base, counting only days at
 // whose close the clock runs.
 func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) {
-	if base+1 < c.first {
+	if !c.covers(base + 1) {
 		if c.isFrozen(pauses, (base+1)*day) {
 			return result{never: true}, nil
 		}

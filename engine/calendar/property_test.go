@@ -121,6 +121,21 @@ func TestDueStartsPaused(t *testing.T) {
 	})
 }
 
+// A count that is paused before its first day reads no date, so it may lie on either side of the calendar.
+func TestAPausedCountNeedsNoCalendar(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		d := drawData(t)
+		for _, date := range []int{int(d.From) - 2, int(d.To) + 1} {
+			start := drawInstant(t, d, date, date)
+			pauses := []calendar.Pause{{From: start.Add(time.Minute)}}
+			due, _, err := must(t, d).Due(calendar.Limit{N: 1, Unit: calendar.WorkingDay}, start, pauses)
+			if err != nil || !due.IsZero() {
+				t.Fatalf("from %v: due %v, error %v", start, due, err)
+			}
+		}
+	})
+}
+
 // Overlapping, touching, empty pauses in any order are the time they cover.
 func TestPausesAreTheTimeTheyCover(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
