@@ -1,14 +1,18 @@
-// Package upgrade tests that this version of motcua can take over the databases of every release.
-// The folder testdata holds what each release wrote, for SQLite and for PostgreSQL; its README
-// describes the fixtures. The package has only tests.
+// Package upgrade tests that this version of motcua can take over the databases of every release, on SQLite
+// and on PostgreSQL. Each test also runs on a database that today's code has just written, which the next
+// release freezes in the folder testdata. The README there describes the fixtures. The package has only tests.
 package upgrade
 
 import (
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/folder"
@@ -24,8 +28,12 @@ type backend struct {
 	name string
 	// empty returns the address of a database without a schema.
 	empty func(t *testing.T) string
-	// load copies the fixture in a folder into a new database, and returns its address.
-	load func(t *testing.T, dir string) string
+	// source is like empty. It also returns a function that dumps the database once its store is closed.
+	source func(t *testing.T) (address string, dump func() []byte)
+	// dumpName is the file in which a fixture keeps the dump.
+	dumpName string
+	// load copies a dump into a new database, and returns its address.
+	load func(t *testing.T, dump []byte) string
 	// open opens a database and applies the pending migrations.
 	open func(t *testing.T, address string) (store.Store, error)
 	// schemaQuery returns one line of text for each object of the schema.
@@ -35,13 +43,18 @@ type backend struct {
 var sqliteBackend = backend{
 	name:  "sqlite",
 	empty: func(t *testing.T) string { return filepath.Join(t.TempDir(), "motcua.db") },
-	load: func(t *testing.T, dir string) string {
+	source: func(t *testing.T) (string, func() []byte) {
 		path := filepath.Join(t.TempDir(), "motcua.db")
-		must(t, os.WriteFile(path, gunzip(t, filepath.Join(dir, "motcua.db.gz")), 0o600))
+		return path, func() []byte { return get(os.ReadFile(path)) }
+	},
+	dumpName: "motcua.db.gz",
+	load: func(t *testing.T, dump []byte) string {
+		path := filepath.Join(t.TempDir(), "motcua.db")
+		must(t, os.WriteFile(path, dump, 0o600))
 		return path
 	},
 	open: func(t *testing.T, path string) (store.Store, error) {
-		return sqlite.Open(t.Context(), sqlite.Config{Path: path, Mode: sqlite.Create})
+		return sqlite.Open(t.Context(), sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
 	},
 	schemaQuery: sqliteSchema,
 }
@@ -49,17 +62,29 @@ var sqliteBackend = backend{
 var postgresBackend = backend{
 	name:  "postgres",
 	empty: func(t *testing.T) string { return pgtest.Start(t) },
-	load: func(t *testing.T, dir string) string {
+	source: func(t *testing.T) (string, func() []byte) {
+		cluster := pgtest.OwnCluster(t)
+		url := cluster.Address("postgres")
+		return url, func() []byte {
+			pgDump := exec.Command(cluster.Tool("pg_dump"), "--inserts", "--no-owner", "--exclude-table-data=motcua.server", url)
+			return dumpNoise.ReplaceAll(get(pgDump.Output()), nil)
+		}
+	},
+	dumpName: "dump.sql.gz",
+	load: func(t *testing.T, dump []byte) string {
 		url := pgtest.Start(t)
 		must(t, pgtest.Exec(url, createRole))
-		must(t, pgtest.Exec(url, string(gunzip(t, filepath.Join(dir, "dump.sql.gz")))))
+		must(t, pgtest.Exec(url, string(dump)))
 		return url
 	},
 	open: func(t *testing.T, url string) (store.Store, error) {
-		return postgres.Open(t.Context(), postgres.Config{URL: url, Mode: postgres.Create})
+		return postgres.Open(t.Context(), postgres.Config{URL: url, Mode: postgres.Create, Virtual: true})
 	},
 	schemaQuery: postgresSchema,
 }
+
+// dumpNoise matches the lines of a dump that only psql understands, or that name the server's version.
+var dumpNoise = regexp.MustCompile(`(?m)^(\\(un)?restrict|-- Dumped) .*\n`)
 
 // createRole creates the role to which a dump grants privileges. Roles belong to the server, so a
 // dump does not contain them, and another test may create the role at the same moment.
@@ -88,24 +113,13 @@ type expected struct {
 	// Cases has the number of each case, and States its state in the form of [installation.state].
 	Cases, States map[string]string
 	// Moves are the commands that the release ran after the fixture was saved, each with the resulting state.
-	Moves []struct {
-		Case, Officer, Event, State string
-		Values                      map[string]string
-	}
+	Moves []move
 }
 
-// shipped is what came with a release: the template of imported procedures, and the versions of the procedures that the ward runs.
-type shipped struct {
-	template string
-	versions map[string]int
-	// planAuthor is credited with the scheduled file. Before 0.3.0, the register did not prove who had scheduled it.
-	planAuthor string
-}
-
-var shippedBy = map[string]shipped{
-	"0.1.0": {"one-stop-1", map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2}, "command line"},
-	"0.2.0": {"one-stop-2", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}, "command line"},
-	"0.3.0": {"one-stop-3", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}, "yen"},
+type move struct {
+	Case, Officer, Event string
+	Values               values `json:",omitempty"`
+	State                string
 }
 
 // fixture is a private copy of what one release wrote to one store.
@@ -114,39 +128,37 @@ type fixture struct {
 	address, attachments string
 	seals                folder.Seals
 	want                 expected
-	shipped              shipped
 }
 
-// releases returns the folders of all releases. A folder that has only its generator is not a release yet.
+var backends = []backend{sqliteBackend, postgresBackend}
+
+// releases returns the folders of the releases whose fixtures are frozen.
 func releases(t *testing.T) (dirs []string) {
 	sums, err := filepath.Glob("testdata/*/migrations.sum")
-	if err != nil || len(sums) == 0 {
-		t.Fatalf("found no release in testdata: %v", err)
-	}
+	must(t, err)
 	for _, file := range sums {
 		dirs = append(dirs, filepath.Dir(file))
 	}
 	return dirs
 }
 
-// forEachFixture runs a test on a new copy of each fixture of each release.
+// forEachFixture runs a test on a fresh fixture of each store, and on a copy of each frozen one.
 func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
-	for _, release := range releases(t) {
-		for _, b := range []backend{sqliteBackend, postgresBackend} {
+	for _, b := range backends {
+		t.Run("fresh/"+b.name, func(t *testing.T) {
+			test(t, loadFixture(t, generate(t, b), b))
+		})
+		for _, release := range releases(t) {
 			t.Run(filepath.Base(release)+"/"+b.name, func(t *testing.T) {
-				if testing.Short() && b.name == postgresBackend.name {
-					t.Skip("SKIPPED: -short leaves out PostgreSQL")
-				}
-				test(t, loadFixture(t, release, b))
+				test(t, loadFixture(t, filepath.Join(release, b.name), b))
 			})
 		}
 	}
 }
 
-func loadFixture(t *testing.T, release string, b backend) fixture {
-	dir := filepath.Join(release, b.name)
-	f := fixture{backend: b, address: b.load(t, dir), attachments: t.TempDir(), seals: folder.Seals(filepath.Join(dir, "seals"))}
-	f.shipped = shippedBy[filepath.Base(release)]
+func loadFixture(t *testing.T, dir string, b backend) fixture {
+	address := b.load(t, gunzip(t, filepath.Join(dir, b.dumpName)))
+	f := fixture{backend: b, address: address, attachments: t.TempDir(), seals: folder.Seals(filepath.Join(dir, "seals"))}
 	must(t, os.CopyFS(f.attachments, os.DirFS(filepath.Join(dir, "attachments"))))
 	text, err := os.ReadFile(filepath.Join(dir, "expected.json"))
 	must(t, err)
@@ -164,6 +176,14 @@ func (b backend) migrate(t *testing.T, address string) store.Store {
 }
 
 func (f fixture) files() *folder.Attachments { return folder.NewAttachments(f.attachments) }
+
+func gzipped(t *testing.T, content []byte) []byte {
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	_, err := w.Write(content)
+	must(t, errors.Join(err, w.Close()))
+	return packed.Bytes()
+}
 
 func gunzip(t *testing.T, path string) []byte {
 	file, err := os.Open(path)

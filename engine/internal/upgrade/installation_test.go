@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// installation is this version's engine on an upgraded fixture, configured as the program configures it.
+// installation is this version's engine on a fixture, configured as the program configures it.
 type installation struct {
 	fixture
 	store    store.Store
@@ -31,15 +31,24 @@ type installation struct {
 
 // start opens an engine on the migrated store of a fixture. It does no background work yet.
 func start(t *testing.T, f fixture, s store.Store) *installation {
-	r := &receiver{webhookSecret: f.want.WebhookSecret}
+	in := &installation{fixture: f, store: s, receiver: &receiver{webhookSecret: f.want.WebhookSecret}}
+	in.openEngine(t)
+	must(t, admin.CheckAttachments(t.Context(), in.eng))
+	must(t, in.eng.On(t.Context(), "archive", in.receiver.handle))
+	return in
+}
+
+func (in *installation) openEngine(t *testing.T) {
+	plugins := []engine.Plugin{
+		webhook.New(webhook.Config{Sender: in.receiver}),
+		notification.New(notification.Config{Mail: in.receiver}),
+	}
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: s, Attachments: f.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
-		Language: i18n.EN, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: r}), notification.New(notification.Config{Mail: r})},
+		Store: in.store, Attachments: in.files(), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Language: i18n.EN, Plugins: plugins,
 	})
 	must(t, err)
-	must(t, admin.CheckAttachments(t.Context(), eng))
-	must(t, eng.On(t.Context(), "archive", r.handle))
-	return &installation{fixture: f, store: s, eng: eng, receiver: r}
+	in.eng = eng
 }
 
 func (in *installation) operator() *engine.Client { return in.eng.Operator().Within("ward") }
@@ -86,6 +95,7 @@ type deliveries struct{ Events, Posts []string }
 // receiver stands for the systems outside the engine, and records what they get.
 type receiver struct {
 	webhookSecret string
+	refused       string // the number of the case whose posts fail
 
 	mu      sync.Mutex
 	got     deliveries
@@ -102,6 +112,9 @@ func (r *receiver) record(list *[]string, item string) error {
 func entryName(number string, seq int64) string { return fmt.Sprint(number, "/", seq) }
 
 func (r *receiver) handle(_ context.Context, e view.Event) error {
+	if e.NewEpoch != nil {
+		return nil
+	}
 	return r.record(&r.got.Events, entryName(e.Number, e.Entry.Seq))
 }
 
@@ -115,6 +128,9 @@ func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) e
 	var post struct{ Data view.Event }
 	if err := json.Unmarshal(body, &post); err != nil {
 		return err
+	}
+	if post.Data.Number == r.refused {
+		return errors.New("503 Service Unavailable")
 	}
 	return r.record(&r.got.Posts, entryName(post.Data.Number, post.Data.Entry.Seq))
 }

@@ -44,7 +44,7 @@ func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
 }
 
 func TestReplayFailsOnAChangedFixture(t *testing.T) {
-	const release = "testdata/0.1.0"
+	dir := generate(t, sqliteBackend)
 	execute := func(statement string) func(*testing.T, *fixture) {
 		return func(t *testing.T, f *fixture) {
 			db, err := sql.Open(f.name, f.address)
@@ -59,12 +59,12 @@ func TestReplayFailsOnAChangedFixture(t *testing.T) {
 		"another value":  execute(`update private set value = cast('Lê Văn Chín' as blob) where name = 'requester'`),
 		"no attachments": func(t *testing.T, f *fixture) { must(t, os.RemoveAll(f.attachments)) },
 		"no seals":       func(t *testing.T, f *fixture) { f.seals = folder.Seals(t.TempDir()) },
-		"the seals of another history": func(_ *testing.T, f *fixture) {
-			f.seals = folder.Seals(filepath.Join(release, postgresBackend.name, "seals"))
+		"the seals of another history": func(t *testing.T, f *fixture) {
+			f.seals = folder.Seals(filepath.Join(generate(t, sqliteBackend), "seals"))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := loadFixture(t, release, sqliteBackend)
+			f := loadFixture(t, dir, sqliteBackend)
 			plant(t, &f)
 			err := f.replayUnchanged(t, f.migrate(t, f.address))
 			if err == nil {

@@ -17,15 +17,20 @@ const root = "../../.."
 // A database that has applied a migration never applies it again, so an edit would reach only new databases.
 func TestReleasedMigrationsNeverChange(t *testing.T) {
 	for _, release := range releases(t) {
-		sums, err := os.ReadFile(filepath.Join(release, "migrations.sum"))
+		checkMigrations(t, release)
+	}
+}
+
+// checkMigrations checks that the migrations of the release in a folder are unchanged.
+func checkMigrations(t *testing.T, release string) {
+	sums, err := os.ReadFile(filepath.Join(release, "migrations.sum"))
+	must(t, err)
+	for line := range strings.SplitSeq(strings.TrimSpace(string(sums)), "\n") {
+		want, path, _ := strings.Cut(line, "  ")
+		text, err := os.ReadFile(filepath.Join(root, path))
 		must(t, err)
-		for line := range strings.SplitSeq(strings.TrimSpace(string(sums)), "\n") {
-			want, path, _ := strings.Cut(line, "  ")
-			text, err := os.ReadFile(filepath.Join(root, path))
-			must(t, err)
-			if fmt.Sprintf("%x", sha256.Sum256(text)) != want {
-				t.Errorf("%s has changed since release %s; restore it and add a new migration", path, filepath.Base(release))
-			}
+		if fmt.Sprintf("%x", sha256.Sum256(text)) != want {
+			t.Errorf("%s has changed since release %s; restore it and add a new migration", path, filepath.Base(release))
 		}
 	}
 }

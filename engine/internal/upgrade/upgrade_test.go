@@ -110,16 +110,13 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	}
 }
 
-// checkTotals checks that the overview leaves out the confidential case, which release 0.1.0 counted, and a voided one.
+// checkTotals checks that the overview leaves out the confidential case and the voided one.
 func (in *installation) checkTotals(t *testing.T) {
 	all, err := in.operator().Cases(t.Context(), engine.Query{Own: true})
 	must(t, err)
 	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
-	leftOut := 1
-	if in.want.Cases["voided"] != "" {
-		leftOut++
-	}
+	const leftOut = 2
 	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-leftOut)
 }
 
@@ -136,8 +133,8 @@ func (in *installation) checkVersions(t *testing.T) {
 	p, err := in.operator().Procedure(t.Context(), "licence", 1)
 	must(t, err)
 	equal(t, "the reworded title", p.Title.VI, "Cấp lại giấy phép bị mất")
-	if !strings.Contains(string(p.File), "follows: "+in.shipped.template+"\n") {
-		t.Errorf("the imported file does not follow %q:\n%s", in.shipped.template, p.File)
+	if !strings.Contains(string(p.File), "follows: one-stop-3\n") {
+		t.Errorf("the imported file does not follow its template:\n%s", p.File)
 	}
 
 	// Without a version, Adopt takes the highest one that is not withdrawn.
@@ -161,26 +158,16 @@ func (in *installation) checkWardFile(t *testing.T) {
 	must(t, err)
 	ward, err := in.operator().District(t.Context())
 	must(t, err)
-	for name, version := range in.shipped.versions {
+	for name, version := range map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1} {
 		equal(t, "the file names "+name+" without a version", strings.Contains(text, name+": {}"), true)
 		equal(t, "the version of "+name, ward.Runs(name).Version, version)
 	}
 	_, err = admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "birth-bundle", Version: 4, DryRun: true})
-	hasOldParts := in.shipped.versions["birth-registration"] < 4
-	equal(t, "the new bundle is refused beside its old parts", err != nil && strings.Contains(err.Error(), "cannot open the parts"), hasOldParts)
-	if !hasOldParts {
-		must(t, err)
-	}
+	must(t, err)
 }
 
 func (in *installation) checkOfficialList(t *testing.T) {
 	mai := in.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
-	file, err := admin.For(mai).DistrictFile(t.Context())
-	must(t, err)
-	if strings.Contains(file.File, "indicators") {
-		t.Errorf("the ward still chooses its indicators:\n%s", file.File)
-	}
-
 	stored, err := external.For(mai).ExternalList(t.Context(), in.want.ListDigest)
 	must(t, err)
 	equal(t, "the list's day", stored.List.Day.String(), "2026-11-10")
@@ -274,7 +261,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 	history, err := admin.For(in.operator()).DistrictHistory(t.Context())
 	must(t, err)
 	first := slices.IndexFunc(history.Changes, func(ch view.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
-	equal(t, "the author of the scheduled file", history.Changes[first].By, in.shipped.planAuthor)
+	equal(t, "the author of the scheduled file", history.Changes[first].By, "yen")
 }
 
 // checkDeliveries checks that the release and this version together delivered each entry exactly

@@ -1,0 +1,417 @@
+package upgrade
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/adapters/folder"
+	"github.com/motcua/motcua/adapters/listfile"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
+)
+
+const annexTable = `1. Cấp lại giấy phép (Mã TTHC: 1.000001)
+TT;Nội dung công việc;Trách nhiệm;Thời gian
+B1;Tiếp nhận;Bộ phận Một cửa;0,5 ngày
+B2;Thẩm định;Chuyên viên Phòng Tư pháp;3,5 ngày
+B3;Ký duyệt;Chủ tịch UBND xã;1 ngày
+Tổng thời gian;;;05 ngày làm việc
+`
+
+const marketStall = `language: 1
+procedure: market-stall
+version: 1
+title: Cấp phép quầy hàng | Permit for a market stall
+legal: {basis: [Quy chế chợ]}
+roles:
+  one_stop: Một cửa | One-stop desk
+  inspector: Thanh tra | Inspector
+clocks:
+  legal: {title: Thời hạn | Time limit, within: 10 working days, basis: [Quy chế chợ]}
+open: {title: Nộp | File, by: one_stop, to: check}
+states:
+  check:
+    owner: one_stop
+    duty: Kiểm tra | Check
+    within: 1 working hour
+    moves:
+      ask: {title: Xin ý kiến | Ask, to: consult}
+  consult:
+    owner: one_stop
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 5 working days
+    opens:
+      safety: {at: inspector, within: 3 working days}
+    moves:
+      answered: {title: Đủ ý kiến | Answered, after: all children, choose: [{when: children.safety.state == 'objected', to: check}, {to: granted}]}
+      give_up: {title: Thôi chờ | Stop waiting, to: check}
+  granted: {title: Đã cấp | Granted, outcome: done}
+`
+
+const ward = `language: 1
+district: ward
+title: Phường Mẫu | Sample ward
+code: H99.01
+calendar: vietnam
+units:
+  leaders:
+    title: Lãnh đạo | Leaders
+    level: commune
+    head: huong
+    officers:
+      huong: {name: Nguyễn Thị Hương, roles: [signer, decider]}
+      yen: {name: Phạm Thị Yến, roles: [clerk, administrator]}
+  desk:
+    title: Một cửa | One-stop desk
+    level: commune
+    parent: leaders
+    head: an
+    officers:
+      an: {name: Nguyễn Văn An, email: an@ward.example, roles: [one_stop]}
+      binh: {name: Trần Thanh Bình, login: binh, roles: [one_stop]}
+  justice:
+    title: Tư pháp | Justice
+    level: commune
+    parent: leaders
+    head: chi
+    officers:
+      chi: {name: Lê Thị Chi, email: chi@ward.example, roles: [civil_status, officer]}
+  inspection:
+    title: Thanh tra | Inspection
+    level: commune
+    parent: leaders
+    head: oanh
+    officers:
+      oanh: {name: Phan Thị Oanh, roles: [reception, inspector]}
+      phuc: {name: Đinh Văn Phúc, roles: [officer]}
+roles:
+  administrator: [leaders]
+  signer: [leaders]
+  decider: [leaders]
+  clerk: [leaders]
+  one_stop: [desk]
+  civil_status: [justice]
+  tu_phap: [justice]
+  reception: [inspection]
+  inspector: [inspection]
+  elsewhere: ["list-ward:office"]
+procedures:
+  birth-bundle: {}
+  birth-registration: {}
+  record-answer: {}
+  denunciation: {}
+  licence: {}
+  market-stall: {}
+`
+
+const listWard = `language: 1
+district: list-ward
+title: Phường Bến Cỏ | Ben Co ward
+calendar: vietnam
+units:
+  office:
+    title: Văn phòng | Office
+    level: commune
+    head: mai
+    officers:
+      mai: {name: Bùi Thị Mai, roles: [administrator, verifier]}
+roles:
+  administrator: [office]
+  verifier: [office]
+procedures:
+  verification-request: {}
+`
+
+type values = map[string]string
+
+// generator writes a fixture with today's code. It panics on an error, so that the trace names the step that failed.
+type generator struct {
+	*installation
+	t   *testing.T
+	ctx context.Context
+}
+
+// generate writes the fixture of a store into a new folder, and returns the folder.
+func generate(t *testing.T, b backend) string {
+	dir := t.TempDir()
+	address, dump := b.source(t)
+	f := fixture{backend: b, attachments: filepath.Join(dir, "attachments"), seals: folder.Seals(filepath.Join(dir, "seals"))}
+	f.want = expected{Cases: values{}, States: values{}}
+	g := generator{installation: &installation{fixture: f, receiver: &receiver{}}, t: t, ctx: t.Context()}
+
+	g.connect(address)
+	g.fill()
+	g.recordReports()
+	check(g.store.Close())
+	check(os.WriteFile(filepath.Join(dir, b.dumpName), gzipped(t, dump()), 0o644))
+
+	// The fixture is saved. Go on, and record what this code makes of the next commands.
+	g.connect(address)
+	g.moveOn()
+	check(g.store.Close())
+	text := get(json.MarshalIndent(g.want, "", "  "))
+	check(os.WriteFile(filepath.Join(dir, "expected.json"), append(text, '\n'), 0o644))
+	return dir
+}
+
+func (g generator) connect(address string) {
+	g.store = get(g.open(g.t, address))
+	g.openEngine(g.t)
+	check(admin.MarkAttachments(g.ctx, g.eng, false))
+}
+
+// recordReports records what the engine says about the filled database.
+func (g generator) recordReports() {
+	verdict := get(g.replay(g.t, g.store))
+	g.want.Fingerprint = verdict.Fingerprint
+	g.want.Attachments = verdict.Attachments
+	g.want.Delivered = g.receiver.got
+
+	for name := range g.want.Cases {
+		g.want.States[name] = g.state(g.t, name)
+	}
+	overdue := get(g.eng.Operator().Within("list-ward").Cases(g.ctx, engine.Query{External: true, Overdue: true}))
+	for _, c := range overdue.Cases {
+		g.want.OverdueExternal = append(g.want.OverdueExternal, c.ID)
+	}
+}
+
+// fill writes all that the fixture holds, from Monday 9 November 2026 to the next morning.
+func (g generator) fill() {
+	operator := g.eng.Operator()
+	check(g.eng.Advance(g.ctx, time.Date(2026, 11, 9, 1, 0, 0, 0, time.UTC)))
+	imported := get(annex.Read([]byte(annexTable), annex.Options{Lang: i18n.EN, Decision: "15/QĐ-UBND ngày 05/01/2026"})).Procedures[0]
+	licence := replace(string(imported.Text), imported.Name, "licence")
+	publish := func(text string) {
+		get(admin.For(operator).Publish(g.ctx, engine.File{Name: "licence.yaml", Text: []byte(text)}))
+	}
+	publish(licence)
+	publish(marketStall)
+	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "list-ward.yaml", Text: []byte(listWard)}, admin.LoadOptions{}))
+	get(admin.For(operator).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(ward)}, admin.LoadOptions{}))
+	g.wait(time.Minute)
+
+	get(backup.BeginEpoch(g.ctx, g.eng, "list-ward"))
+	g.wait(time.Minute)
+	get(admin.For(operator).Approve(g.ctx, ""))
+	g.wait(time.Minute)
+
+	hook := get(webhook.For(g.as("yen")).Add(g.ctx, webhook.Endpoint{URL: webhookURL}))
+	g.want.WebhookSecret = fmt.Sprintf("%x", sha256.Sum256([]byte(hook.Secret)))
+	g.receiver.webhookSecret = g.want.WebhookSecret
+	check(g.eng.On(g.ctx, "archive", g.receiver.handle))
+	get(notification.For(g.as("chi")).SetSettings(g.ctx, view.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
+	accounts := get(access.New(g.eng, access.Config{}))
+	g.want.Token = get(accounts.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
+	link := get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
+	get(accounts.SetPassword(g.ctx, link[strings.LastIndexAny(link, "/=#")+1:], "", "seven herons cross the river", ""))
+
+	g.openCase("imported", "an", engine.Opening{Procedure: "licence", Key: "26/00123"}, nil)
+	g.openCase("ended", "an", engine.Opening{Procedure: "licence"}, nil)
+	g.do("ended", "an", "withdraw", nil)
+	g.do("ended", "an", engine.Erase, nil)
+	publish(replace(licence, "Cấp lại giấy phép", "Cấp lại giấy phép bị mất"))
+	publish(replace(replace(licence, "version: 1", "version: 2"), "3,5 ngày", "3 ngày"))
+	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 2}))
+	g.wait(time.Minute)
+	g.openCase("withdrawn-version", "an", engine.Opening{Procedure: "licence"}, nil)
+	g.wait(time.Minute)
+	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 2, Withdraw: true}))
+	publish(replace(replace(licence, "version: 1", "version: 3"), "tham_dinh", "xem_xet"))
+	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 3}))
+	g.wait(time.Minute)
+	g.openCase("migrated", "an", engine.Opening{Procedure: "licence"}, nil)
+	g.do("migrated", "an", "tiep_nhan", nil)
+	g.wait(time.Minute)
+	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 3, Withdraw: true}))
+	g.wait(time.Minute)
+	get(g.as("yen").Migrate(g.ctx, engine.Migration{
+		Procedure: "licence", From: 3, To: 1, States: values{"xem_xet": "tham_dinh"}, Reason: "Version 3 was published by mistake", Apply: true,
+	}))
+	g.wait(time.Hour)
+
+	birth, documents := engine.Opening{Procedure: "birth-registration"}, []string{"declaration", "birth_notice"}
+	g.openCase("corrected", "an", birth, values{"requester": "Lê Văn Tám", "child_name": "Lê Minh Ann"}, documents...)
+	g.do("corrected", "an", engine.Correct, values{"child_name": "Lê Minh Anh", "reason": "A typing error"})
+	g.openCase("reopened", "an", birth, values{"requester": "Vũ Thị Sáu", "child_name": "Vũ Gia Bảo"}, documents...)
+	g.do("reopened", "an", "decline", values{"reason": "The wrong ward"})
+	g.wait(time.Hour)
+	g.do("reopened", "an", engine.Reopen, values{"reason": "Declined by mistake"})
+	g.do("reopened", "huong", engine.Confirm, nil)
+	g.openCase("confidential", "oanh", engine.Opening{Procedure: "denunciation"},
+		values{"denouncer": "Đỗ Văn Kín", "accused": "Hồ Văn Mỗ", "several_places": "false"}, "denunciation")
+	get(g.as("oanh").Do(g.ctx, g.want.Cases["confidential"], engine.Command{Event: engine.Admit, Officer: "phuc", Values: values{"reason": "A second inspector"}}))
+	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
+	g.seal()
+
+	g.wait(22 * time.Hour)
+	g.askTwice()
+	g.voidAndReplace()
+	g.closeYesterday()
+	lists := get(listfile.Sample()).ListsToStore()[:2]
+	get(external.For(g.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})).Load(g.ctx, "", lists))
+	for _, change := range get(admin.For(operator.Within("list-ward")).DistrictHistory(g.ctx)).Changes {
+		if change.Kind == "list" {
+			g.want.ListDigest = regexp.MustCompile(`[0-9a-f]{64}`).FindString(string(change.After))
+		}
+	}
+	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
+	get(admin.For(g.as("yen")).LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(planned)}, admin.LoadOptions{On: calendar.DateOf(2026, 11, 12)}))
+
+	for _, name := range []string{"bundle-filed", "bundle-accepted", "bundle-in-birth"} {
+		g.openCase(name, "an", engine.Opening{Procedure: "birth-bundle"}, values{
+			"requester": "Ngô Thị Bảy", "child_name": "Ngô An Nhiên", "online": "false", "must_verify": "false",
+			"wants_identity_card": "true",
+		}, documents...)
+	}
+	g.do("bundle-in-birth", "an", "accept", nil)
+	g.wait(time.Minute)
+	g.want.Cases["birth-part"] = get(operator.Within("ward").Case(g.ctx, g.want.Cases["bundle-in-birth"])).Children[0].Number
+	g.openCase("parked", "an", birth, values{"requester": "Hà Văn Chín", "child_name": "Hà Thu Thủy"}, documents...)
+	g.receiver.refused = g.want.Cases["parked"]
+	g.wait(time.Minute)
+	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
+	session, _, err := accounts.SignIn(g.ctx, access.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	g.want.Session = get(session, err)
+
+	// No background work follows, so this bundle's first part is still to be opened, and the move to be delivered.
+	g.do("bundle-accepted", "an", "accept", nil)
+	g.seal()
+}
+
+// askTwice leaves a case in its second round of opinions, with a standing objection.
+func (g generator) askTwice() {
+	g.ask("objection.1")
+	g.do("objection.1", "oanh", "object", values{"reason": "The stall blocks an exit"})
+	g.wait(time.Minute)
+	g.ask("objection.2")
+}
+
+// ask requests an opinion in the case objection, and names the request.
+func (g generator) ask(name string) {
+	g.do("objection", "an", "ask", nil)
+	g.wait(time.Minute)
+	children := get(g.as("an").Case(g.ctx, g.want.Cases["objection"])).Children
+	g.want.Cases[name] = children[len(children)-1].Number
+}
+
+// voidAndReplace enters a case of the backlog, voids it, and opens a case that takes over its clock.
+func (g generator) voidAndReplace() {
+	g.openCase("voided", "binh", engine.Opening{Procedure: "licence", Received: "2026-11-05T09:00"}, values{"reason": "From the paper register"})
+	g.do("voided", "binh", "tiep_nhan", nil)
+	g.do("voided", "binh", engine.Void, values{"reason": "Entered by mistake"})
+	g.do("voided", "chi", engine.Confirm, nil)
+	g.openCase("replacement", "binh", engine.Opening{Procedure: "licence", Applicant: "Applicant of voided"}, nil)
+}
+
+// closeYesterday enters a closure late, which reaches the step of the case objection that ended late.
+func (g generator) closeYesterday() {
+	yen := admin.For(g.as("yen"))
+	text := get(yen.DistrictFile(g.ctx)).File + "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
+	get(yen.LoadDistrict(g.ctx, engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{}))
+	g.wait(time.Minute)
+}
+
+// moveOn moves every open case, and records where each move leads.
+func (g generator) moveOn() {
+	g.receiver.refused = ""
+	check(g.eng.RunOnce(g.ctx))
+	for _, m := range []move{
+		{Case: "imported", Officer: "an", Event: "tiep_nhan"},
+		{Case: "withdrawn-version", Officer: "an", Event: "tiep_nhan"},
+		{Case: "migrated", Officer: "chi", Event: "tham_dinh"},
+		{Case: "corrected", Officer: "an", Event: "accept"},
+		{Case: "reopened", Officer: "an", Event: "accept"},
+		{Case: "parked", Officer: "an", Event: "accept"},
+		{Case: "confidential", Officer: "oanh", Event: "propose"},
+		{Case: "bundle-filed", Officer: "an", Event: "accept"},
+		{Case: "bundle-accepted", Officer: "an", Event: "withdraw"},
+		{Case: "birth-part", Officer: "chi", Event: "submit", Values: values{"personal_number": "001226000001"}},
+		{Case: "birth-part", Officer: "huong", Event: "sign"},
+		{Case: "birth-part", Officer: "yen", Event: "stamped"},
+		{Case: "bundle-in-birth", Officer: "an", Event: "give_early"},
+		{Case: "replacement", Officer: "an", Event: "tiep_nhan"},
+		{Case: "objection", Officer: "an", Event: "give_up"},
+		{Case: "objection.2", Officer: "oanh", Event: "agree"},
+	} {
+		g.do(m.Case, m.Officer, m.Event, m.Values)
+		check(g.eng.RunOnce(g.ctx))
+		m.State = g.state(g.t, m.Case)
+		g.want.Moves = append(g.want.Moves, m)
+	}
+}
+
+func (g generator) wait(d time.Duration) {
+	check(g.eng.Advance(g.ctx, get(g.eng.Now(g.ctx)).Add(d)))
+	check(g.eng.RunOnce(g.ctx))
+}
+
+// openCase opens a case with one attachment for each of the documents.
+func (g generator) openCase(name, officer string, o engine.Opening, v values, documents ...string) {
+	o.Applicant = cmp.Or(o.Applicant, "Applicant of "+name)
+	o.Values = v
+	o.Documents = values{}
+	for _, d := range documents {
+		o.Documents[d] = get(g.as(officer).Upload(g.ctx, strings.NewReader("%PDF-1.4 "+d+" of "+name+"\n"))).ID
+	}
+	g.want.Cases[name] = get(g.as(officer).OpenCase(g.ctx, o)).Number
+}
+
+func (g generator) do(name, officer, event string, v values) {
+	cmd := engine.Command{Event: event, Values: v}
+	if event == engine.Erase {
+		cmd.Field, cmd.Values = engine.Applicant, values{"reason": "On request"}
+	}
+	get(g.as(officer).Do(g.ctx, g.want.Cases[name], cmd))
+}
+
+// seal keeps the seal of each district, as a witness would.
+func (g generator) seal() {
+	check(os.MkdirAll(string(g.seals), 0o755))
+	sealer := audit.NewSealer(g.eng)
+	for _, district := range get(sealer.Logs(g.ctx)).Districts {
+		last := get(g.seals.Last(district))
+		sent := get(sealer.Seal(g.ctx, district, view.SealSizes{Entries: last.Log.N, Records: last.Register.N}))
+		kept := seal.Kept{Seal: get(seal.Parse(sent.Signed)), Received: get(g.eng.Now(g.ctx))}
+		get(g.seals.Keep(kept, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}))
+	}
+}
+
+func replace(text, old, with string) string {
+	if !strings.Contains(text, old) {
+		panic("no " + old + " in\n" + text)
+	}
+	return strings.ReplaceAll(text, old, with)
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func get[T any](v T, err error) T {
+	check(err)
+	return v
+}
