@@ -152,7 +152,7 @@ usual_settings() {
 # One more package runs than there are cores, because tests often wait.
 test_all() {
   go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" \
-    ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./cmd/... ./...
+    ./cmd/motcua ./engine ./adapters/webui ./adapters/postgres ./cmd/... ./...
 }
 
 # vet checks the source with the tools that come with Go.
@@ -272,7 +272,7 @@ cities() {
 province() {
   server
   say "a decision of 50 procedures in 120 wards"
-  MOTCUA_PROVINCE=1 go test -count=1 -v -run TestADecisionIsOneAct ./adapters/console
+  MOTCUA_PROVINCE=1 go test -count=1 -v -run TestADecisionIsOneAct ./adapters/webui
 }
 
 nodes() {

@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -143,7 +143,7 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 	if r.opening.Applicant == "" {
 		return nil, nil
 	}
-	logs, err := c.registry.Logs(ctx, r.key.District)
+	logs, err := c.districts.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHa
 	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
-	logs, err := c.registry.Logs(ctx, r.key.District)
+	logs, err := c.districts.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
@@ -285,7 +285,7 @@ func (c *call) searchEach(ctx context.Context, log string, texts []string, perTe
 func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
 	items, err := kv.Voided.Items(ctx, c.store, k.District)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	changes := []store.Item{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
 	for _, item := range items {
@@ -293,7 +293,7 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 			changes = append(changes, kv.Voided.Deletion(item.Name))
 		}
 	}
-	return tenant.Wrap(kv.Write(ctx, c.store, k.District, changes...))
+	return errmap.Wrap(kv.Write(ctx, c.store, k.District, changes...))
 }
 
 // recentlyVoided returns the cases that rememberVoided has stored.
@@ -314,7 +314,7 @@ type applicant struct {
 }
 
 // add takes in a personal value of a case, if it is about the applicant.
-func (a *applicant) add(d *describe.Case, name, value string) {
+func (a *applicant) add(d *presenter.Case, name, value string) {
 	values := record.SearchValues("", value)
 	if len(values) == 0 {
 		return
@@ -367,14 +367,14 @@ func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (a
 	k := node.CaseKey(l.District, l.ID)
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {
-		return applicant{}, tenant.Wrap(err)
+		return applicant{}, errmap.Wrap(err)
 	}
 	return c.applicantIn(ctx, l, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq > seq }))
 }
 
 // applicantIn returns the applicant that private values of a case name.
 func (c *call) applicantIn(ctx context.Context, l node.StoredCase, private []store.PrivateValue) (a applicant, err error) {
-	d := &describe.Case{File: l.Case, Machine: l.Machine}
+	d := &presenter.Case{File: l.Case, Machine: l.Machine}
 	if err := c.addProcedure(ctx, d); err != nil {
 		return a, err
 	}
@@ -399,7 +399,7 @@ func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant)
 	if err != nil {
 		return a
 	}
-	d := &describe.Case{File: r.newCase, Machine: tx.Loaded.Machine}
+	d := &presenter.Case{File: r.newCase, Machine: tx.Loaded.Machine}
 	tx.Close()
 	if c.addProcedure(ctx, d) != nil {
 		return a
@@ -408,7 +408,7 @@ func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant)
 }
 
 // applicant returns the applicant that an opening names. d is a case of its procedure.
-func (r *request) applicant(d *describe.Case) (a applicant) {
+func (r *request) applicant(d *presenter.Case) (a applicant) {
 	a.add(d, record.ApplicantName, r.opening.Applicant)
 	for name, value := range r.cmd.Values {
 		a.add(d, name, value)

@@ -17,12 +17,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -300,7 +300,7 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 }
 
 // readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
-func (c *call) readableDocuments(d *describe.Case) []casefile.Document {
+func (c *call) readableDocuments(d *presenter.Case) []casefile.Document {
 	if c.client.who.isApplicant() {
 		return d.ApplicantsDocuments()
 	}
@@ -309,18 +309,18 @@ func (c *call) readableDocuments(d *describe.Case) []casefile.Document {
 
 // documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
 // files are not, nor is the fact that a document was erased.
-func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocument, error) {
+func (c *call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDocument, error) {
 	info, err := c.backupInfo(ctx)
 	private := d.Private
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
 		k := node.CaseKey(d.File.District, d.File.ID)
 		private, err = c.store.Private(ctx, k.District, k.Case)
 	}
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	documents := c.readableDocuments(d)
 	attachments := make([]view.CaseDocument, len(documents))
@@ -332,7 +332,7 @@ func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocu
 		p.Erased = !info.ForAudit && !isKept
 		p.Files = []view.CaseFile{}
 		for j, f := range files {
-			shown := view.CaseFile{Ref: describe.FileRef(doc.Name, j)}
+			shown := view.CaseFile{Ref: presenter.FileRef(doc.Name, j)}
 			file, err := c.openAttachmentFile(ctx, f.Commitment(), f.Name)
 			if d.IsReadable && f.Name != "" {
 				shown.Name = &f.Name

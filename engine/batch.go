@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/motcua/motcua/engine/internal/errs"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -55,14 +55,14 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	var results []BatchResult
 	for i, found := range cases {
 		if err := ctx.Err(); err != nil {
-			return results, tenant.Wrap(err)
+			return results, errmap.Wrap(err)
 		}
 		cmd := b.Command
 		cmd.Base = b.Cases[i].Base
 		if cmd.ID != "" {
 			cmd.ID += "/" + found.id()
 		}
-		lineage := cmp.Or(c.engine.registry.ContinuedBy(ctx, found.District), found.District)
+		lineage := cmp.Or(c.engine.districts.ContinuedBy(ctx, found.District), found.District)
 		result, err := c.Within(lineage).Do(ctx, found.id(), cmd)
 		if err != nil && !concernsOneCase(err) {
 			return results, err
@@ -191,7 +191,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	if err != nil {
 		return nil, doc, err
 	}
-	names, err := q.registry.DisplayNames(ctx, district)
+	names, err := q.districts.DisplayNames(ctx, district)
 	person := func(typed string) (p view.Person) {
 		if err == nil && typed == "" {
 			err = errs.New(ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
@@ -207,7 +207,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 		leader.who = Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
 		leader.isOperator = false
 	} else if r.Actor != "" && r.Actor != c.who.Officer {
-		return nil, doc, tenant.ImpersonationError()
+		return nil, doc, errmap.ImpersonationError()
 	}
 	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
 	if err != nil {

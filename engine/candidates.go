@@ -7,21 +7,20 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // addStaff adds the current and former units or officers of a district.
 func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun, district string) error {
-	reg, err := e.registry.Register(ctx, district)
+	reg, err := e.districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
-	people, err := e.registry.DisplayNames(ctx, district)
+	people, err := e.districts.DisplayNames(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -40,14 +39,14 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 	for _, u := range reg.Timeline.Latest().Units() {
 		add(&u, false)
 	}
-	changes, err := e.registry.RegisterChanges(ctx, district)
+	changes, err := e.districts.RegisterChanges(ctx, district)
 	for _, ch := range changes {
 		if ch.Kind != string(organisation.UnitFact) || ch.Before == "" {
 			continue
 		}
 		u, err := organisation.ParseBody[organisation.Unit](ch.Before)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		u.ID = ch.Key
 		add(&u, true)
@@ -59,7 +58,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Noun, district, procedureName string) error {
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
-		return tenant.NotFound(err, errs.NoDistrict(district))
+		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	for _, name := range org.Procedures() {
@@ -68,7 +67,7 @@ func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Nou
 		}
 		m, err := e.node.Machines.Find(ctx, name, org.Version(name))
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		all.AddProcedure(noun, m.Machine, false)
 	}
@@ -80,7 +79,7 @@ func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Nou
 func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun Noun, procedureName string) error {
 	published, err := e.node.Machines.List(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for i, p := range published {
 		if procedureName != "" && procedureName != p.Name {
@@ -93,7 +92,7 @@ func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun N
 		}
 		m, err := e.node.Machines.Get(ctx, p.Identity)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		all.AddProcedure(noun, m, gone)
 	}
@@ -117,7 +116,7 @@ func (c *call) addListed(ctx context.Context, all *match.Candidates, noun Noun, 
 
 // moveCandidates returns the built-in events and all events of a case's procedure. Those
 // that its state does not offer count as gone; naming one leads to a refusal that says why.
-func moveCandidates(d *describe.Case) (all match.Candidates) {
+func moveCandidates(d *presenter.Case) (all match.Candidates) {
 	m := d.Machine
 	offered := map[string]bool{}
 	if s := m.State(d.File.State); s != nil {
@@ -138,7 +137,7 @@ func moveCandidates(d *describe.Case) (all match.Candidates) {
 
 // findingCandidates returns the findings of a case, named by title, indicator, and the
 // entries that prove them.
-func findingCandidates(d *describe.Case) (all match.Candidates) {
+func findingCandidates(d *presenter.Case) (all match.Candidates) {
 	found := d.Found()
 	for i := range found {
 		f := &found[i]

@@ -10,12 +10,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -89,7 +89,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
-		cycles, err := c.registry.FindCycles(ctx, d.Organisation(), d.Machine)
+		cycles, err := c.districts.FindCycles(ctx, d.Organisation(), d.Machine)
 		if err != nil {
 			return doc, err
 		}
@@ -112,7 +112,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 
 // nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case takes
 // those that it lacks from a parent in the same district, if the caller may read both cases.
-func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, contact string, err error) {
+func (c *call) nameAndContact(ctx context.Context, d *presenter.Case) (name, contact string, err error) {
 	name, contact = d.Applicant(), d.Values()[procedure.Phone]
 	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
 		p, err := c.ReadCase(ctx, node.CaseKey(parent.District, parent.Case))
@@ -134,19 +134,19 @@ func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, cont
 
 // askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is in
 // another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
-func (c *call) askingOffice(ctx context.Context, d *describe.Case) (string, error) {
+func (c *call) askingOffice(ctx context.Context, d *presenter.Case) (string, error) {
 	parent := d.File.Parent
 	switch {
 	case parent.Case == "":
 		return "", nil
 	case !c.answers(ctx, parent.District):
-		return c.registry.LastTitle(parent.District).In(d.Lang), nil
+		return c.districts.LastTitle(parent.District).In(d.Lang), nil
 	case parent.District != d.File.District:
-		return c.registry.DistrictTitle(ctx, parent.District).In(d.Lang), nil
+		return c.districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
 	}
 	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
-		return "", tenant.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	for i := range entries {
 		for _, request := range entries[i].ChildRequests {
@@ -160,7 +160,7 @@ func (c *call) askingOffice(ctx context.Context, d *describe.Case) (string, erro
 
 // earlierObjection returns [view.CaseDetail.EarlierObjection]. It reveals nothing of the parent but the office's own answer,
 // and is "" if either cannot be read.
-func (c *call) earlierObjection(ctx context.Context, d *describe.Case) (string, error) {
+func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string, error) {
 	ref := d.File.Parent
 	if ref.Case == "" || d.File.Ended() || !c.answers(ctx, ref.District) {
 		return "", nil
@@ -188,7 +188,7 @@ func (c *call) earlierObjection(ctx context.Context, d *describe.Case) (string, 
 }
 
 // addChildren adds the child cases, and says which relatives the caller may see.
-func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) (err error) {
+func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *presenter.Case) (err error) {
 	doc.AskingOffice, err = c.askingOffice(ctx, d)
 	if err != nil {
 		return err
@@ -204,13 +204,13 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 	}
 	for i := range d.File.Children {
 		child := d.Child(i)
-		child.AwaitsApplicant = slices.ContainsFunc(d.Parts, func(p describe.Part) bool { return p.Child == child.ID })
+		child.AwaitsApplicant = slices.ContainsFunc(d.Parts, func(p presenter.Part) bool { return p.Child == child.ID })
 		if !c.answers(ctx, child.District) {
-			child.DistrictTitle = c.registry.LastTitle(child.District).In(d.Lang)
+			child.DistrictTitle = c.districts.LastTitle(child.District).In(d.Lang)
 			doc.Children = append(doc.Children, child)
 			continue
 		}
-		child.DistrictTitle = c.registry.DistrictTitle(ctx, child.District).In(d.Lang)
+		child.DistrictTitle = c.districts.DistrictTitle(ctx, child.District).In(d.Lang)
 		k := node.CaseKey(child.District, child.ID)
 		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
 			err = c.addVacancy(ctx, &child, k)
@@ -227,7 +227,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 }
 
 // isVisible reports whether the caller may see the relative k of a case. Either both are confidential, or neither is.
-func (c *call) isVisible(ctx context.Context, d *describe.Case, k store.Key) (bool, error) {
+func (c *call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (bool, error) {
 	reach, err := c.Reach(ctx, OpCaseShow, k.District)
 	if err != nil || reach == ReachNothing || !d.Machine.Confidential {
 		return reach > ReachNothing, err
@@ -241,7 +241,7 @@ func (c *call) isVisible(ctx context.Context, d *describe.Case, k store.Key) (bo
 func (c *call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
 	rows, err := c.node.Rows(ctx, []store.Key{k})
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if number := rows[0].Number; number.Count > 0 {
 		doc.Number = number.String()
@@ -260,7 +260,7 @@ func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) err
 	if err != nil || child.Ended() {
 		return err
 	}
-	reg, err := c.registry.Register(ctx, k.District)
+	reg, err := c.districts.Register(ctx, k.District)
 	if err != nil {
 		return err
 	}
@@ -271,7 +271,7 @@ func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) err
 // addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.
 // They may be in any log of the lineage.
 func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
-	logs, err := c.registry.LineageLogs(ctx, k.District)
+	logs, err := c.districts.LineageLogs(ctx, k.District)
 	if err != nil {
 		return err
 	}
@@ -279,11 +279,11 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 	for _, log := range logs {
 		ids, err := c.store.Followers(ctx, log, k.Case)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		for _, id := range ids {
 			doc.Followers = append(doc.Followers, id.String())

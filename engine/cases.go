@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,7 +44,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
 		if doc.Cases[i] = *page[i].view; c.who.isApplicant() {
-			doc.Cases[i].Case = describe.WithoutOfficers(doc.Cases[i].Case)
+			doc.Cases[i].Case = presenter.WithoutOfficers(doc.Cases[i].Case)
 		}
 	}
 	if next != "" {
@@ -62,7 +62,7 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 		c.ActAs(q.Mine)
 	} else if _, err = c.DistrictsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
-		err = errs.AsInvalid(err)
+		err = errmap.AsInvalid(err)
 	}
 	if err != nil {
 		return "", err
@@ -72,7 +72,7 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	}
 	if q.TakenInBy != "" {
 		if q.TakenInBy, err = c.resolveDistrict(ctx, q.TakenInBy); err != nil {
-			return district, errs.AsInvalid(err)
+			return district, errmap.AsInvalid(err)
 		}
 	}
 	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
@@ -110,16 +110,16 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 // applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
 func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
 	who, all := &c.client.who, []string{}
-	logs, err := c.registry.Logs(ctx, who.District)
+	logs, err := c.districts.Logs(ctx, who.District)
 	for _, log := range logs {
 		secret, err := c.secret(ctx, log)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		for _, name := range who.Service.Procedures {
 			ids, err := c.store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			for _, id := range ids {
 				all = append(all, id.String())
@@ -215,7 +215,7 @@ func (l *lister) parseSettled() error {
 	if q.Settled == "" {
 		return nil
 	}
-	first, last, err := describe.ParsePeriod(q.Settled)
+	first, last, err := presenter.ParsePeriod(q.Settled)
 	l.firstMonth = view.MonthOf(first)
 	l.lastMonth = view.MonthOf(last)
 	l.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
@@ -235,7 +235,7 @@ func (l *lister) matchesSummary(s *store.Summary) bool {
 	}
 	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
 	x.Month, x.Unit = s.Group().Settlement()
-	return l.matchesSettlement(x) && (!l.q.isCirculating() || describe.IsCirculating(s.Group()))
+	return l.matchesSettlement(x) && (!l.q.isCirculating() || presenter.IsCirculating(s.Group()))
 }
 
 // matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
@@ -263,5 +263,5 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 			return false, nil
 		}
 	}
-	return !q.isCirculating() || c.IsCirculating() && (q.Between == [2]string{} || describe.IsBetween(new(c.Loop()), q.Between)), nil
+	return !q.isCirculating() || c.IsCirculating() && (q.Between == [2]string{} || presenter.IsBetween(new(c.Loop()), q.Between)), nil
 }

@@ -4,9 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,27 +26,27 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 }
 
 func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
-	districts := make([]tenant.TitledDistrict, 1)
+	titled := make([]districts.TitledDistrict, 1)
 	if c.client.isConfined {
-		var d *describe.District
+		var d *presenter.District
 		if d, err = c.District(ctx, c.client.district); err == nil {
-			districts[0] = tenant.TitledDistrict{Outline: d.Register.Outline(), Title: d.Title()}
+			titled[0] = districts.TitledDistrict{Outline: d.Register.Outline(), Title: d.Title()}
 		}
 	} else {
-		districts, err = c.TitledDistricts(ctx)
+		titled, err = c.TitledDistricts(ctx)
 	}
 	if err != nil {
 		return doc, err
 	}
 	published, err := c.node.Machines.List(ctx)
 	if err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
-	var withdrawals tenant.Withdrawals
+	var withdrawals districts.Withdrawals
 	if !c.client.isConfined {
-		withdrawals, err = c.registry.Withdrawals(ctx)
+		withdrawals, err = c.districts.Withdrawals(ctx)
 		if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
-			return doc, tenant.Wrap(err)
+			return doc, errmap.Wrap(err)
 		}
 	}
 	highest := map[string]int{}
@@ -62,7 +63,7 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 		v.Decision = p.Decision
 		v.Districts = []string{}
 		isWithdrawn := withdrawals.Has(p.Name, p.Version)
-		for j, w := range districts {
+		for j, w := range titled {
 			run := w.Run(p.Name)
 			if run.Version != p.Version {
 				isWithdrawn = isWithdrawn || slices.Contains(run.ReportedWithdrawn(highest[p.Name]), p.Version)
@@ -72,12 +73,12 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 			if run.Tightened != nil { // compiling a province's catalogue would take seconds
 				m, err := c.node.Machines.Get(ctx, p.Identity)
 				if err != nil {
-					return doc, tenant.Wrap(err)
+					return doc, errmap.Wrap(err)
 				}
-				a.Tightened = describe.Tightened(m, run.Tightened, c.client.lang)
+				a.Tightened = presenter.Tightened(m, run.Tightened, c.client.lang)
 			}
 			v.Districts = append(v.Districts, w.District)
-			v.Adoptions = append(slices.Grow(v.Adoptions, len(districts)-j), a)
+			v.Adoptions = append(slices.Grow(v.Adoptions, len(titled)-j), a)
 		}
 		v.IsWithdrawn = isWithdrawn && len(v.Districts) == 0
 	}
@@ -85,21 +86,21 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 }
 
 // TitledDistricts returns all districts that answer, sorted by id.
-func (c *call) TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error) {
+func (c *call) TitledDistricts(ctx context.Context) ([]districts.TitledDistrict, error) {
 	logs, err := c.answeringLogs(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all, err := c.registry.LineageOutlines(ctx, logs)
+	all, err := c.districts.LineageOutlines(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
-	districts := make([]tenant.TitledDistrict, len(all))
-	title := c.client.engine.registry.TitleLookup(ctx, len(all))
+	titled := make([]districts.TitledDistrict, len(all))
+	title := c.client.engine.districts.TitleLookup(ctx, len(all))
 	for i, o := range all {
-		districts[i] = tenant.TitledDistrict{Outline: o, Title: title(o.District).In(c.client.lang)}
+		titled[i] = districts.TitledDistrict{Outline: o, Title: title(o.District).In(c.client.lang)}
 	}
-	return districts, nil
+	return titled, nil
 }
 
 // Procedure returns a published version of a procedure in its latest wording, with its file, or
@@ -112,12 +113,12 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 	if err := q.Check(ctx, OpProcedureShow, "", ""); err != nil {
 		return doc, err
 	}
-	p, err := q.registry.Procedure(ctx, name, version)
+	p, err := q.districts.Procedure(ctx, name, version)
 	if err != nil {
 		return doc, err
 	}
 	doc = view.NewProcedure(p.Machine, p.Definition)
 	file, err := q.node.Machines.Source(ctx, p.Identity)
 	doc.File = slices.Clone(file)
-	return doc, tenant.Wrap(err)
+	return doc, errmap.Wrap(err)
 }

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -140,9 +140,9 @@ type call struct {
 	actor string
 
 	posts     map[string]post
-	described map[string]*describe.District
-	external  map[string][]describe.ExternalCase // by district; see externalCases
-	provinces map[string][]*register.Outline     // by district; see othersInProvince
+	described map[string]*presenter.District
+	external  map[string][]presenter.ExternalCase // by district; see externalCases
+	provinces map[string][]*register.Outline      // by district; see othersInProvince
 	copyInfo  *store.Copy
 	scoped    []store.District // see Scope
 	missing   map[string]bool  // by district; false for one that is known to answer
@@ -156,7 +156,7 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	}
 	ctx = WithRegisterCache(ctx)
 	q := &call{
-		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
+		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*presenter.District{}, missing: map[string]bool{},
 		provinces: map[string][]*register.Outline{},
 	}
 	if s != nil {
@@ -171,7 +171,7 @@ func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error
 	if err != nil {
 		return ctx, q, err
 	}
-	err = q.registry.CheckClock(ctx)
+	err = q.districts.CheckClock(ctx)
 	return ctx, q, err
 }
 
@@ -209,7 +209,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if c.atEntry != nil {
 		return ctx, q, q.rewindToEntry(ctx, below, c.atEntry)
 	}
-	if q.now, err = c.engine.registry.QueryTime(ctx); err != nil {
+	if q.now, err = c.engine.districts.QueryTime(ctx); err != nil {
 		return ctx, nil, err
 	}
 	isPast := !c.at.IsZero() && c.at.Before(q.now)
@@ -221,7 +221,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if district := cmp.Or(c.district, c.who.District); district != "" {
 		_, err = q.node.Logs(ctx, district) // so that its register is not read unless it has grown
 	}
-	return ctx, q, tenant.Wrap(err)
+	return ctx, q, errmap.Wrap(err)
 }
 
 // rewindToEntry makes a call answer as of an entry.
@@ -230,14 +230,14 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return err
 	}
-	now, err := c.registry.QueryTime(ctx)
+	now, err := c.districts.QueryTime(ctx)
 	if err != nil {
 		return err
 	}
 	projected := node.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
 	present := c.over(projected, false).node
 	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	then, err := present.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
@@ -245,7 +245,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 		return errs.New(ErrNotFound, "the case has no entry %s", number).About(NounEntry)
 	}
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	overlay := node.NewOverlay(projected, then.Case.At, true)
 	overlay.EndAt(k, entry.seq)
@@ -256,9 +256,9 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 
 // over returns a copy of the engine over an overlay of its store.
 func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
-	registry := e.registry.Over(overlay, isPast)
+	registry := e.districts.Over(overlay, isPast)
 	derived := &Engine{
-		config: e.config, registry: registry, store: overlay, node: registry.Node, hooks: e.hooks,
+		config: e.config, districts: registry, store: overlay, node: registry.Node, hooks: e.hooks,
 		caches: e.caches, uploads: e.uploads,
 	}
 	if isPast {
@@ -272,7 +272,7 @@ func (e *Engine) project(ctx context.Context, k store.Key) error {
 	if e.projector == nil {
 		return nil
 	}
-	return tenant.Wrap(e.projector.Case(ctx, k))
+	return errmap.Wrap(e.projector.Case(ctx, k))
 }
 
 // projectDistrict is project for all cases of a district.
@@ -280,7 +280,7 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	if e.projector == nil {
 		return nil
 	}
-	return tenant.Wrap(e.projector.District(ctx, district))
+	return errmap.Wrap(e.projector.District(ctx, district))
 }
 
 // rowCache is a store that reads each case row at most once. It serves one query.

@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -30,7 +30,7 @@ func (c *call) actorIn(ctx context.Context, district string) string {
 	if strings.Contains(c.actor, ":") {
 		return c.actor
 	}
-	id, err := c.resolve(ctx, NounOfficer, cmp.Or(c.registry.ContinuedBy(ctx, district), district), "", c.actor)
+	id, err := c.resolve(ctx, NounOfficer, cmp.Or(c.districts.ContinuedBy(ctx, district), district), "", c.actor)
 	if err != nil {
 		return c.actor
 	}
@@ -74,7 +74,7 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	if !isDelegate {
 		home, officer = district, c.actorIn(ctx, district)
 	}
-	p, err := c.client.engine.registry.PostOf(ctx, home, officer, district)
+	p, err := c.client.engine.districts.PostOf(ctx, home, officer, district)
 	if errors.Is(err, ErrNotFound) {
 		return false, nil
 	}
@@ -137,7 +137,7 @@ func (c *call) checkKeyless(ctx context.Context, r *request, m *procedure.Machin
 // opening then gets the first answer; told to change it, the caller would open a second case.
 func (c *call) unlessRetry(ctx context.Context, r *request, refusal error) error {
 	if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return refusal
 }
@@ -148,7 +148,7 @@ func (c *call) searchPastHidden(ctx context.Context, log string, limit int, sear
 	for n := limit; ; n *= 2 {
 		ids, err := search(n)
 		if err != nil || len(ids) < limit {
-			return ids, tenant.Wrap(err)
+			return ids, errmap.Wrap(err)
 		}
 		isAll := len(ids) < n
 		ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
@@ -173,7 +173,7 @@ func (c *call) unlessHidden(ctx context.Context, k store.Key, err error) error {
 	case failure != nil:
 		return failure
 	case isHidden:
-		return errs.NoCase(k.Case.String())
+		return errmap.NoCase(k.Case.String())
 	}
 	return err
 }

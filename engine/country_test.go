@@ -13,7 +13,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
@@ -22,6 +21,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -109,7 +109,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return refused(ErrOf(n.Receipt(ctx, "ward-7-260302-0001", "BCDFGHJK", "")), engine.ErrUnauthenticated)
 		},
 		"sign-in without a ward": func(n *City) error {
-			sessions, err := access.New(n.Engine, access.Config{})
+			sessions, err := signin.New(n.Engine, signin.Config{})
 			Must(t, err)
 			who, err := sessions.FindByLogin(ctx, "", "an-7")
 			if who.District != "ward-7" {
@@ -181,7 +181,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		for _, d := range wards.Districts {
 			a.audited = append(a.audited, d.District)
 		}
-		sessions, err := access.New(n.Engine, access.Config{})
+		sessions, err := signin.New(n.Engine, signin.Config{})
 		Must(t, err)
 		a.signsIn, err = sessions.FindByLogin(ctx, "", "moved")
 		Must(t, err)

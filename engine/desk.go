@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -37,14 +37,14 @@ func (c *Client) admitDesks() *Client {
 // lineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
 // province, or has left the database.
 func (e *Engine) lineageInProvince(ctx context.Context, district string) (*register.State, error) {
-	lineage, org, err := e.registry.LineageOf(ctx, district)
+	lineage, org, err := e.districts.LineageOf(ctx, district)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil || org.Province() == "" {
 		return nil, err
 	}
-	state, err := e.registry.Register(ctx, lineage)
+	state, err := e.districts.Register(ctx, lineage)
 	if err != nil || state.HasLeft() {
 		return nil, err
 	}
@@ -111,7 +111,7 @@ func (c *call) checkCase(ctx context.Context, op Operation, k store.Key) error {
 	today := c.client.engine
 	rows, err := today.node.Rows(ctx, []store.Key{k})
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if rows[0].Seq == 0 {
 		return denial
@@ -138,7 +138,7 @@ func (c *call) othersInProvince(ctx context.Context, home string) ([]*register.O
 	if ours == nil {
 		return nil, err
 	}
-	all, err := today.registry.AnsweringOutlines(ctx)
+	all, err := today.districts.AnsweringOutlines(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (c *call) casesTakenIn(ctx context.Context, ref string, op Operation) (own 
 		return nil, err
 	}
 	if c.client.isConfined {
-		within, err := c.today().registry.Logs(ctx, c.client.district)
+		within, err := c.today().districts.Logs(ctx, c.client.district)
 		if err != nil {
 			return nil, err
 		}
@@ -208,7 +208,7 @@ func isChildNumber(n store.Number) bool {
 }
 
 // districtOfCase is District for a case. If another district took the case in and answers, it adds that district.
-func (c *call) districtOfCase(ctx context.Context, f *casefile.Case) (*describe.District, error) {
+func (c *call) districtOfCase(ctx context.Context, f *casefile.Case) (*presenter.District, error) {
 	d, err := c.District(ctx, f.District)
 	home, _ := f.TakenInBy()
 	if err != nil || home == "" || !c.answers(ctx, home) {
@@ -218,7 +218,7 @@ func (c *call) districtOfCase(ctx context.Context, f *casefile.Case) (*describe.
 	if known := c.described[key]; known != nil {
 		return known, nil
 	}
-	lineage, _, err := c.registry.LineageOf(ctx, home)
+	lineage, _, err := c.districts.LineageOf(ctx, home)
 	if err != nil { // it may be in another database by now, and the case must be readable without it
 		return d, nil
 	}
@@ -231,7 +231,7 @@ func (c *call) districtOfCase(ctx context.Context, f *casefile.Case) (*describe.
 }
 
 // hideTwins removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a duplicate.
-func (c *call) hideTwins(ctx context.Context, d *describe.Case) error {
+func (c *call) hideTwins(ctx context.Context, d *presenter.Case) error {
 	if isOnlyDesk, err := c.isOnlyDeskIn(ctx, d.File.District); err != nil || !isOnlyDesk {
 		return err
 	}

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -39,7 +39,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 		if err != nil {
 			return view.Districts{}, err
 		}
-		title := c.engine.registry.TitleLookup(ctx, len(others))
+		title := c.engine.districts.TitleLookup(ctx, len(others))
 		for _, o := range others {
 			choice := view.Choice{Value: o.District, Title: title(o.District).In(c.lang)}
 			doc.Districts[0].ReceivesFor = append(doc.Districts[0].ReceivesFor, choice)
@@ -76,7 +76,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		if err != nil {
 			return nil, err
 		}
-		state, err := q.registry.Register(ctx, name)
+		state, err := q.districts.Register(ctx, name)
 		if err != nil {
 			return nil, err
 		}
@@ -104,7 +104,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 // that another continues. It is fast however many districts there are. A district
 // that another engine has loaded appears within ten seconds. The result is shared and must not be changed.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
-	return e.registry.Titles(ctx)
+	return e.districts.Titles(ctx)
 }
 
 // Zone returns the time zone of a district. For "" it returns the zone of the first district
@@ -112,7 +112,7 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
 	zone, err := e.node.Zone(ctx, district)
 	if err != nil {
-		return zone, tenant.NotFound(err, errs.NoDistrict(district))
+		return zone, errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 	return zone, nil
 }
@@ -122,7 +122,7 @@ func (c *call) districtResponse(ctx context.Context, name string) (doc view.Dist
 	if err != nil {
 		return doc, err
 	}
-	runs, err := c.registry.Procedures(ctx, d.Organisation())
+	runs, err := c.districts.Procedures(ctx, d.Organisation())
 	if err != nil {
 		return doc, err
 	}
@@ -146,7 +146,7 @@ func (c *call) districtResponse(ctx context.Context, name string) (doc view.Dist
 	if doc.Elsewhere, err = c.titlesElsewhere(ctx, append(slices.Clone(doc.Continues), doc.ContinuedBy), bound); err != nil {
 		return doc, err
 	}
-	doc.Planned, err = c.registry.PlannedDates(ctx, name)
+	doc.Planned, err = c.districts.PlannedDates(ctx, name)
 	return doc, err
 }
 
@@ -160,19 +160,19 @@ type districtKey struct {
 type cachedDistrict struct {
 	doc      view.District
 	register *register.State
-	names    *describe.Names
+	names    *presenter.Names
 	runs     []*procedure.Machine
 }
 
 // cachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
 // it, and it grows with the procedures, so it is made only when something changed.
-func (e *Engine) cachedResponse(d *describe.District, runs []*procedure.Machine) view.District {
+func (e *Engine) cachedResponse(d *presenter.District, runs []*procedure.Machine) view.District {
 	key := districtKey{d.Register.District, d.Lang}
-	if c, ok := e.districts.Get(key); ok && c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
+	if c, ok := e.districtCache.Get(key); ok && c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
 		return c.doc
 	}
 	fresh := &cachedDistrict{d.Document(runs), d.Register, d.Names, runs}
-	e.districts.Put(key, fresh)
+	e.districtCache.Put(key, fresh)
 	return fresh.doc
 }
 
@@ -184,7 +184,7 @@ func opens(org *organisation.View, m *procedure.Machine, officer string) bool {
 }
 
 // District returns the facts about a district that responses are built from. A call reads them only once.
-func (c *call) District(ctx context.Context, name string) (d *describe.District, err error) {
+func (c *call) District(ctx context.Context, name string) (d *presenter.District, err error) {
 	if d = c.described[name]; d == nil {
 		if d, err = c.describeDistrict(ctx, name); err == nil {
 			c.described[name] = d
@@ -193,20 +193,20 @@ func (c *call) District(ctx context.Context, name string) (d *describe.District,
 	return d, err
 }
 
-func (c *call) describeDistrict(ctx context.Context, name string) (_ *describe.District, err error) {
-	d := &describe.District{Lang: c.client.lang}
-	if d.Register, err = c.registry.Register(ctx, name); err != nil {
+func (c *call) describeDistrict(ctx context.Context, name string) (_ *presenter.District, err error) {
+	d := &presenter.District{Lang: c.client.lang}
+	if d.Register, err = c.districts.Register(ctx, name); err != nil {
 		return nil, err
 	}
 	for _, log := range d.Organisation().Continues() {
-		continued, err := c.registry.Register(ctx, log)
+		continued, err := c.districts.Register(ctx, log)
 		if err != nil {
 			return nil, err
 		}
 		d.Continued = append(d.Continued, continued)
 	}
-	if d.Names, err = c.registry.DisplayNames(ctx, name); err != nil && c.namesAreOptional {
-		d.Names = &describe.Names{District: i18n.Verbatim(name)}
+	if d.Names, err = c.districts.DisplayNames(ctx, name); err != nil && c.namesAreOptional {
+		d.Names = &presenter.Names{District: i18n.Verbatim(name)}
 		return d, nil
 	}
 	return d, err
@@ -222,12 +222,12 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 			continue
 		}
 		if !c.answers(ctx, district) {
-			if titles[name] = c.registry.LastTitle(district).In(c.client.lang); isUnit {
+			if titles[name] = c.districts.LastTitle(district).In(c.client.lang); isUnit {
 				titles[name] = unit + " (" + titles[name] + ")"
 			}
 			continue
 		}
-		names, err := c.registry.DisplayNames(ctx, district)
+		names, err := c.districts.DisplayNames(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -245,21 +245,21 @@ func (c *call) titlesElsewhere(ctx context.Context, districts, units []string) (
 }
 
 // History describes the changes of a register. runs are the procedures whose titles it may need.
-func (c *call) History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
-	districts, units, err := describe.Elsewhere(changes)
+func (c *call) History(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
+	districts, units, err := presenter.Elsewhere(changes)
 	if err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
 	titles, err := c.titlesElsewhere(ctx, districts, units)
 	if err != nil {
 		return doc, err
 	}
 	doc, err = d.RegisterHistory(changes, runs, titles)
-	return doc, tenant.Wrap(err)
+	return doc, errmap.Wrap(err)
 }
 
-// describeHistory implements [tenant.Above].History.
-func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
+// describeHistory implements [districts.Above].History.
+func (e *Engine) describeHistory(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
 	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
 	return q.History(ctx, d, changes, runs)
 }

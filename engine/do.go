@@ -12,12 +12,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -73,7 +73,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
 		if err := q.node.FireFamily(ctx, r.key, r.now); err != nil {
-			return Result{}, tenant.Wrap(err)
+			return Result{}, errmap.Wrap(err)
 		}
 	}
 	if !c.who.isOutsider() && !r.isFromOtherDesk() { // what follows is for the district's officers, and its errors would tell of the case
@@ -161,10 +161,10 @@ func (c *call) closeChildren(ctx context.Context, k store.Key, e *casefile.Entry
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || c.Check(ctx, OpCaseDo, district, "") != nil || c.registry.ContinuedBy(ctx, district) != "" {
+	if err != nil || district == "" || c.Check(ctx, OpCaseDo, district, "") != nil || c.districts.ContinuedBy(ctx, district) != "" {
 		return c.FindOwnCase(ctx, ref, OpCaseDo)
 	}
-	k.District, err = c.registry.LogOfCase(ctx, district, k.Case)
+	k.District, err = c.districts.LogOfCase(ctx, district, k.Case)
 	return k, err
 }
 
@@ -240,7 +240,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 // replaces personal ones with commitments.
 func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (*casefile.Command, error) {
 	if isHidden, err := c.isHidden(ctx, l.Machine, l.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
-		return nil, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
+		return nil, cmp.Or[error](err, errmap.NoCase(r.key.Case.String()))
 	}
 	if err := c.checkOtherDesk(ctx, r, l.Machine, l.Case); err != nil {
 		return nil, err
@@ -255,7 +255,7 @@ func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (
 	}
 	cmd, err := r.prepare(l.Case, l.Machine, l.Calendar)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	return cmd, checkReceipt(cmd, l.Machine, l.Calendar)
 }
@@ -286,7 +286,7 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 			return attachment.Wrap(err)
 		}
 		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		return &Error{
 			Kind: ErrInvalid, Message: message,
@@ -326,10 +326,10 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 	first, err := c.store.Command(ctx, r.key.District, r.id)
 	if err == nil {
 		entry, err := record.DecodeEntry(first)
-		return entry.Event, tenant.Wrap(err)
+		return entry.Event, errmap.Wrap(err)
 	}
 	if !errors.Is(err, store.ErrNotFound) {
-		return "", tenant.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	current, err := c.loadCase(ctx, r.key)
 	if err != nil {
@@ -381,7 +381,7 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	}
 	row, err := c.node.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
 	if err != nil {
-		return Result{}, tenant.Wrap(err)
+		return Result{}, errmap.Wrap(err)
 	}
 	result := Result{
 		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
@@ -400,8 +400,8 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 func (c *call) readCommand(ctx context.Context, district string, rec store.Record) (casefile.Entry, []store.PrivateValue, error) {
 	entry, err := record.DecodeEntry(rec)
 	if err != nil {
-		return entry, nil, tenant.Wrap(err)
+		return entry, nil, errmap.Wrap(err)
 	}
 	private, err := c.store.Private(ctx, district, rec.Case)
-	return entry, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != rec.Seq }), tenant.Wrap(err)
+	return entry, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != rec.Seq }), errmap.Wrap(err)
 }

@@ -16,7 +16,7 @@
 // cmd/motcua/docs/go.md.
 //
 // The package contains no SQL and no rules of procedures: package casefile decides each command, and package
-// calendar computes due dates. It trusts the [Identity] that it is given; package access signs people in.
+// calendar computes due dates. It trusts the [Identity] that it is given; package signin signs people in.
 //
 // # Terms
 //

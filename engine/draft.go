@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -53,7 +53,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 		if old, err := q.readDraft(ctx, k, event); old == nil {
 			return err
 		}
-		return tenant.Wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
+		return errmap.Wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
 	}
 	if err := c.checkIsNext(ctx, k, event); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	return tenant.Wrap(kv.Write(ctx, q.store, k.District, append(expired, item)...))
+	return errmap.Wrap(kv.Write(ctx, q.store, k.District, append(expired, item)...))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
@@ -107,7 +107,7 @@ func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (exp
 			Hint: i18n.T("send some of them; a draft is deleted after a week"),
 		}
 	}
-	return expired, tenant.Wrap(err)
+	return expired, errmap.Wrap(err)
 }
 
 // Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
@@ -141,7 +141,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
 	value, err := kv.Draft.Bytes(ctx, c.store, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	var d draft
 	if json.Unmarshal(value, &d) != nil {

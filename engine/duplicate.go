@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -43,7 +43,7 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 
 // duplicates returns the numbers of the open cases, other than self, that have the procedure of d
 // and something in common with an opening.
-func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r *request) (numbers []string, err error) {
+func (c *call) duplicates(ctx context.Context, d *presenter.Case, self string, r *request) (numbers []string, err error) {
 	who := r.applicant(d)
 	scans := r.scans()
 	texts := who.searchTexts()
@@ -74,7 +74,7 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 		}
 		private, err := c.store.Private(ctx, d.File.District, id)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		theirs, err := c.applicantIn(ctx, other, private)
 		if err != nil {
@@ -102,7 +102,7 @@ func (r *request) scans() (wanted []store.PrivateValue) {
 
 // duplicateNotice adds the likely duplicates of a new case to the Notice of its response. The case is durable by now,
 // so a failure to look for them is not reported.
-func (c *call) duplicateNotice(ctx context.Context, d *describe.Case, opening *request, notice *string) *string {
+func (c *call) duplicateNotice(ctx context.Context, d *presenter.Case, opening *request, notice *string) *string {
 	numbers, err := c.duplicates(ctx, d, d.File.ID, opening)
 	if err != nil || len(numbers) == 0 {
 		return notice

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/cache"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -18,11 +18,11 @@ import (
 // may share a store.
 type Engine struct {
 	config Config
-	// registry has the districts. store and node are its own, repeated here because nearly every method needs them.
-	registry *tenant.Registry
-	store    store.Store
-	node     *node.Node
-	hooks    hook.List
+	// districts reads and changes them. store and node are its own, repeated here because nearly every method needs them.
+	districts *districts.Service
+	store     store.Store
+	node      *node.Node
+	hooks     plugin.List
 	*caches
 	uploads *uploadLedger
 	scans   scanSchedule
@@ -34,16 +34,16 @@ type Engine struct {
 
 // caches are shared by an engine and those that serve its queries. A new epoch clears them all.
 type caches struct {
-	secrets   *cache.Cache[string, []byte] // by district
-	labels    *cache.Cache[*procedure.Machine, *describe.Labels]
-	districts *cache.Cache[districtKey, *cachedDistrict]
+	secrets       *cache.Cache[string, []byte] // by district
+	labels        *cache.Cache[*procedure.Machine, *presenter.Labels]
+	districtCache *cache.Cache[districtKey, *cachedDistrict]
 }
 
 // Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
 // wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
 // returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
 // hold it returns the last trusted time; see Hold of package admin.
-func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.registry.Now(ctx) }
+func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.districts.Now(ctx) }
 
 // NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it
 // for retries.

@@ -1,9 +1,9 @@
 package engine
 
 import (
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -11,7 +11,7 @@ import (
 // guard returns what the node calls when the store has gone back in time.
 func (e *Engine) guard() node.Guard {
 	return node.Guard{Begun: func(state *register.State) {
-		epoch := describe.LastEpoch(state)
+		epoch := presenter.LastEpoch(state)
 		e.config.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
 			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position, "awaits_approval", epoch.AwaitsApproval)
 		if e.config.OnEpoch != nil {

@@ -9,13 +9,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -43,7 +43,7 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 		return result, err
 	}
 	// If this is interrupted, the delivery of the entry completes it.
-	return result, tenant.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
+	return result, errmap.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
@@ -72,7 +72,7 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	}
 	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
 	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
-	err = c.registry.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
+	err = c.districts.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
 		if _, erased := s.Lists(); erased[d.Code()] {
 			result.Replayed = true
 			return nil, nil
@@ -82,16 +82,16 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	if err != nil {
 		return result, err
 	}
-	err = c.registry.PruneApplicants(ctx, found.District)
+	err = c.districts.PruneApplicants(ctx, found.District)
 	return result, err
 }
 
 // selectErased sets r.erase to the values of the command's field. It returns everything that
 // could be erased.
-func (c *call) selectErased(ctx context.Context, r *request, d *describe.Case) (match.Candidates, error) {
+func (c *call) selectErased(ctx context.Context, r *request, d *presenter.Case) (match.Candidates, error) {
 	private, err := c.store.Private(ctx, r.key.District, r.key.Case)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	field, nameField := r.cmd.Field, d.ApplicantField()
 	erasable := erasableValues(d.Machine, private, nameField)

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/motcua/motcua/engine/internal/errs"
+import "github.com/motcua/motcua/engine/errs"
 
 // Every error of the engine and its features matches one of these with errors.Is, except a failure of Config.Random
 // and an error returned by Command.InTx. To show an error to a person, use errors.As to get the [Error] or

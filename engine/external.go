@@ -9,23 +9,23 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // externalCases returns the external cases in one district's lists as of the call's time, sorted by code.
-func (c *call) externalCases(ctx context.Context, district string) (all []describe.ExternalCase, err error) {
+func (c *call) externalCases(ctx context.Context, district string) (all []presenter.ExternalCase, err error) {
 	all, isKnown := c.external[district]
 	if isKnown {
 		return all, nil
 	}
 	if c.external == nil {
-		c.external = map[string][]describe.ExternalCase{}
+		c.external = map[string][]presenter.ExternalCase{}
 	}
 	if all, err = c.ExternalCasesAt(ctx, district, time.Time{}); err == nil {
 		c.external[district] = all
@@ -34,8 +34,8 @@ func (c *call) externalCases(ctx context.Context, district string) (all []descri
 }
 
 // ExternalCasesAt is externalCases as of the earlier time at, or as of the call's time if at is zero.
-func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error) {
-	stored, err := c.registry.Lists(ctx, district)
+func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]presenter.ExternalCase, error) {
+	stored, err := c.districts.Lists(ctx, district)
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
@@ -59,17 +59,17 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 		}
 		lists[l.System] = append(lists[l.System], l.List)
 	}
-	var all []describe.ExternalCase
-	staff := describe.NewStaff(d)
+	var all []presenter.ExternalCase
+	staff := presenter.NewStaff(d)
 	reminders := d.Register.Reminders()
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
-		m, err := tenant.ReadLists(lists[system], d, at)
+		m, err := districts.ReadLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that time
 			continue
 		}
 		signs := m.Signs
 		for seen := range m.All() {
-			row := describe.ExternalCase{District: d, System: system, DailyReport: m, Seen: seen, Staff: staff, Reminder: reminders[seen[0].Code]}
+			row := presenter.ExternalCase{District: d, System: system, DailyReport: m, Seen: seen, Staff: staff, Reminder: reminders[seen[0].Code]}
 			for len(signs) > 0 && signs[0].Code == seen[0].Code {
 				row.Signs, signs = append(row.Signs, signs[0]), signs[1:]
 			}
@@ -77,15 +77,15 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 		}
 	}
 	// If two systems name the same case, the later list wins.
-	slices.SortStableFunc(all, func(a, b describe.ExternalCase) int {
+	slices.SortStableFunc(all, func(a, b presenter.ExternalCase) int {
 		return cmp.Or(cmp.Compare(a.Code(), b.Code()), cmp.Compare(b.Last().Day, a.Last().Day))
 	})
-	return slices.CompactFunc(all, func(a, b describe.ExternalCase) bool { return a.Code() == b.Code() }), nil
+	return slices.CompactFunc(all, func(a, b presenter.ExternalCase) bool { return a.Code() == b.Code() }), nil
 }
 
 // addExternalApplicant adds the applicant of an external case to its response, and reports whether the caller may
 // read the applicant.
-func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *describe.ExternalCase) (bool, error) {
+func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *presenter.ExternalCase) (bool, error) {
 	may, err := c.mayReadExternalCase(ctx, d)
 	if last := d.Last(); may && last.Applicant+last.Phone != "" {
 		doc.External.Applicant = last.Applicant
@@ -96,7 +96,7 @@ func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *desc
 }
 
 // externalOptions returns what the caller can do to an external case.
-func (c *call) externalOptions(ctx context.Context, d *describe.ExternalCase) ([]view.Option, error) {
+func (c *call) externalOptions(ctx context.Context, d *presenter.ExternalCase) ([]view.Option, error) {
 	reach, err := c.Reach(ctx, OpCaseDo, d.Register.District)
 	if reach == ReachNothing || slices.Contains(c.config.disabledBuiltins(), Remind) { // without reach, their id means nobody here, or somebody else
 		return []view.Option{}, err
@@ -124,7 +124,7 @@ func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Resu
 	}
 	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
 	result.Entry = casefile.Entry{Kind: casefile.Reminded, At: r.now, Actor: r.cmd.Actor}
-	err = c.registry.AppendEvidence(ctx, d.Register.District, by, func(s *register.State) ([]register.Record, error) {
+	err = c.districts.AppendEvidence(ctx, d.Register.District, by, func(s *register.State) ([]register.Record, error) {
 		d.Reminder = s.Reminders()[d.Code()]
 		if result.Replayed = d.IsReminded() && d.Calendar().DateOf(d.Reminder.At) == d.Calendar().DateOf(r.now); result.Replayed {
 			return nil, nil
@@ -151,7 +151,7 @@ func (c *call) describeExternal(ctx context.Context, r *Result) (view.Answer, er
 }
 
 // externalSlip returns the apology for an external case. Its official system prints all other slips.
-func (c *call) externalSlip(ctx context.Context, d *describe.ExternalCase) (s view.Slip, ok bool, err error) {
+func (c *call) externalSlip(ctx context.Context, d *presenter.ExternalCase) (s view.Slip, ok bool, err error) {
 	if d.District, err = c.District(ctx, d.Register.District); err != nil { // in the language of the forms
 		return s, false, err
 	}

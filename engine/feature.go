@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,26 +19,26 @@ import (
 // The exported methods of call, each in the file of its subject, implement feature.Rights and feature.Reader.
 
 // The entry points are not methods of Engine and Client, because a call leads to the engine, and so to the rights of
-// the operator. No other program can import package hook.
+// the operator. No other program can import package plugin.
 func init() {
-	hook.Begin = func(ctx context.Context, client any, mode hook.Mode) (context.Context, any, error) {
+	plugin.Begin = func(ctx context.Context, client any, mode plugin.Mode) (context.Context, any, error) {
 		return client.(*Client).beginForFeature(ctx, mode)
 	}
-	hook.Host = func(engine any) any { return runner{engine.(*Engine)} }
+	plugin.Host = func(engine any) any { return runner{engine.(*Engine)} }
 }
 
 // beginForFeature starts the kind of call that mode names.
-func (c *Client) beginForFeature(ctx context.Context, mode hook.Mode) (context.Context, *call, error) {
+func (c *Client) beginForFeature(ctx context.Context, mode plugin.Mode) (context.Context, *call, error) {
 	switch mode {
-	case hook.Change:
+	case plugin.Change:
 		return c.beginChange(ctx)
-	case hook.UnheldChange:
+	case plugin.UnheldChange:
 		return c.beginUnheld(ctx)
-	case hook.Query:
+	case plugin.Query:
 		return c.beginQuery(ctx)
-	case hook.CaseQuery:
+	case plugin.CaseQuery:
 		return c.beginCaseQuery(ctx)
-	case hook.RegisterQuery:
+	case plugin.RegisterQuery:
 		return c.beginRegisterQuery(ctx)
 	}
 	return c.begin(ctx)
@@ -61,13 +61,13 @@ func (c *call) Facts() (facts callFacts, then, today *Engine) {
 }
 
 // Assume makes the call describe a district as d, instead of reading it.
-func (c *call) Assume(d *describe.District) { c.described[d.Register.District] = d }
+func (c *call) Assume(d *presenter.District) { c.described[d.Register.District] = d }
 
 // runner is an engine as features see it. It is not [Engine] itself, which would make these methods public.
 type runner struct{ e *Engine }
 
-// Parts returns the registry and the configuration of the engine.
-func (r runner) Parts() (*tenant.Registry, *Config) { return r.e.registry, &r.e.config }
+// Parts returns the service and the configuration of the engine.
+func (r runner) Parts() (*districts.Service, *Config) { return r.e.districts, &r.e.config }
 
 func (r runner) LoadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
 	return r.e.loadCase(ctx, k)
@@ -81,9 +81,9 @@ func (r runner) ProjectDistrict(ctx context.Context, district string) error {
 	return r.e.projectDistrict(ctx, district)
 }
 
-func (r runner) AddHooks(s hook.Set) { r.e.hooks = append(r.e.hooks, s) }
+func (r runner) AddHooks(s plugin.Hooks) { r.e.hooks = append(r.e.hooks, s) }
 
-func (r runner) Hooks() hook.List { return r.e.hooks }
+func (r runner) Hooks() plugin.List { return r.e.hooks }
 
 func (r runner) Subscribe(s *node.Subscription) error { return r.e.subscribe(s) }
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -34,21 +34,21 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	if limit < 1 {
 		return nil, errs.New(ErrInvalid, "the limit must be at least 1")
 	}
-	state, err := q.registry.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
+	state, err := q.districts.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
 	if err != nil {
 		return nil, err
 	}
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
-	cases := map[uuid.UUID]*describe.Case{} // nil for a hidden case
+	cases := map[uuid.UUID]*presenter.Case{} // nil for a hidden case
 	for rec, err := range q.store.Log(ctx, district, after.Position) {
 		if err != nil {
-			return events, tenant.Wrap(err)
+			return events, errmap.Wrap(err)
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			return events, tenant.Wrap(err)
+			return events, errmap.Wrap(err)
 		}
 		d, isKnown := cases[rec.Case]
 		if !isKnown {
@@ -94,13 +94,13 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	state, err := q.registry.Register(ctx, district)
+	state, err := q.districts.Register(ctx, district)
 	if err != nil {
 		return view.FeedID{}, err
 	}
 	ends, err := q.store.Districts(ctx, district)
 	if err != nil || len(ends) == 0 {
-		return view.FeedID{}, cmp.Or[error](tenant.Wrap(err), errs.NoDistrict(district))
+		return view.FeedID{}, cmp.Or[error](errmap.Wrap(err), errmap.NoDistrict(district))
 	}
 	if after == nil {
 		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil

@@ -16,14 +16,15 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -122,7 +123,7 @@ func (own *ownFiles) add(f File) error {
 		own.calendars[cal.Data().Name] = f
 		return own.declare(source.KindCalendar, cal.Data().Name, f)
 	case source.KindFramework:
-		framework, err := indicators.Read(f.Name, f.Text)
+		framework, err := shipped.Read(f.Name, f.Text)
 		if err != nil {
 			return err
 		}
@@ -166,12 +167,12 @@ func (own *ownFiles) offer(config *Config) {
 func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 	var published []node.Published
 	if len(own.procedures) > 0 {
-		if published, err = e.registry.Publish(ctx, own.procedures); err != nil {
+		if published, err = e.districts.Publish(ctx, own.procedures); err != nil {
 			return err
 		}
 	}
 	var first, merged []ownDistrict // a district is loaded after those that it continues
-	var districts []string
+	var ids []string
 	for _, f := range own.districts {
 		d := ownDistrict{f, source.District(f.Name, f.Text), published}
 		if err := d.parsed.Faults().Err(); err != nil {
@@ -180,7 +181,7 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 		if err := own.declare(source.KindDistrict, d.parsed.District, f); err != nil {
 			return errs.Invalid(err)
 		}
-		if districts = append(districts, d.parsed.District); len(d.parsed.Continues) == 0 {
+		if ids = append(ids, d.parsed.District); len(d.parsed.Continues) == 0 {
 			first = append(first, d)
 		} else {
 			merged = append(merged, d)
@@ -188,10 +189,10 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 	}
 	for _, d := range slices.Concat(first, merged) {
 		d.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
-		if err := tenant.RetryConflicts(func() error { return e.loadOwnDistrict(ctx, d, districts, own.log) }); err != nil {
+		if err := districts.RetryConflicts(func() error { return e.loadOwnDistrict(ctx, d, ids, own.log) }); err != nil {
 			return err
 		}
-		if err := tenant.RetryConflicts(func() error { return e.followOwnVersions(ctx, d, own.log) }); err != nil {
+		if err := districts.RetryConflicts(func() error { return e.followOwnVersions(ctx, d, own.log) }); err != nil {
 			return err
 		}
 	}
@@ -208,14 +209,14 @@ type ownDistrict struct {
 // newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
 // the district should now run, because its file names none. unused has any other that is newer.
 func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []node.Published, err error) {
-	state, err := e.registry.Register(ctx, d.parsed.District)
+	state, err := e.districts.Register(ctx, d.parsed.District)
 	if err != nil {
 		return nil, nil, err
 	}
 	now, err := e.node.Trusted(ctx)
 	org, follow := state.Timeline.Latest(), map[string]int{}
 	if err != nil || org.ContinuedBy() != "" || state.HasLeft() || max(d.parsed.Revision, 1) < state.Revision {
-		return nil, nil, tenant.Wrap(err)
+		return nil, nil, errmap.Wrap(err)
 	}
 	for _, p := range d.procedures {
 		isUnnamed := slices.ContainsFunc(d.parsed.Procedures, func(x organisation.Procedure) bool { return x.Name == p.Name && x.Version == 0 })
@@ -241,7 +242,7 @@ func setVersions(f *organisation.File, versions map[string]int) {
 // followOwnVersions has a district run the newer versions that it should follow, and changes nothing else. It warns of
 // those that stay unused.
 func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog.Logger) error {
-	current, position, err := e.registry.CurrentFile(ctx, d.parsed.District)
+	current, position, err := e.districts.CurrentFile(ctx, d.parsed.District)
 	if err != nil {
 		return err
 	}
@@ -253,11 +254,11 @@ func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog
 	if err != nil || len(follow) == 0 {
 		return err
 	}
-	if err := e.registry.CheckClock(ctx); err != nil {
+	if err := e.districts.CheckClock(ctx); err != nil {
 		return err
 	}
 	setVersions(current, follow)
-	_, err = e.registry.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, tenant.LoadOptions{
+	_, err = e.districts.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, districts.LoadOptions{
 		By: register.CommandLine, Position: position, IgnoresBase: true, KeepsRules: true,
 		Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 	})
@@ -276,11 +277,11 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	state, err := e.node.Districts.Refresh(ctx, district)
 	isNew := errors.Is(err, node.ErrNoDistrict)
 	if err != nil && !isNew {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	stored, err := kv.Revision.Bytes(ctx, e.store, district, name)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	switch {
 	case isNew || revision > max(state.Revision, 1):
@@ -292,7 +293,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 		return nil
 	}
 	putRevision := func(value string) error {
-		return tenant.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
+		return errmap.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
 	}
 	options, err := e.ownOptions(ctx, d, isNew)
 	if options.Alongside = alongside; err == nil {
@@ -301,10 +302,10 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil {
 		return err
 	}
-	if err := e.registry.CheckClock(ctx); err != nil {
+	if err := e.districts.CheckClock(ctx); err != nil {
 		return err
 	}
-	result, err := e.registry.Load(ctx, d.File, options)
+	result, err := e.districts.Load(ctx, d.File, options)
 	if err != nil {
 		return err
 	}
@@ -319,12 +320,12 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 
 // ownOptions returns how a district file of Config.Files is loaded. A file that lists no officer leaves the staff to
 // SetStaff of package admin.
-func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o tenant.LoadOptions, err error) {
+func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o districts.LoadOptions, err error) {
 	hasStaff := len(d.parsed.People()) > 0
 	current := new(organisation.File)
 	var follow map[string]int
 	if !isNew {
-		if current, o.Position, err = e.registry.CurrentFile(ctx, d.parsed.District); err != nil {
+		if current, o.Position, err = e.districts.CurrentFile(ctx, d.parsed.District); err != nil {
 			return o, err
 		}
 		follow, _, err = e.newerVersions(ctx, d, current)

@@ -14,17 +14,18 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // foundCase is one of our cases, or an external case. An external case has no id, only a district.
 type foundCase struct {
 	store.Key
-	externalCase *describe.ExternalCase
+	externalCase *presenter.ExternalCase
 }
 
 // id returns the id of the case, or the code of an external case.
@@ -185,12 +186,12 @@ func (c *call) existingCases(ctx context.Context, logs []string, idIn func(log s
 			found = append(found, foundCase{Key: store.Key{District: row.District, Case: row.Case}})
 		}
 	}
-	return found, tenant.Wrap(err)
+	return found, errmap.Wrap(err)
 }
 
 func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
 	lower := strings.ToLower(ref)
-	logs = sync.OnceValues(c.today().registry.LogsWithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
+	logs = sync.OnceValues(c.today().districts.LogsWithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
 	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)}) {
 		n, ok := store.ParseNumber(text)
 		if !ok {
@@ -225,7 +226,7 @@ func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]
 	}
 	found, err = c.casesByNumber(ctx, ref, func() ([]string, error) {
 		all, err := c.answeringLogs(ctx)
-		return tenant.NamesOf(all), err
+		return districts.NamesOf(all), err
 	})
 	if err != nil {
 		return nil, err
@@ -238,7 +239,7 @@ func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]
 	for _, log := range names {
 		for row, err := range store.All(ctx, c.today().store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			if row.Number == n {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
@@ -258,7 +259,7 @@ func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []strin
 			if err == nil {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: id}})
 			} else if !errors.Is(err, store.ErrNotFound) {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 		}
 		return found, nil
@@ -322,7 +323,7 @@ func (c *call) externalCasesByCode(ctx context.Context, ref string, logs func() 
 }
 
 // visibleExternalCases returns the external cases of those logs whose cases the caller may see.
-func (c *call) visibleExternalCases(ctx context.Context, logs func() ([]string, error)) (all []describe.ExternalCase, err error) {
+func (c *call) visibleExternalCases(ctx context.Context, logs func() ([]string, error)) (all []presenter.ExternalCase, err error) {
 	if c.client.who.Service != nil {
 		return nil, nil
 	}
@@ -397,7 +398,7 @@ func (c *call) casesByPartialID(ctx context.Context, ref string, logs func() ([]
 	for _, log := range names {
 		for row, err := range store.All(ctx, c.store, store.Query{District: log}) {
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			if id := i18n.Fold(row.Case.String()); strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
 				found = append(found, foundCase{Key: store.Key{District: log, Case: row.Case}})
@@ -413,7 +414,7 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 	for _, m := range matches {
 		row, err := c.today().node.CaseRow(ctx, m.Key)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		labels = append(labels, row.Number.String()+" ("+m.District+")")
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,24 +44,24 @@ type Health struct {
 // some districts are.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
-	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, Failures: status.Failures}
+	h = Health{IsVirtual: e.districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
-	if h.Hold, err = e.registry.Hold(ctx); err != nil {
+	if h.Hold, err = e.districts.Hold(ctx); err != nil {
 		return h, err
 	}
 	if h.Backup, err = node.CopyInfo(ctx, e.store); err != nil {
-		return h, tenant.Wrap(err)
+		return h, errmap.Wrap(err)
 	}
 	if h.Parked, h.DeadLetters, err = e.undelivered(ctx); err != nil {
 		return h, err
 	}
-	if e.registry.IsVirtual {
-		h.Planned, err = e.registry.PlannedDates(ctx, "")
+	if e.districts.IsVirtual {
+		h.Planned, err = e.districts.PlannedDates(ctx, "")
 		return h, err
 	}
 	_, err = e.node.Directory.Names(ctx) // the clock may have been read a while ago
-	return h, tenant.Wrap(err)
+	return h, errmap.Wrap(err)
 }

@@ -5,13 +5,13 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
-// it, so it must come from a sign-in, such as that of package access. The zero Identity may do nothing.
+// it, so it must come from a sign-in, such as that of package signin. The zero Identity may do nothing.
 type Identity struct {
 	District string
 	// Officer is the id in the district's register.
@@ -97,7 +97,7 @@ func (s *Service) does(task string) bool { return task != "" && slices.Contains(
 
 // post is the post of a caller, from which their rights follow.
 type post struct {
-	tenant.Post
+	districts.Post
 	only []Operation // for a service, all that it may do
 }
 

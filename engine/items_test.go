@@ -12,9 +12,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -32,9 +32,9 @@ func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
 		ctx, s := t.Context(), serverStore{storetest.NewFaulty(memory.New(memory.Config{}))}
 		here, there := NewCity(t, s, nil), AnotherNode(t, s, nil)
 		time.Sleep(time.Second)
-		issuer, err := access.New(here.Engine, access.Config{})
+		issuer, err := signin.New(here.Engine, signin.Config{})
 		Must(t, err)
-		door, err := access.New(there.Engine, access.Config{})
+		door, err := signin.New(there.Engine, signin.Config{})
 		Must(t, err)
 		for officer, end := range map[string]func(id string){
 			"an":   func(id string) { Must(t, issuer.Operator(i18n.EN).RevokeToken(ctx, "ward", id)) },

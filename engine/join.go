@@ -3,7 +3,7 @@ package engine
 import (
 	"errors"
 
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 

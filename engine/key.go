@@ -12,11 +12,11 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -41,13 +41,13 @@ func (c *call) keyHolders(ctx context.Context, first store.Key, key string) ([]s
 		last := holders[len(holders)-1]
 		id := node.ReplacementID(norm.NFC.String(key), last.Case.String())
 		keys := []store.Key{{District: last.District, Case: id}}
-		if next := c.registry.ContinuedBy(ctx, last.District); next != "" {
+		if next := c.districts.ContinuedBy(ctx, last.District); next != "" {
 			keys = append(keys, store.Key{District: next, Case: id})
 		}
 		rows, err := c.node.Rows(ctx, keys)
 		i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
 		if err != nil || i < 0 {
-			return holders, tenant.Wrap(err)
+			return holders, errmap.Wrap(err)
 		}
 		holders = append(holders, keys[i])
 	}
@@ -89,10 +89,10 @@ func (c *call) casesByTypedKey(ctx context.Context, ref string, logs func() ([]s
 
 // usesKeys reports whether anybody has tried to open a case with a key in the lineage of a district.
 func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
-	logs, err := e.registry.LineageLogs(ctx, district)
+	logs, err := e.districts.LineageLogs(ctx, district)
 	for _, log := range logs {
 		if hasKeys, err := kv.Keys.Has(ctx, e.store, log, ""); hasKeys || err != nil {
-			return hasKeys, tenant.Wrap(err)
+			return hasKeys, errmap.Wrap(err)
 		}
 	}
 	return false, err
@@ -102,9 +102,9 @@ func (e *Engine) usesKeys(ctx context.Context, district string) (bool, error) {
 // has a key and its district lacks the item.
 func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 	if hasKeys, err := kv.Keys.Has(ctx, e.store, district, ""); err != nil || hasKeys {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
-	return tenant.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
+	return errmap.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }
 
 // checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
@@ -120,13 +120,13 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 	}
 	state, err := c.node.Districts.Get(ctx, district)
 	if err != nil {
-		return tenant.NotFound(err, errs.NoDistrict(district))
+		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
 	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
 	isTaken = isTaken || confidentialNumber.MatchString(key) // under any code, or the answer would tell whether that case exists
 	// A case that is hidden from the caller counts too: for others the key would lead there.
-	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.registry.Logs(ctx, district) })
+	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.districts.Logs(ctx, district) })
 	if err != nil {
 		return err
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -25,7 +25,7 @@ import (
 
 // Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It visits no
 // confidential case. Exactly one of visit's arguments is not nil.
-func (c *call) Each(ctx context.Context, district string, q Query, visit func(*describe.Case, *describe.ExternalCase) bool) error {
+func (c *call) Each(ctx context.Context, district string, q Query, visit func(*presenter.Case, *presenter.ExternalCase) bool) error {
 	l, visited := lister{call: c, q: &q}, 0
 	return l.list(ctx, district, func(item listItem) bool {
 		if item.own != nil && item.own.Machine.Confidential {
@@ -52,7 +52,7 @@ func (c *call) CountLogs(ctx context.Context, logs [][]string, by store.Grouping
 			all[i] = append(all[i], byLog[log]...)
 		}
 	}
-	return all, tenant.Wrap(err)
+	return all, errmap.Wrap(err)
 }
 
 // listPosition is the sort key of a case in a list.
@@ -77,7 +77,7 @@ func (p listPosition) compare(o listPosition) int {
 	case o.isOverdue && !p.isOverdue:
 		return 1
 	}
-	return cmp.Or(describe.CompareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
+	return cmp.Or(presenter.CompareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
 }
 
 // cursor encodes the position, and the order that it belongs to, for Cases.Next.
@@ -115,8 +115,8 @@ type listItem struct {
 	listPosition
 	view *view.ListedCase
 	// view was built from either own or externalCase.
-	own            *describe.Case
-	externalCase   *describe.ExternalCase
+	own            *presenter.Case
+	externalCase   *presenter.ExternalCase
 	workload       *workload // if set, the case is listed only if it is part of this workload
 	needsTextCheck bool      // the private values must still be compared with Query.Text
 }
@@ -159,7 +159,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	}
 	l.logCount = len(logs)
 	if q.TakenInBy != "" {
-		if l.receivers, err = l.today().registry.Logs(ctx, q.TakenInBy); err != nil {
+		if l.receivers, err = l.today().districts.Logs(ctx, q.TakenInBy); err != nil {
 			return err
 		}
 	}
@@ -189,7 +189,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		}
 	}
 	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 {
-		if isListed, err := l.registry.ListsOfficer(ctx, logs, q.Mine); !isListed {
+		if isListed, err := l.districts.ListsOfficer(ctx, logs, q.Mine); !isListed {
 			return cmp.Or[error](err, errs.New(ErrNotFound, "no officer «%s»", q.Mine).About(NounOfficer))
 		}
 	}
@@ -284,7 +284,7 @@ func (l *lister) positionOf(c *view.ListedCase) listPosition {
 }
 
 // collectExternalCases collects the external cases of a district that match.
-func (l *lister) collectExternalCases(ctx context.Context, district string, match func(*describe.ExternalCase) bool) error {
+func (l *lister) collectExternalCases(ctx context.Context, district string, match func(*presenter.ExternalCase) bool) error {
 	all, err := l.externalCases(ctx, district)
 	for i := range all {
 		if d := &all[i]; match(d) {
@@ -303,7 +303,7 @@ func (l *lister) collectNamed(ctx context.Context, district string) error {
 		}
 	}
 	if len(ids) < len(l.q.IDs) {
-		if err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return slices.Contains(l.q.IDs, d.Code()) }); err != nil {
+		if err := l.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return slices.Contains(l.q.IDs, d.Code()) }); err != nil {
 			return err
 		}
 	}
@@ -323,7 +323,7 @@ func (l *lister) collectProjected(ctx context.Context, district string, ids []uu
 // collectAll collects the external and the own cases of a district.
 func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
-		err := l.collectExternalCases(ctx, district, func(*describe.ExternalCase) bool { return true })
+		err := l.collectExternalCases(ctx, district, func(*presenter.ExternalCase) bool { return true })
 		if err != nil || l.q.External {
 			return err
 		}
@@ -339,7 +339,7 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 	}
 	changed, err := l.node.Unsummarised(ctx, district)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	keyed, err := l.withKeyed(ctx, district, nil) // summaries have no key
 	if err != nil {
@@ -412,7 +412,7 @@ func (l *lister) collectPastDeadline(ctx context.Context, s *summaryStream) erro
 	for _, query := range []store.SummaryQuery{pastDue, late} {
 		for summary, err := range store.AllSummaries(ctx, l.store, query) {
 			if err != nil {
-				return tenant.Wrap(err)
+				return errmap.Wrap(err)
 			}
 			if s.includes(&summary) {
 				s.loaded[summary.Case] = true
@@ -501,7 +501,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
 	rows, err := l.node.Rows(ctx, keys)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	found := make([]listItem, len(rows))
 	for i := range rows {
@@ -617,7 +617,7 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
 		rows, err := from.Summaries(ctx, s.SummaryQuery)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)

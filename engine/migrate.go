@@ -7,11 +7,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -82,7 +82,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 			return view.Migration{}, err
 		}
 	}
-	describe.SortMigration(&x.doc)
+	presenter.SortMigration(&x.doc)
 	x.doc.DryRun, x.doc.Missing = !m.Apply, q.MissingDistricts()
 	return x.doc, nil
 }
@@ -109,11 +109,11 @@ func (x *migrator) prepare(ctx context.Context) error {
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
 		return errs.New(ErrInvalid, "the reason is longer than 4 KB, or is not UTF-8")
 	}
-	from, err := x.registry.Procedure(ctx, x.Procedure, x.From)
+	from, err := x.districts.Procedure(ctx, x.Procedure, x.From)
 	if err != nil {
 		return err
 	}
-	to, err := x.registry.Procedure(ctx, x.Procedure, x.To)
+	to, err := x.districts.Procedure(ctx, x.Procedure, x.To)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 		return &Error{Kind: ErrInvalid, Message: why}
 	}
 	x.to = to.Machine
-	x.doc = describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.client.lang)
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
@@ -131,7 +131,7 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 	client := x.client
 	switch {
 	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
-		return "", tenant.ImpersonationError()
+		return "", errmap.ImpersonationError()
 	case !client.isOperator:
 		return x.AuthorIn(ctx, district)
 	case x.By == "":
@@ -156,7 +156,7 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 
 // migrateDistrict migrates the open cases in the logs of a district's lineage one by one.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
-	logs, err := x.registry.Logs(ctx, district)
+	logs, err := x.districts.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
-				return tenant.Wrap(err)
+				return errmap.Wrap(err)
 			}
 			l, err := x.decodeRow(ctx, &row)
 			if err != nil {
@@ -197,10 +197,10 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 		var done Result
 		done, err = x.execute(ctx, r)
 		if refused, ok := errors.AsType[*RefusedError](err); ok { // somebody has just changed the case
-			result = describe.MigrationResult{Refusal: refused.Refusal}
+			result = presenter.MigrationResult{Refusal: refused.Refusal}
 			err = nil
 		} else if err == nil && !done.Replayed {
-			result = describe.MigrationResult{Entry: &done.Entry, After: done.after}
+			result = presenter.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
 	}
 	if err != nil {
@@ -242,21 +242,21 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 }
 
 // try decides a request without storing anything. before is the case with what has fallen due.
-func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (before *casefile.Case, result describe.MigrationResult, err error) {
-	state, err := x.registry.Register(ctx, l.District)
+func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (before *casefile.Case, result presenter.MigrationResult, err error) {
+	state, err := x.districts.Register(ctx, l.District)
 	if err != nil {
-		return nil, result, tenant.Wrap(err)
+		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(l.Calendar) == nil {
 		// another node has seen more of the register
 		if state, err = x.node.Districts.Refresh(ctx, l.District); err != nil {
-			return nil, result, tenant.Wrap(err)
+			return nil, result, errmap.Wrap(err)
 		}
 	}
 	var settled, migrated casefile.Decision
 	now := node.AfterLastRecord(state, r.now)
 	if err := casefile.DecideIn(l.Machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
-		return nil, result, tenant.Wrap(err)
+		return nil, result, errmap.Wrap(err)
 	}
 	before = settled.After()
 	cmd, err := r.prepare(before, l.Machine, state.LatestCalendar())
@@ -267,7 +267,7 @@ func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (befor
 		return before, result, nil
 	}
 	if err != nil {
-		return before, result, tenant.Wrap(err)
+		return before, result, errmap.Wrap(err)
 	}
 	result.Entry = &migrated.Entries[0]
 	result.After = migrated.After()

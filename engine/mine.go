@@ -13,9 +13,9 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -43,7 +43,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	}
 	changed, err := l.node.Unsummarised(ctx, district)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if w.asked, err = l.casesAwaitingAnswer(ctx, w.org, district, changed); err != nil {
 		return err
@@ -76,7 +76,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 
 // addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
 // to be admitted, which changes with the organisation and so is in no summary.
-func (l *lister) addOpenConfidential(ctx context.Context, d *describe.District, ids map[uuid.UUID]bool) error {
+func (l *lister) addOpenConfidential(ctx context.Context, d *presenter.District, ids map[uuid.UUID]bool) error {
 	names, _, err := l.node.Machines.Confidential(ctx)
 	for _, name := range names {
 		adopted, opinion := procedure.SplitOpinion(name)
@@ -86,18 +86,18 @@ func (l *lister) addOpenConfidential(ctx context.Context, d *describe.District, 
 		}
 		for s, err := range store.AllSummaries(ctx, l.store, store.SummaryQuery{District: d.Register.District, Procedure: name, Status: store.Open}) {
 			if err != nil {
-				return tenant.Wrap(err)
+				return errmap.Wrap(err)
 			}
 			ids[s.Case] = true
 		}
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // workload decides which cases are the work of an officer.
 type workload struct {
 	org    *organisation.View
-	names  *describe.Names
+	names  *presenter.Names
 	now    time.Time
 	people []string           // the officer, then those they stand in for
 	units  []string           // where any of these people has a post
@@ -126,7 +126,7 @@ func (w *workload) leads(unit string) bool {
 }
 
 // confirms reports whether a correction of the case waits for any of the people.
-func (w *workload) confirms(c *describe.Case) bool {
+func (w *workload) confirms(c *presenter.Case) bool {
 	heads := casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, w.now)
 	return slices.ContainsFunc(w.people, func(p string) bool { return slices.Contains(heads, p) })
 }
@@ -184,7 +184,7 @@ func (l *lister) casesAwaitingAnswer(
 ) (map[uuid.UUID]bool, error) {
 	all, err := l.store.AwaitingAnswer(ctx, district, l.now.Add(-endedCaseLife))
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	asked := map[uuid.UUID]bool{}
 	for id, who := range all {
@@ -214,7 +214,7 @@ func (l *lister) casesAwaitingAnswer(
 // collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.
 func (l *lister) collectExternalWork(ctx context.Context, district string) error {
 	before := len(l.loaded)
-	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
+	err := l.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return d.IsListedFor(l.q.Mine) || d.IsUnclaimedFor(l.q.Mine) })
 	for _, item := range l.loaded[before:] {
 		if item.view.Why = new(view.WhyListed); item.externalCase.Last().Officer == "" {
 			item.view.Why = new(view.WhyUnclaimed)
@@ -244,7 +244,7 @@ func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string)
 		text := record.TakenInSearchText(receiver)
 		found, err := l.store.Search(ctx, log, text, math.MaxInt32)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		if len(found) > 0 && isFiltered {
 			filter.Search.Prefixes[0] = text
@@ -261,12 +261,12 @@ func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string)
 func (l *lister) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
 	changed, err := l.node.Unsummarised(ctx, filter.District)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	mayMatch := setOf(changed)
 	for s, err := range store.AllSummaries(ctx, l.store, filter) {
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		mayMatch[s.Case] = true
 	}
@@ -299,7 +299,7 @@ func (l *lister) collectElsewhere(ctx context.Context, district string, listed [
 	if home == "" {
 		return nil
 	}
-	receivers, err := l.today().registry.Logs(ctx, home)
+	receivers, err := l.today().districts.Logs(ctx, home)
 	if err != nil || !l.asksForTakenIn(receivers) {
 		return err
 	}
@@ -312,7 +312,7 @@ func (l *lister) collectElsewhere(ctx context.Context, district string, listed [
 	if err != nil {
 		return err
 	}
-	for _, log := range l.registry.ExistingDistricts(ctx, logs) {
+	for _, log := range l.districts.ExistingDistricts(ctx, logs) {
 		if slices.Contains(listed, log) {
 			continue
 		}
@@ -343,7 +343,7 @@ func (l *lister) hasDeskInProvince(ctx context.Context, district, officer string
 		return false, err
 	}
 	org := state.Timeline.Latest()
-	runs, err := today.registry.Procedures(ctx, org)
+	runs, err := today.districts.Procedures(ctx, org)
 	return slices.ContainsFunc(runs, func(m *procedure.Machine) bool { return opens(org, m, officer) }), err
 }
 

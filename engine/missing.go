@@ -7,9 +7,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,7 +33,7 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 	}
 	if own != nil {
 		c.scoped, err = c.node.Logs(ctx, own...)
-		return c.scoped, tenant.Wrap(err)
+		return c.scoped, errmap.Wrap(err)
 	}
 	all, err := c.answeringLogs(ctx)
 	if err != nil {
@@ -50,11 +51,11 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 
 // onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
 func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
-	home, org, err := e.registry.LineageOf(ctx, who.District)
+	home, org, err := e.districts.LineageOf(ctx, who.District)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return []string{who.District}, nil
-	case err != nil || tenant.MayBeDelegate(org, who.Officer):
+	case err != nil || districts.MayBeDelegate(org, who.Officer):
 		return nil, err
 	}
 	return append([]string{home}, org.Continues()...), nil
@@ -64,12 +65,12 @@ func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error)
 // forgets the missing districts in which the caller had no post when they were last read.
 func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	e := c.client.engine
-	home, org, err := e.registry.LineageOf(ctx, c.client.who.District)
+	home, org, err := e.districts.LineageOf(ctx, c.client.who.District)
 	if err != nil {
 		return nil, err
 	}
 	hasPost := func(o *register.Outline) bool {
-		p := tenant.DelegatedPost(c.client.who.Officer, home, org, o.Overseers)
+		p := districts.DelegatedPost(c.client.who.Officer, home, org, o.Overseers)
 		return o.District == home || p.IsAuditor || p.IsAdministrator
 	}
 	maps.DeleteFunc(c.missing, func(name string, isMissing bool) bool {
@@ -79,7 +80,7 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 		last := e.node.Districts.LastOutline(name)
 		return last != nil && !hasPost(last)
 	})
-	all, err := e.registry.Outlines(ctx, logs)
+	all, err := e.districts.Outlines(ctx, logs)
 	districts := map[string]bool{}
 	lineageOf := map[string]string{}
 	for _, o := range all {
@@ -94,10 +95,10 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 	all, err := c.node.Logs(ctx)
 	missing, err := node.Missing(err)
 	if err != nil || len(missing) == 0 {
-		return all, tenant.Wrap(err)
+		return all, errmap.Wrap(err)
 	}
 	c.addMissing(missing...)
-	outlines, err := c.client.engine.registry.Outlines(ctx, all)
+	outlines, err := c.client.engine.districts.Outlines(ctx, all)
 	if err != nil {
 		return nil, err
 	}
@@ -118,10 +119,10 @@ func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
 // logsInScope returns the logs of a district's lineage, as e reads them. For "" it returns the logs of [call.Scope].
 func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]string, error) {
 	if district != "" {
-		return e.registry.Logs(ctx, district)
+		return e.districts.Logs(ctx, district)
 	}
 	all, err := c.Scope(ctx)
-	return e.registry.ExistingDistricts(ctx, tenant.NamesOf(all)), err
+	return e.districts.ExistingDistricts(ctx, districts.NamesOf(all)), err
 }
 
 // districtsInScope returns one district for each lineage in [call.Scope].
@@ -130,7 +131,7 @@ func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.registry.LineagesAmong(ctx, all)
+	return c.districts.LineagesAmong(ctx, all)
 }
 
 // answers reports whether a district that a response only mentions can be read now. If not, the district is recorded
@@ -159,7 +160,7 @@ func (c *call) MissingDistricts() (doc view.Missing) {
 			continue
 		}
 		if last := e.node.Districts.LastOutline(name); last == nil || last.ContinuedBy == "" {
-			doc = append(doc, view.MissingDistrict{District: name, Title: e.registry.LastTitle(name).In(c.client.lang)})
+			doc = append(doc, view.MissingDistrict{District: name, Title: e.districts.LastTitle(name).In(c.client.lang)})
 		}
 	}
 	return doc
@@ -174,5 +175,5 @@ func (c *call) unlessMissing() error {
 	if len(names) == 0 {
 		return nil
 	}
-	return tenant.MissingError(names)
+	return errmap.MissingError(names)
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -144,7 +144,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				}
 			}
 			answersWithinASecond(t, c, time.Millisecond, up[:2]...)
-			auth, err := access.New(c.Engine, access.Config{})
+			auth, err := signin.New(c.Engine, signin.Config{})
 			Must(t, err)
 			token, err := auth.Operator(i18n.EN).NewToken(t.Context(), down[len(down)-1], "an", time.Hour)
 			Must(t, err)

@@ -13,11 +13,11 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -52,7 +52,7 @@ func spreadCity(t *testing.T) (*City, spreadStore) {
 func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	t.Helper()
 	ctx, clerk := t.Context(), e.As(engine.Identity{District: district, Officer: "an"})
-	sessions, err := access.New(e, access.Config{})
+	sessions, err := signin.New(e, signin.Config{})
 	Must(t, err)
 	_, _, err = sessions.StartSession(ctx, district, "an")
 	Must(t, err)

@@ -7,9 +7,10 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/cache"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -29,7 +30,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 		return nil, err
 	}
 	if err := e.node.Guard(ctx, e.guard()); err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	for _, plugin := range config.Plugins {
 		if err := plugin.Attach(ctx, e); err != nil {
@@ -47,7 +48,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
 	_, virtual, err := config.Store.Now(ctx)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if config.Attachments != nil {
 		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Items: config.Store}
@@ -57,9 +58,9 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
 	})
 	e := &Engine{config: config, store: config.Store, node: n, caches: newCaches(&n.Caches), uploads: new(uploadLedger)}
-	e.registry = tenant.New(n, tenant.Config{
+	e.districts = districts.New(n, districts.Config{
 		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators, Random: config.Random,
-		Above: tenant.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,
+		Above: districts.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,
 	})
 	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
@@ -67,19 +68,19 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 
 func newCaches(g *cache.Group) *caches {
 	return &caches{
-		secrets:   cache.New[string, []byte](g),
-		labels:    cache.New[*procedure.Machine, *describe.Labels](g),
-		districts: cache.New[districtKey, *cachedDistrict](g),
+		secrets:       cache.New[string, []byte](g),
+		labels:        cache.New[*procedure.Machine, *presenter.Labels](g),
+		districtCache: cache.New[districtKey, *cachedDistrict](g),
 	}
 }
 
-// openCases implements [tenant.Above].OpenCases.
+// openCases implements [districts.Above].OpenCases.
 func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (open []*casefile.Case, err error) {
 	ctx, q, err := e.Operator().Within(district).At(at).beginQuery(ctx)
 	if err != nil {
 		return nil, err
 	}
-	err = q.Each(ctx, district, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}}, func(d *describe.Case, _ *describe.ExternalCase) bool {
+	err = q.Each(ctx, district, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}}, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
 		open = append(open, d.File)
 		return true
 	})

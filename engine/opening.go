@@ -11,10 +11,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -73,7 +73,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		}
 	}
 	if err := q.recognise(ctx, r); err != nil {
-		return Result{}, tenant.Wrap(err)
+		return Result{}, errmap.Wrap(err)
 	}
 	if err := q.chooseVersion(ctx, r); err != nil {
 		return Result{}, err
@@ -184,14 +184,14 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 	if err != nil {
 		return earlier, err
 	}
-	if logs, err := c.registry.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return earlier, cmp.Or[error](err, errs.NoCase(r.opening.Follows))
+	if logs, err := c.districts.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
+		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
 	}
 	if earlier, err = c.loadCase(ctx, k); err != nil {
 		return earlier, err
 	}
 	if may, err := c.mayBeFollowedFrom(ctx, r, earlier); err != nil || !may {
-		return earlier, cmp.Or[error](err, errs.NoCase(r.opening.Follows))
+		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
 	}
 	if isRetry, err := c.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
 		return earlier, err
@@ -206,7 +206,7 @@ func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) 
 	r.opening.Follows = earlier.ID
 	r.newCase.Follows = earlier.ID
 	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if err := c.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
 		return err
@@ -250,7 +250,7 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
 		return err
 	}
-	logs, err := c.registry.Logs(ctx, district)
+	logs, err := c.districts.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -276,7 +276,7 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
 	if r.cmd.ID != "" { // it may have been accepted while the case was still open
 		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 	}
 	holders, err := c.keyHolders(ctx, node.CaseKey(voided.District, voided.ID), voided.Key)
@@ -302,7 +302,7 @@ func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile
 	k := node.CaseKey(f.District, f.ID)
 	first, err := c.store.Command(ctx, k.District, k.Case)
 	if err != nil {
-		return false, tenant.Wrap(err)
+		return false, errmap.Wrap(err)
 	}
 	retry := *r
 	retry.opening = new(*r.opening)

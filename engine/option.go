@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -36,7 +36,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if err != nil {
 		return doc, err
 	}
-	var d *describe.Case
+	var d *presenter.Case
 	if ref == "" {
 		d, err = q.caseToOpen(ctx, r, &o)
 	} else {
@@ -63,7 +63,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	} else if o.Received == "" {
 		opening, err := r.prepare(d.File, d.Machine, d.Calendar())
 		if err != nil {
-			return doc, tenant.Wrap(err)
+			return doc, errmap.Wrap(err)
 		}
 		doc.ResultDue = d.ForeseeDue(*opening, node.AfterLastRecord(d.Register, r.now))
 	} else if doc.Options[0].Possible {
@@ -76,7 +76,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 }
 
 // caseToOpen returns the empty case that an opening would open.
-func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describe.Case, error) {
+func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*presenter.Case, error) {
 	if _, err := c.beginOpening(ctx, r, o); err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describ
 }
 
 // nextMoves returns the caller's options for a case, with nothing filled in.
-func (c *call) nextMoves(ctx context.Context, d *describe.Case) ([]view.Option, error) {
+func (c *call) nextMoves(ctx context.Context, d *presenter.Case) ([]view.Option, error) {
 	r, err := c.draftRequest(Command{})
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ var noPartInCases = i18n.T("this post does not handle cases here")
 
 // options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
 // checks in the same order as Do: first the caller's right, then the procedure.
-func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []view.Option, err error) {
+func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []view.Option, err error) {
 	r.key = node.CaseKey(d.File.District, d.File.ID)
 	tookIn, err := c.tookIn(ctx, d.Machine, d.File)
 	if err != nil {
@@ -154,13 +154,13 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	event := r.cmd.Event
 	options, err := r.forms(d)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if isInside && (event == "" || event == AnswerFinding) && !slices.Contains(r.disabled, AnswerFinding) {
 		options, err = r.addAnswerOption(d, options)
 	}
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	for i := range options {
 		o := &options[i]
@@ -178,14 +178,14 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 		if event != "" && d.File.Started() && options[0].Refusal != nil && !slices.Contains(options[0].By, Applicant) {
 			return nil, c.refusalError(ctx, r, d.Machine, options[0].Refusal)
 		}
-		options = describe.ApplicantOptions(options)
+		options = presenter.ApplicantOptions(options)
 	}
 	return d.Options(options), nil
 }
 
 // otherDesksOptions is options for the desk of another district. It leaves out what is not the desk's to do, because
 // those forms name the officers and units of the case's district.
-func (c *call) otherDesksOptions(ctx context.Context, r *request, d *describe.Case) ([]view.Option, error) {
+func (c *call) otherDesksOptions(ctx context.Context, r *request, d *presenter.Case) ([]view.Option, error) {
 	if r.cmd.Event == Admit {
 		return nil, c.refuseOtherDesk(r, onlyDesksMoves)
 	}
@@ -194,7 +194,7 @@ func (c *call) otherDesksOptions(ctx context.Context, r *request, d *describe.Ca
 	}
 	options, err := r.forms(d)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	var offered []casefile.Option
 	for _, o := range options {
@@ -214,7 +214,7 @@ func (c *call) otherDesksOptions(ctx context.Context, r *request, d *describe.Ca
 }
 
 // forms returns the options of a case, given what the request has filled in so far.
-func (r *request) forms(d *describe.Case) ([]casefile.Option, error) {
+func (r *request) forms(d *presenter.Case) ([]casefile.Option, error) {
 	cmd, err := r.prepare(d.File, d.Machine, cmp.Or(d.Register.Calendar(d.File.Calendar), d.Calendar()))
 	if err != nil {
 		return nil, err
@@ -224,7 +224,7 @@ func (r *request) forms(d *describe.Case) ([]casefile.Option, error) {
 
 // addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or
 // the request names one.
-func (r *request) addAnswerOption(d *describe.Case, options []casefile.Option) ([]casefile.Option, error) {
+func (r *request) addAnswerOption(d *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
 	r.questions = r.questionsIn(d)
 	if r.cmd.Finding == "" && !slices.ContainsFunc(r.questions, mayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)) {
 		return options, nil
@@ -241,7 +241,7 @@ func (r *request) addAnswerOption(d *describe.Case, options []casefile.Option) (
 // questionsIn returns the open questions of a case, led by the finding that the request names or
 // else by one that its actor may answer. If the case does not show the named finding there are
 // none, so Decide refuses the command but a retry still gets its first answer.
-func (r *request) questionsIn(d *describe.Case) []casefile.Question {
+func (r *request) questionsIn(d *presenter.Case) []casefile.Question {
 	open := openQuestions(d)
 	var first casefile.Question
 	if r.cmd.Finding != "" {
@@ -261,7 +261,7 @@ func (r *request) questionsIn(d *describe.Case) []casefile.Question {
 }
 
 // openQuestions returns the findings of a case that wait for an answer.
-func openQuestions(d *describe.Case) (list []casefile.Question) {
+func openQuestions(d *presenter.Case) (list []casefile.Question) {
 	found := d.Found()
 	standing := finding.AnswerEntries(d.History)
 	returned := answersToRewrite(d.History)
@@ -289,7 +289,7 @@ func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
 
 // mayAnswer returns a test of whether person, who acts for whom, may answer a question. The
 // person casefile.Engine means anybody.
-func mayAnswer(d *describe.Case, person, whom string, now time.Time) func(casefile.Question) bool {
+func mayAnswer(d *presenter.Case, person, whom string, now time.Time) func(casefile.Question) bool {
 	return func(q casefile.Question) bool {
 		return person == casefile.Engine || casefile.MayAnswer(d.Machine, d.Register.Timeline, d.File, q, person, whom, now)
 	}

@@ -9,12 +9,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -37,17 +37,17 @@ func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, er
 
 func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (node.StoredCase, error) {
 	stored, err := e.node.Stored(ctx, row)
-	return stored, tenant.Wrap(err)
+	return stored, errmap.Wrap(err)
 }
 
 // caseNotFound explains a missing case. In the past, it says when the case was opened.
 func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = tenant.NotFound(err, errs.NoCase(k.Case.String()))
+	err = errmap.NotFound(err, errmap.NoCase(k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
 	}
 	later, laterErr := e.present.loadCase(ctx, k)
-	reg, registerErr := e.present.registry.Register(ctx, k.District)
+	reg, registerErr := e.present.districts.Register(ctx, k.District)
 	if laterErr != nil || registerErr != nil {
 		return err
 	}
@@ -60,11 +60,11 @@ func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq
 	return func(yield func(casefile.Entry, error) bool) {
 		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
 			if err != nil {
-				yield(casefile.Entry{}, tenant.Wrap(err))
+				yield(casefile.Entry{}, errmap.Wrap(err))
 				return
 			}
 			entry, err := record.DecodeEntry(rec)
-			if !yield(entry, tenant.Wrap(err)) || err != nil {
+			if !yield(entry, errmap.Wrap(err)) || err != nil {
 				return
 			}
 		}
@@ -72,13 +72,13 @@ func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq
 }
 
 // describe prepares a case for its summary.
-func (c *call) describe(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
+func (c *call) describe(ctx context.Context, l node.StoredCase) (*presenter.Case, error) {
 	district, err := c.districtOfCase(ctx, l.Case)
-	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: c.now}, err
+	return &presenter.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: c.now}, err
 }
 
 // describeFully is describe with what entries, forms and values need of the procedure.
-func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
+func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*presenter.Case, error) {
 	d, err := c.describe(ctx, l)
 	if err != nil {
 		return nil, err
@@ -87,19 +87,19 @@ func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*describe.
 }
 
 // addProcedure adds the definition of a case's procedure, its labels and those of its children.
-func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
+func (c *call) addProcedure(ctx context.Context, d *presenter.Case) error {
 	if d.Definition != nil {
 		return nil
 	}
 	published, err := c.node.Machines.Worded(ctx, d.Machine.Identity, d.Machine.Wording)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	d.Definition = published.Definition
 	d.Labels = c.labelsOf(d.Machine)
-	d.ChildLabels = map[string]*describe.Labels{}
+	d.ChildLabels = map[string]*presenter.Labels{}
 	if d.Former, err = c.formerVersions(ctx, d); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for _, m := range slices.Backward(d.Former) {
 		d.Labels = d.Labels.Or(c.labelsOf(m))
@@ -108,7 +108,7 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 		name := d.File.Children[i].Procedure
 		if labels := c.opinionLabels(d, name); labels != nil {
 			d.ChildLabels[name] = labels
-		} else if child, err := c.registry.Procedure(ctx, name, 0); err == nil {
+		} else if child, err := c.districts.Procedure(ctx, name, 0); err == nil {
 			d.ChildLabels[name] = c.labelsOf(child.Machine)
 		} else if !errors.Is(err, ErrNotFound) { // an unpublished child has no labels
 			return err
@@ -119,7 +119,7 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 
 // opinionLabels returns the labels of an opinion's procedure in the versions that a case has had, the present one
 // first. It returns nil for a written procedure.
-func (c *call) opinionLabels(d *describe.Case, name string) (labels *describe.Labels) {
+func (c *call) opinionLabels(d *presenter.Case, name string) (labels *presenter.Labels) {
 	_, child := procedure.SplitOpinion(name)
 	for _, m := range append(slices.Clip(d.Former), d.Machine) {
 		switch opinion := m.Opinion(child); {
@@ -134,7 +134,7 @@ func (c *call) opinionLabels(d *describe.Case, name string) (labels *describe.La
 }
 
 // formerVersions returns the versions that a case has migrated from, each in the wording that the case had then.
-func (c *call) formerVersions(ctx context.Context, d *describe.Case) (former []*procedure.Machine, err error) {
+func (c *call) formerVersions(ctx context.Context, d *presenter.Case) (former []*procedure.Machine, err error) {
 	entries := d.Entries
 	if entries == nil && len(d.File.Former) > 0 {
 		entries, _, _, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
@@ -155,10 +155,10 @@ func (c *call) formerVersions(ctx context.Context, d *describe.Case) (former []*
 	return former, nil
 }
 
-func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
+func (e *Engine) labelsOf(m *procedure.Machine) *presenter.Labels {
 	labels, ok := e.labels.Get(m)
 	if !ok {
-		labels = describe.NewLabels(m)
+		labels = presenter.NewLabels(m)
 		e.labels.Put(m, labels)
 	}
 	return labels
@@ -166,11 +166,11 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 
 // AddEntries adds the entries of a case, and its procedure. The case becomes the fold of these
 // entries, which unlike its row knows whether the last move can be taken back.
-func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
+func (c *call) AddEntries(ctx context.Context, d *presenter.Case) (err error) {
 	migrations := len(d.File.Former)
 	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if err := c.hideTwins(ctx, d); err != nil {
 		return err
@@ -181,48 +181,48 @@ func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 		d.Machine, err = c.node.Machines.Of(ctx, d.File)
 	}
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return c.addProcedure(ctx, d)
 }
 
 // AddJournal is AddEntries with the history of the case.
-func (c *call) AddJournal(ctx context.Context, d *describe.Case) (err error) {
+func (c *call) AddJournal(ctx context.Context, d *presenter.Case) (err error) {
 	if err := c.AddEntries(ctx, d); err != nil {
 		return err
 	}
 	if d.Replacement, err = c.node.ReplacementOf(ctx, d.Register, d.File); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At), d.Former...)
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // inherited returns where an overdue case became late, for a response that is built without its history. It reads the
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
-func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited, error) {
+func (c *call) inherited(ctx context.Context, d *presenter.Case) (*view.Inherited, error) {
 	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	former, err := c.node.Machines.Former(ctx, d.File)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At, former...)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	return d.Inherited(h), nil
 }
 
 // AddPrivate adds the personal values and reasons of a case, if the caller may read them. It is the only way by which
 // they reach a response.
-func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
+func (c *call) AddPrivate(ctx context.Context, d *presenter.Case) error {
 	if err := c.addProcedure(ctx, d); err != nil {
 		return err
 	}
@@ -238,7 +238,7 @@ func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
 	if d.IsReadable = err == nil; len(d.Private) > 0 {
 		c.logLook(ctx, k.District, d.File.ID, access)
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // logLook logs that the caller is given the personal values of an own or external case. A leader reads by rank alone,
@@ -259,7 +259,7 @@ func (c *call) logLook(ctx context.Context, district, id string, access casefile
 }
 
 // requirePrivate is AddPrivate for a response that is useless without the personal values.
-func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
+func (c *call) requirePrivate(ctx context.Context, d *presenter.Case) error {
 	if err := c.AddPrivate(ctx, d); err != nil || d.IsReadable {
 		return err
 	}
@@ -271,7 +271,7 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 }
 
 // ReadCase reads a case with its journal.
-func (c *call) ReadCase(ctx context.Context, k store.Key) (*describe.Case, error) {
+func (c *call) ReadCase(ctx context.Context, k store.Key) (*presenter.Case, error) {
 	l, err := c.loadCase(ctx, k)
 	if err != nil {
 		return nil, err
@@ -284,7 +284,7 @@ func (c *call) ReadCase(ctx context.Context, k store.Key) (*describe.Case, error
 }
 
 // findAndRead is ReadCase for the case that ref names, if the caller may perform op on it.
-func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*describe.Case, error) {
+func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*presenter.Case, error) {
 	k, err := c.FindOwnCase(ctx, ref, op)
 	if err != nil {
 		return nil, err
@@ -298,7 +298,7 @@ func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]stri
 	for page := range slices.Chunk(keys, pageSize) {
 		rows, err := e.node.Rows(ctx, page)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		for i := range rows {
 			if rows[i].Seq > 0 {
@@ -317,7 +317,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		return view.AsOf{}, err
 	}
 	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
-	if doc.Hold, err = c.client.engine.registry.Hold(ctx); err != nil {
+	if doc.Hold, err = c.client.engine.districts.Hold(ctx); err != nil {
 		return doc, err
 	}
 	var all []store.District
@@ -327,7 +327,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		all, err = c.store.Districts(ctx, district)
 	}
 	if doc.Missing = c.MissingDistricts(); err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
 	for _, d := range all {
 		reach, err := c.Reach(ctx, OpDistrictShow, d.Name)
@@ -345,7 +345,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		doc.Zone, _ = c.Zone(ctx, district) // a receiving desk sees no log, but the times of its case
 	}
 	if c.projector != nil {
-		doc.Unsettled = tenant.Wrap(c.projector.Err())
+		doc.Unsettled = errmap.Wrap(c.projector.Err())
 	}
 	return doc, nil
 }
@@ -355,7 +355,7 @@ func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
 	if c.copyInfo == nil {
 		info, err := node.CopyInfo(ctx, c.config.Store)
 		if err != nil {
-			return info, tenant.Wrap(err)
+			return info, errmap.Wrap(err)
 		}
 		c.copyInfo = &info
 	}
@@ -364,7 +364,7 @@ func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
 
 // AddParts adds the current, open descendants of a case that need something from the applicant, without their
 // personal values. It leaves out a confidential descendant and those below it, unless the case is confidential too.
-func (c *call) AddParts(ctx context.Context, d *describe.Case) error {
+func (c *call) AddParts(ctx context.Context, d *presenter.Case) error {
 	if d.File.Ended() {
 		return nil
 	}
@@ -378,7 +378,7 @@ func (c *call) AddParts(ctx context.Context, d *describe.Case) error {
 }
 
 // addPartsFrom is AddParts for one child of parent and its descendants. via is the child of root that leads to it.
-func (c *call) addPartsFrom(ctx context.Context, root *describe.Case, parent *casefile.Case, child *casefile.Child, via string) error {
+func (c *call) addPartsFrom(ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string) error {
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
@@ -394,13 +394,13 @@ func (c *call) addPartsFrom(ctx context.Context, root *describe.Case, parent *ca
 	if err != nil || l.Case.Ended() || l.Machine.Confidential && !root.Machine.Confidential {
 		return err
 	}
-	if describe.MayNeedApplicant(l.Case) {
+	if presenter.MayNeedApplicant(l.Case) {
 		d, err := c.ReadCase(ctx, k)
 		if err != nil {
 			return err
 		}
 		if d.NeedsApplicant() {
-			root.Parts = append(root.Parts, describe.Part{Case: d, Child: via})
+			root.Parts = append(root.Parts, presenter.Part{Case: d, Child: via})
 		}
 	}
 	for i := range l.Case.Children {
@@ -413,7 +413,7 @@ func (c *call) addPartsFrom(ctx context.Context, root *describe.Case, parent *ca
 
 // addPartsWithWords is AddParts for the applicant, who is also told what the officers have written for them. It
 // reads as the operator, because the applicant has no right to a descendant itself.
-func (c *call) addPartsWithWords(ctx context.Context, d *describe.Case) (err error) {
+func (c *call) addPartsWithWords(ctx context.Context, d *presenter.Case) (err error) {
 	if len(d.File.Children) == 0 {
 		return nil
 	}
@@ -447,7 +447,7 @@ func (c *call) RootOf(ctx context.Context, k store.Key) (store.Key, error) {
 	}
 	above := node.CaseKey(l.Case.Parent.District, l.Case.Parent.Case)
 	if above.District != k.District && !c.answers(ctx, above.District) {
-		return k, tenant.MissingError([]string{above.District})
+		return k, errmap.MissingError([]string{above.District})
 	}
 	parent, err := c.loadCase(ctx, above)
 	if err != nil || l.Machine.Confidential && !parent.Machine.Confidential {

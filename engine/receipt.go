@@ -7,10 +7,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -30,7 +30,7 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 	if r.opening.Received == "" && r.newCase.Predecessor.Receipt.IsZero() {
 		return nil
 	}
-	state, err := c.registry.Register(ctx, r.key.District)
+	state, err := c.districts.Register(ctx, r.key.District)
 	if err != nil {
 		return err
 	}
@@ -44,12 +44,12 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 	if !receipt.Before(r.now) {
 		return nil
 	}
-	m, err := c.registry.VersionAt(ctx, state, r.opening.Procedure, receipt)
+	m, err := c.districts.VersionAt(ctx, state, r.opening.Procedure, receipt)
 	if m == nil {
 		return err
 	}
 	if current := state.Timeline.At(r.now).Version(m.Name); current > 0 && !m.Confidential {
-		if p, err := c.registry.Procedure(ctx, m.Name, current); err != nil || p.Confidential {
+		if p, err := c.districts.Procedure(ctx, m.Name, current); err != nil || p.Confidential {
 			return err
 		}
 	}
@@ -67,7 +67,7 @@ func (c *call) foreseePredecessor(ctx context.Context, r *request) error {
 		return err
 	}
 	if r.opening.Follows == "" {
-		return tenant.Wrap(c.recognise(ctx, r))
+		return errmap.Wrap(c.recognise(ctx, r))
 	}
 	earlier, err := c.findFollowed(ctx, r)
 	if err != nil {
@@ -96,11 +96,11 @@ func (c *call) findReceiptVersions(ctx context.Context, r *request, f *casefile.
 	if counted.Before(stated) {
 		stated = counted
 	}
-	if r.versions.IfConfirmed, err = c.registry.VersionToMigrateTo(ctx, state, f, stated); err != nil {
+	if r.versions.IfConfirmed, err = c.districts.VersionToMigrateTo(ctx, state, f, stated); err != nil {
 		return err
 	}
 	if state.Timeline.At(counted).Version(f.Procedure) != f.Version { // otherwise the request has not chosen the version
-		r.versions.IfDeclined, err = c.registry.VersionToMigrateTo(ctx, state, f, counted)
+		r.versions.IfDeclined, err = c.districts.VersionToMigrateTo(ctx, state, f, counted)
 	}
 	return err
 }

@@ -6,11 +6,11 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -54,7 +54,7 @@ func (c *call) withUnseen(ctx context.Context, r *request, lastSeen int64, refus
 
 // refused returns a refusal as an error, with its details.
 func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedError {
-	return &RefusedError{District: district, Case: id, Refusal: refusal, Detail: describe.Refusal(refusal, c.client.lang)}
+	return &RefusedError{District: district, Case: id, Refusal: refusal, Detail: presenter.Refusal(refusal, c.client.lang)}
 }
 
 // useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
@@ -67,11 +67,11 @@ func (c *call) useDisplayNames(ctx context.Context, of *request, r *casefile.Ref
 	if c.client.who.isApplicant() {
 		r.UseDisplayNames(func(string) string { return "…" })
 		delete(r.Args, "officer")
-	} else if n, err := c.registry.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
+	} else if n, err := c.districts.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
 		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(c.registry.DistrictTitle(ctx, district), c.registry.DistrictTitle(ctx, r.Names[0]))
+		r.Reason = casefile.ContinuedReason(c.districts.DistrictTitle(ctx, district), c.districts.DistrictTitle(ctx, r.Names[0]))
 	}
 }
 
@@ -84,15 +84,15 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 		return errs.New(ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
 	case r.newCase == nil:
-		return tenant.NotFound(err, errs.NoCase(r.key.Case.String()))
+		return errmap.NotFound(err, errmap.NoCase(r.key.Case.String()))
 	case errors.Is(err, node.ErrNoDistrict):
-		return errs.NoDistrict(r.key.District)
+		return errmap.NoDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
-		district := e.registry.DistrictTitle(ctx, r.key.District)
+		district := e.districts.DistrictTitle(ctx, r.key.District)
 		name := r.opening.Procedure
 		return errs.New(ErrNotFound,
 			"%s does not run procedure «%s»", district, name).
 			WithHint("add the procedure to the district file and load the file again")
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }

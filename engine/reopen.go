@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -19,14 +19,14 @@ import (
 
 // isFollowed reports whether a case of the lineage follows the given one and was not voided.
 func (c *call) isFollowed(ctx context.Context, k store.Key) (bool, error) {
-	logs, err := c.registry.LineageLogs(ctx, k.District)
+	logs, err := c.districts.LineageLogs(ctx, k.District)
 	if err != nil {
 		return false, err
 	}
 	for _, log := range logs {
 		ids, err := c.store.Followers(ctx, log, k.Case)
 		if err != nil {
-			return false, tenant.Wrap(err)
+			return false, errmap.Wrap(err)
 		}
 		for _, id := range ids {
 			if follower, err := c.loadCase(ctx, store.Key{District: log, Case: id}); err != nil || !follower.Voided {
@@ -105,7 +105,7 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 	}
 	options, err := trial.forms(d)
 	if err != nil {
-		return t, tenant.Wrap(err)
+		return t, errmap.Wrap(err)
 	}
 	refusal := options[0].Refusal
 	if refusal == nil && r.id != uuid.Nil && strings.TrimSpace(trial.cmd.Values[Reason]) == "" { // a draft may still lack it

@@ -19,12 +19,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -43,7 +43,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	}
 	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
 	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, OpCaseDo, "") == nil
-	if isTrusted && c.registry.ApplyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
+	if isTrusted && c.districts.ApplyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
 		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
@@ -68,7 +68,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	base, isBase := record.ParseBase(cmd.Base)
 	switch {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
-		return nil, tenant.ImpersonationError()
+		return nil, errmap.ImpersonationError()
 	case !isBase:
 		return nil, errs.New(ErrInvalid, "the base of the command cannot be read").
 			WithHint("send the case's «base» unchanged")
@@ -218,8 +218,8 @@ func (r *request) target() node.Request {
 
 // commandTime returns the time of a command: now, or at on a virtual clock.
 func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
-	if !at.IsZero() && !e.registry.IsVirtual {
-		return at, tenant.NotVirtualError()
+	if !at.IsZero() && !e.districts.IsVirtual {
+		return at, errmap.NotVirtualError()
 	}
 	if !at.IsZero() {
 		return calendar.Truncate(at), nil

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -97,28 +97,28 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	e := c.today()
 	names, err := e.node.Directory.Names(ctx)
 	if err != nil || slices.Contains(names, typed) {
-		return typed, tenant.Wrap(err)
+		return typed, errmap.Wrap(err)
 	}
 	logs, err := e.node.Logs(ctx)
 	missing, err := node.Missing(err)
 	if err != nil {
-		return "", tenant.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	var all match.Candidates
 	for _, name := range missing {
-		all.Add(name, false, e.registry.LastTitle(name))
+		all.Add(name, false, e.districts.LastTitle(name))
 	}
-	outlines, err := e.registry.Outlines(ctx, logs)
+	outlines, err := e.districts.Outlines(ctx, logs)
 	if err != nil {
 		return "", err
 	}
-	title := c.client.engine.registry.TitleLookup(ctx, len(outlines))
+	title := c.client.engine.districts.TitleLookup(ctx, len(outlines))
 	for _, o := range outlines {
 		all.Add(o.District, o.ContinuedBy != "", title(o.District))
 	}
-	plans, err := e.registry.Items(ctx, kv.Plan, "")
+	plans, err := e.districts.Items(ctx, kv.Plan, "")
 	if _, err := node.Missing(err); err != nil {
-		return "", tenant.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	for _, n := range plans { // the command that names a planned district may be the one that creates it
 		all.Add(n.District, false, i18n.Text{})
@@ -191,15 +191,15 @@ func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (boo
 	if noun == NounProcedure {
 		stored, _ := procedure.SplitOpinion(typed)
 		if versions, err := c.node.Machines.Versions(ctx, stored); err != nil || len(versions) > 0 {
-			return true, tenant.Wrap(err)
+			return true, errmap.Wrap(err)
 		}
 	}
 	if district == "" {
 		return false, nil
 	}
-	state, err := c.registry.Register(ctx, district)
+	state, err := c.districts.Register(ctx, district)
 	if errors.Is(err, ErrNotFound) { // if its file is only planned, its ids are not known yet
-		dates, err := c.registry.PlannedDates(ctx, district)
+		dates, err := c.districts.PlannedDates(ctx, district)
 		return len(dates) > 0, err
 	}
 	if err != nil {
@@ -220,7 +220,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
 		return district, officer, err
 	}
-	districts, err := c.registry.Lineages(ctx)
+	districts, err := c.districts.Lineages(ctx)
 	if err != nil {
 		return "", "", err
 	}
@@ -233,7 +233,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		if err != nil {
 			return "", "", err
 		}
-		names, err := c.registry.DisplayNames(ctx, candidate)
+		names, err := c.districts.DisplayNames(ctx, candidate)
 		if err != nil {
 			return "", "", err
 		}
@@ -276,7 +276,7 @@ func (c *call) ResolveFilters(ctx context.Context, district string, procedure, s
 		}
 		id, err := c.resolve(ctx, f.noun, district, ofProcedure, strings.TrimSpace(*f.typed))
 		if err != nil {
-			return errs.AsInvalid(err)
+			return errmap.AsInvalid(err)
 		}
 		*f.typed = id
 		ofProcedure = *procedure
@@ -284,7 +284,7 @@ func (c *call) ResolveFilters(ctx context.Context, district string, procedure, s
 	return nil
 }
 
-// findOfficer implements [tenant.Above].Officer.
+// findOfficer implements [districts.Above].Officer.
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
 	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
 }

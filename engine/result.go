@@ -5,10 +5,9 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -41,7 +40,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	if c.who.isApplicant() {
 		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
 		q.addNewsSince(ctx, d, &doc)
-		doc.Case = describe.WithoutOfficers(doc.Case)
+		doc.Case = presenter.WithoutOfficers(doc.Case)
 		return doc, nil
 	}
 	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
@@ -58,7 +57,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 
 // addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
 // has been voided since. The answer stays as it is if the case cannot be read.
-func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.Answer) {
+func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view.Answer) {
 	if !doc.Replayed {
 		return
 	}
@@ -84,7 +83,7 @@ func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error
 		return node.StoredCase{}, err
 	}
 	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
-		return node.StoredCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
+		return node.StoredCase{}, cmp.Or[error](err, errmap.NoCase(r.Case))
 	}
 	return c.foldAfter(ctx, r)
 }
@@ -104,7 +103,7 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error
 	}
 	folded, err := c.node.Fold(ctx, k, last)
 	if err != nil {
-		return node.StoredCase{}, tenant.NotFound(err, errs.NoCase(r.Case))
+		return node.StoredCase{}, errmap.NotFound(err, errmap.NoCase(r.Case))
 	}
 	after := folded.Stored()
 	after.Number = r.Number

@@ -8,12 +8,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -42,7 +43,7 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 	r := findRight(op)
 	switch {
 	case r == nil:
-		return errs.Denied(i18n.Verbatim(string(op)))
+		return errmap.Denied(i18n.Verbatim(string(op)))
 	case c.client.who.Service != nil && !IsOpenToServices(op):
 		return errs.New(ErrDenied, "no service has this right: %s", r.Title)
 	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
@@ -58,14 +59,14 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 			return err
 		}
 		if !p.allows(r, officer) {
-			return errs.Denied(r.Title)
+			return errmap.Denied(r.Title)
 		}
 	}
 	return nil
 }
 
 // Denied returns the error for a caller who may not perform op.
-func (c *call) Denied(op Operation) error { return errs.Denied(findRight(op).Title) }
+func (c *call) Denied(op Operation) error { return errmap.Denied(findRight(op).Title) }
 
 // checkServing returns ErrDenied if the caller's own district has no such officer, as after a typing error
 // in a program. For them no case exists, but that would not tell them why.
@@ -95,10 +96,10 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other district is read
 			return []string{home}, err
 		}
-		all, err := c.client.engine.registry.Logs(ctx, "")
+		all, err := c.client.engine.districts.Logs(ctx, "")
 		return append(all, home), err // never none, in which anybody would have every right
 	case (r.Operation == OpPasswordReset || r.Operation == OpDistrictErase) && officer != "": // their sign-in is good in these too
-		others, err := c.client.engine.registry.DelegatingDistricts(ctx, district, officer)
+		others, err := c.client.engine.districts.DelegatingDistricts(ctx, district, officer)
 		return append(others, district), err
 	}
 	return []string{district}, nil
@@ -168,12 +169,12 @@ func (c *call) DistrictsToReport(ctx context.Context) ([]string, error) {
 	if err != nil || c.client.district == "" {
 		return districts, err
 	}
-	logs, err := c.registry.Logs(ctx, c.client.district)
+	logs, err := c.districts.Logs(ctx, c.client.district)
 	if err != nil || logs[0] == c.client.district {
 		return districts, err
 	}
 	slices.Sort(logs)
-	return c.registry.LineagesAmong(ctx, logs)
+	return c.districts.LineagesAmong(ctx, logs)
 }
 
 // OneDistrict returns the district of a call that needs exactly one: the client's, or else the
@@ -182,7 +183,7 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
 		return district, nil
 	}
-	all, err := c.registry.Lineages(ctx)
+	all, err := c.districts.Lineages(ctx)
 	switch {
 	case err != nil:
 		return "", err
@@ -193,7 +194,7 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	}
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
-		title := c.registry.DistrictTitle(ctx, name)
+		title := c.districts.DistrictTitle(ctx, name)
 		if title.VI != name {
 			title = i18n.T("%s: %v", name, title)
 		}
@@ -265,7 +266,7 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 		}
 		f = current.Case
 	}
-	reg, err := today.registry.Register(ctx, f.District)
+	reg, err := today.districts.Register(ctx, f.District)
 	if err != nil {
 		return casefile.NoAccess, err
 	}
@@ -279,7 +280,7 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 // mayReadExternalCase is MayRead for an external case. Lists name the units that held it and the officer who holds
 // it. Whoever loads a list can write anything in it, so a list grants access only if it contains the very values that
 // would be shown.
-func (c *call) mayReadExternalCase(ctx context.Context, d *describe.ExternalCase) (bool, error) {
+func (c *call) mayReadExternalCase(ctx context.Context, d *presenter.ExternalCase) (bool, error) {
 	district := d.Register.District
 	officer := c.client.who.Officer
 	last := d.Last()
@@ -304,7 +305,7 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	if who := c.client.who; who.Service != nil {
 		p, err = c.client.engine.servicePost(ctx, who, district)
 	} else {
-		p.Post, err = c.client.engine.registry.PostOf(ctx, who.District, who.Officer, district)
+		p.Post, err = c.client.engine.districts.PostOf(ctx, who.District, who.Officer, district)
 	}
 	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
 		p, err = post{}, nil

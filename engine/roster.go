@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -41,24 +41,24 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 // Officers returns the roster of a district, or of all reachable districts for "". An unknown
 // district has none. For "" it reads every register; [Engine.DistrictTitles] is cheaper.
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
-	districts := []string{district}
+	ids := []string{district}
 	if district == "" {
-		lineages, err := e.registry.AnsweringOutlines(ctx)
+		lineages, err := e.districts.AnsweringOutlines(ctx)
 		if err != nil {
 			return nil, err
 		}
-		districts = tenant.DistrictsOf(lineages)
+		ids = districts.DistrictsOf(lineages)
 	}
 	all = Officers{}
-	for _, name := range districts {
-		state, err := e.registry.Register(ctx, name)
+	for _, name := range ids {
+		state, err := e.districts.Register(ctx, name)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		names, err := e.registry.DisplayNames(ctx, name)
+		names, err := e.districts.DisplayNames(ctx, name)
 		if err != nil {
 			return nil, err
 		}

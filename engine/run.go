@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/errmap"
 )
 
 // Run does the background work of all districts until ctx ends. It fires timers, opens and joins child cases, records
@@ -33,7 +33,7 @@ func (e *Engine) Run(ctx context.Context) error {
 // together.
 func (e *Engine) RunOnce(ctx context.Context) error {
 	if _, err := e.node.Now(ctx); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return e.runOnce(ctx, 0)
 }
@@ -43,7 +43,7 @@ func (e *Engine) RunOnce(ctx context.Context) error {
 func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 	var errs []error
 	for _, err := range e.node.RunOnce(ctx, summaryLag) {
-		err = tenant.Wrap(err)
+		err = errmap.Wrap(err)
 		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
 			errs = append(errs, err)
 		}
@@ -66,8 +66,8 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	if err != nil {
 		return errors.Join(err, e.jump(ctx, to))
 	}
-	if e.registry.IsVirtual {
-		_, err = e.registry.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
+	if e.districts.IsVirtual {
+		_, err = e.districts.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
 		err = errors.Join(err, e.advanceThroughStops(ctx, to))
 	}
 	return errors.Join(err, e.jump(ctx, to))
@@ -120,7 +120,7 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 		if !s.IgnoresTimers {
 			_ = e.runOnce(ctx, math.MaxInt64) // the last jump meets the error again
 			next, err := e.node.NextTimer(ctx)
-			return next, tenant.Wrap(err)
+			return next, errmap.Wrap(err)
 		}
 	}
 	return time.Time{}, nil
@@ -128,9 +128,9 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 
 // jump moves a virtual clock straight to a time, and does the work that is due by then.
 func (e *Engine) jump(ctx context.Context, to time.Time) error {
-	_, planErr := e.registry.ApplyPlans(ctx, to)
+	_, planErr := e.districts.ApplyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return errors.Join(planErr, e.runOnce(ctx, math.MaxInt64))
 }

@@ -12,10 +12,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -147,7 +147,7 @@ func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []
 	stored := c.client.engine.store
 	lengths, tree, err := node.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	agrees := tree.N == size
 	for _, sealed := range seals {
@@ -156,7 +156,7 @@ func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []
 		}
 		then, err := node.ReadTrees(ctx, stored, store.District{Name: log, Register: sealed.Register.N})
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		agrees = agrees && tree == sealed.Log && then.Register == sealed.Register
 	}
@@ -227,7 +227,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
 		return nil, errs.New(ErrInvalid, "the seal does not belong to any of the requested districts")
 	}
-	return bounds, tenant.Wrap(err)
+	return bounds, errmap.Wrap(err)
 }
 
 // openedAfter returns the cases that were opened after a position of their log.
@@ -236,7 +236,7 @@ func (c *call) openedAfter(ctx context.Context, positions map[string]int64) (map
 	for log, position := range positions {
 		for rec, err := range c.store.Log(ctx, log, position) {
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			if rec.Seq == 1 {
 				later[store.Key{District: log, Case: rec.Case}] = true

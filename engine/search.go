@@ -10,9 +10,9 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -27,7 +27,7 @@ const minNameLength = 2
 // Personal values are searched where they are stored, outside the journal. So an erased
 // value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (l *lister) collectByText(ctx context.Context, district string) error {
-	err := l.collectExternalCases(ctx, district, func(d *describe.ExternalCase) bool { return l.matchesCode(d.Code()) || matchesExternal(&l.search, d) })
+	err := l.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return l.matchesCode(d.Code()) || matchesExternal(&l.search, d) })
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID
 	if !isKey(text) {
 		return ids, nil
 	}
-	logs, err := l.registry.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
+	logs, err := l.districts.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID
 		first := store.Key{District: log, Case: keyedID(log, text)}
 		rows, err := l.node.Rows(ctx, []store.Key{first})
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		if rows[0].Seq == 0 {
 			continue
@@ -95,7 +95,7 @@ func parseSearch(text string) (terms store.SearchTerms) {
 
 // matchesExternal reports whether a search finds an external case by its applicant's name or telephone number, as it
 // would find one of our cases.
-func matchesExternal(terms *store.SearchTerms, d *describe.ExternalCase) bool {
+func matchesExternal(terms *store.SearchTerms, d *presenter.ExternalCase) bool {
 	last := d.Last()
 	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
 }
@@ -107,7 +107,7 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 	}
 	if l.search.NumberEnd.Count > 0 {
 		if ids, err = l.store.CasesByNumberEnd(ctx, district, l.search.NumberEnd, limit); err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 	}
 	for _, text := range l.search.Prefixes {
@@ -116,7 +116,7 @@ func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids
 		}
 		more, err := l.store.Search(ctx, district, text, limit)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		ids = store.Distinct(append(ids, more...), limit)
 	}
@@ -162,19 +162,19 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 		return may, err
 	}
 	private, err := l.store.Private(ctx, item.log, uuid.MustParse(item.id))
-	return slices.ContainsFunc(slices.DeleteFunc(private, record.IsFieldSearchValue), l.search.Matches), tenant.Wrap(err)
+	return slices.ContainsFunc(slices.DeleteFunc(private, record.IsFieldSearchValue), l.search.Matches), errmap.Wrap(err)
 }
 
 // checkSearchable returns an ErrInvalid unless a version of a procedure, or for "" of any, makes a field searchable.
 func (c *call) checkSearchable(ctx context.Context, procedure, field string) error {
 	candidates, err := c.node.Machines.Mentioning(ctx, "search", field, procedure) // compiling a whole catalogue takes seconds
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for _, identity := range slices.Backward(candidates) {
 		m, err := c.node.Machines.Get(ctx, identity)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		if f := m.Field(field); f != nil && f.Search && (procedure == "" || m.Name == procedure) {
 			return nil

@@ -12,11 +12,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -26,7 +27,7 @@ func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, e
 	who := &c.client.who
 	secret, err := c.secret(ctx, who.District)
 	if err != nil {
-		return uuid.Nil, tenant.NotFound(err, errs.NoDistrict(who.District))
+		return uuid.Nil, errmap.NotFound(err, errmap.NoDistrict(who.District))
 	}
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", who.person(), id)
@@ -89,17 +90,17 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 
 // servicePost is PostOf for a service.
 func (e *Engine) servicePost(ctx context.Context, who Identity, district string) (post, error) {
-	home, org, err := e.registry.LineageOf(ctx, who.District)
+	home, org, err := e.districts.LineageOf(ctx, who.District)
 	switch {
 	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
 		return post{}, err
 	case who.isApplicant():
-		return post{Post: tenant.Post{Organisation: org, IsOfficer: true}, only: opsForApplicants}, nil
+		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, only: opsForApplicants}, nil
 	case who.isOutsider():
-		return post{Post: tenant.Post{Organisation: org, IsOfficer: true}, only: opsForTasks}, nil
+		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, only: opsForTasks}, nil
 	}
-	p, err := e.registry.PostOf(ctx, home, who.Officer, district)
-	return post{Post: tenant.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, only: opsForOfficers}, err
+	p, err := e.districts.PostOf(ctx, home, who.Officer, district)
+	return post{Post: districts.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, only: opsForOfficers}, err
 }
 
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
@@ -123,7 +124,7 @@ func (c *call) nameApplicant(o *Opening) error {
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {
-		return tenant.ImpersonationError()
+		return errmap.ImpersonationError()
 	}
 	o.Applicant = own
 	return nil
@@ -178,13 +179,13 @@ func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error)
 		break
 	}
 	private, err := c.store.Private(ctx, k.District, k.Case)
-	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), tenant.Wrap(err)
+	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), errmap.Wrap(err)
 }
 
 // entryToShow returns the entry of the caller's command for its Result.
 func (c *call) entryToShow(e casefile.Entry) casefile.Entry {
 	if c.client.who.isApplicant() {
-		return describe.EntryWithoutOfficers(e)
+		return presenter.EntryWithoutOfficers(e)
 	}
 	return e
 }

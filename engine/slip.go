@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -102,7 +102,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 }
 
 // addRoot adds the Root of a child case, and returns the code with which the applicant of a case looks it up.
-func (c *call) addRoot(ctx context.Context, d *describe.Case) (code string, err error) {
+func (c *call) addRoot(ctx context.Context, d *presenter.Case) (code string, err error) {
 	own := node.CaseKey(d.File.District, d.File.ID)
 	if d.Machine.IsOpinion() { // it never deals with the applicant, so its office must not be able to act as the applicant
 		return c.receiptCode(ctx, own)
@@ -184,7 +184,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 
 // Receipt returns, in a language, the public status of a case, given the number and the code on its
 // receipt. An unknown number and a wrong code both give ErrUnauthenticated. A front end that is
-// open to the public must limit the attempts for each [ReceiptKey], as package access does.
+// open to the public must limit the attempts for each [ReceiptKey], as package signin does.
 //
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
 // any spaces and dashes, and without the office's code if only one office has such a number. The
@@ -204,7 +204,7 @@ func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lan
 }
 
 // readReceipt reads the case of [Engine.Receipt], with its parts. The caller must be the operator.
-func (c *call) readReceipt(ctx context.Context, number, code string) (*describe.Case, error) {
+func (c *call) readReceipt(ctx context.Context, number, code string) (*presenter.Case, error) {
 	found, err := c.casesOnReceipt(ctx, number)
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
@@ -280,7 +280,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 		return slices.Contains(numberLabels, office) || strings.Contains(office+end, i18n.Fold(code))
 	}
 	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
-		return c.casesByNumberEnd(ctx, ref, c.today().registry.LogsWithCode(ctx, logs, isOfOffice))
+		return c.casesByNumberEnd(ctx, ref, c.today().districts.LogsWithCode(ctx, logs, isOfOffice))
 	}
 	alike, err := c.visibleMatches(ctx, byEnd, strings.ToUpper(end[:6])+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
@@ -289,7 +289,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 	for _, f := range alike {
 		row, err := c.node.CaseRow(ctx, f.Key)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		if label, ok := strings.CutSuffix(office+end, i18n.Fold(row.Number.String())); ok && slices.Contains(numberLabels, label) {
 			found = append(found, f)
@@ -308,7 +308,7 @@ const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
 func (e *Engine) receiptCode(ctx context.Context, k store.Key) (string, error) {
 	secret, err := e.secret(ctx, k.District)
 	if err != nil {
-		return "", tenant.Wrap(err)
+		return "", errmap.Wrap(err)
 	}
 	mac := hmac.New(sha256.New, secret)
 	mac.Write([]byte("receipt " + k.Case.String()))

@@ -15,12 +15,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -83,7 +84,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 		return err
 	}
 	if err := e.node.BeginSubscription(ctx, name, ""); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return e.subscribe(&node.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
 		return e.callHandler(ctx, name, d, func(ctx context.Context) error {
@@ -91,7 +92,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 			if err != nil {
 				return err
 			}
-			return e.registry.Send(ctx, name, func() error { return tenant.InsistOnEpoch(d, h(ctx, event)) })
+			return e.districts.Send(ctx, name, func() error { return districts.InsistOnEpoch(d, h(ctx, event)) })
 		})
 	}})
 }
@@ -136,7 +137,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	}
 	j, err := e.node.JournalUpTo(ctx, delivery)
 	if err != nil {
-		return view.Event{}, tenant.Wrap(err)
+		return view.Event{}, errmap.Wrap(err)
 	}
 	entry := &j.Entries[len(j.Entries)-1]
 	district, err := q.District(ctx, delivery.District)
@@ -144,10 +145,10 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		return view.Event{}, err
 	}
 	if !withNames {
-		district.Names = &describe.Names{District: district.Names.District}
+		district.Names = &presenter.Names{District: district.Names.District}
 	}
 	err = j.WithHistory(district.Register, func(h *history.History) error {
-		d := &describe.Case{District: district, File: h.Case, Machine: h.Machine, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
+		d := &presenter.Case{District: district, File: h.Case, Machine: h.Machine, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
 		if err := q.addProcedure(ctx, d); err != nil {
 			return err
 		}
@@ -163,7 +164,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		event.ParentKey, err = q.parentKey(ctx, h.Case)
 		return err
 	})
-	return event, tenant.Wrap(err)
+	return event, errmap.Wrap(err)
 }
 
 // parentKey returns the key of a case's parent. It returns "" if there is none, or the parent is in another database.
@@ -243,10 +244,10 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 // [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
 // running, it retries its own subscription before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {
-	parked, parkedErr := e.registry.Parked(ctx, "")
-	letters, lettersErr := e.registry.DeadLetters(ctx, "")
+	parked, parkedErr := e.districts.Parked(ctx, "")
+	letters, lettersErr := e.districts.DeadLetters(ctx, "")
 	if err := cmp.Or(parkedErr, lettersErr); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	logs := map[string][]string{} // by subscription
 	for _, p := range parked {
@@ -259,7 +260,7 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 		if slices.Sort(logs[subscription]); len(logs[subscription]) == 0 {
 			continue
 		}
-		if err := e.registry.Retry(ctx, subscription, slices.Compact(logs[subscription])); err != nil {
+		if err := e.districts.Retry(ctx, subscription, slices.Compact(logs[subscription])); err != nil {
 			return err
 		}
 	}
@@ -275,9 +276,9 @@ func (e *Engine) ownParked(ctx context.Context) ([]node.Parked, error) {
 	if len(subs) == 0 {
 		return nil, nil
 	}
-	all, err := e.registry.Parked(ctx, "")
+	all, err := e.districts.Parked(ctx, "")
 	_, err = node.Missing(err)
-	return slices.DeleteFunc(all, func(p node.Parked) bool { return subs[p.Subscription] == nil }), tenant.Wrap(err)
+	return slices.DeleteFunc(all, func(p node.Parked) bool { return subs[p.Subscription] == nil }), errmap.Wrap(err)
 }
 
 // undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that
@@ -290,17 +291,17 @@ func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parke
 	}
 	for _, p := range all {
 		if p.HasFailed() {
-			parked = append(parked, tenant.DescribeParked(p, e.config.Language))
+			parked = append(parked, districts.DescribeParked(p, e.config.Language))
 		}
 	}
-	letters, err := e.registry.DeadLetters(ctx, "")
+	letters, err := e.districts.DeadLetters(ctx, "")
 	for _, l := range letters {
 		if subs[l.Subscription] != nil {
-			rejected = append(rejected, tenant.DescribeDeadLetter(l, e.config.Language))
+			rejected = append(rejected, districts.DescribeDeadLetter(l, e.config.Language))
 		}
 	}
 	_, err = node.Missing(err)
-	return parked, rejected, tenant.Wrap(err)
+	return parked, rejected, errmap.Wrap(err)
 }
 
 // rejectedSince returns since when a subscription or a webhook has a dead letter about a case, or nil.
@@ -310,13 +311,13 @@ func (c *call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time
 		wanted := node.DeadLetter{Subscription: s.Name, Case: k.Case}
 		l, found, err := kv.Get[node.DeadLetter](ctx, c.store, kv.DeadLetter, k.District, wanted.Name())
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		if age := c.now.Sub(l.Since); found && 0 <= age && age < node.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
 			since = &l.Since
 		}
 	}
-	return since, tenant.Wrap(err)
+	return since, errmap.Wrap(err)
 }
 
 // scanSchedule decides when a running engine scans its subscriptions.
@@ -335,7 +336,7 @@ type scanMark struct {
 
 // announceSubscriptions tells running engines to scan.
 func (e *Engine) announceSubscriptions(ctx context.Context) error {
-	return tenant.Wrap(kv.SubscriptionsChanged.PutBytes(ctx, e.store, kv.WholeStore, "", []byte(rand.Text())))
+	return errmap.Wrap(kv.SubscriptionsChanged.PutBytes(ctx, e.store, kv.WholeStore, "", []byte(rand.Text())))
 }
 
 // scanIfChanged is the job that scans subscriptions. A running engine calls it in every poll, so it then
@@ -369,7 +370,7 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	if len(e.node.Subscriptions()) == 0 {
 		return hookErr
 	}
-	all, err := e.registry.Parked(ctx, "")
+	all, err := e.districts.Parked(ctx, "")
 	e.node.NoteParked(all)
 	return cmp.Or(hookErr, err)
 }
@@ -381,5 +382,5 @@ func (e *Engine) runSubscriptions(ctx context.Context) error {
 	}
 	scanErr := e.scanSubscriptions(ctx)
 	_, err := e.node.RunSubscriptions(ctx)
-	return tenant.Wrap(errors.Join(scanErr, err))
+	return errmap.Wrap(errors.Join(scanErr, err))
 }

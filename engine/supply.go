@@ -11,12 +11,12 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -96,7 +96,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 }
 
 // findSupplied returns the case of a receipt, and the case that [Engine.Supply] is for: that one or a descendant.
-func (e *Engine) findSupplied(ctx context.Context, number, code, base string, lang i18n.Lang) (root, supplied *describe.Case, err error) {
+func (e *Engine) findSupplied(ctx context.Context, number, code, base string, lang i18n.Lang) (root, supplied *presenter.Case, err error) {
 	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -128,7 +128,7 @@ func (e *Engine) findSupplied(ctx context.Context, number, code, base string, la
 func (c *call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
 	k := node.CaseKey(f.District, f.ID)
 	for rec, err := range c.store.Journal(ctx, k.District, k.Case, base.Seq-1) {
-		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, tenant.Wrap(err)
+		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, errmap.Wrap(err)
 	}
 	return false, nil
 }

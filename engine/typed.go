@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -54,7 +54,7 @@ func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone)
 // faultOf says why a value that looks right for its field cannot be used, or returns the zero Text.
 func faultOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
 	if f.Name == procedure.Phone && f.Type == procedure.String {
-		return describe.ContactFault(text, local.IsVietnam())
+		return presenter.ContactFault(text, local.IsVietnam())
 	}
 	if f.Type == procedure.Instant {
 		if err := calendar.CheckSkipped(text, local); err != nil {

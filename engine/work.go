@@ -6,11 +6,11 @@ import (
 	"fmt"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -45,7 +45,7 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 				return err
 			}
 			return e.callHandler(ctx, name, d, func(ctx context.Context) error {
-				return e.registry.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
+				return e.districts.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
 			})
 		},
 	})
@@ -55,13 +55,13 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 func (e *Engine) checkTask(ctx context.Context, task string) error {
 	all, err := e.node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	var known match.Candidates
 	for _, identity := range all {
 		m, err := e.node.Machines.Get(ctx, identity)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		for _, s := range m.States {
 			if s.Task == task {

@@ -27,7 +27,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -113,7 +113,7 @@ type LeftOut struct {
 }
 
 // MaxFile is the largest file that [Read] accepts, in bytes.
-const MaxFile = office.MaxFile
+const MaxFile = officefile.MaxFile
 
 // maxTables is above the number of procedures in a whole province.
 const maxTables = 5000
@@ -135,7 +135,7 @@ func Read(content []byte, o Options) (*Report, error) {
 	if len(tables) > maxTables {
 		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
-	o.Decision = cmp.Or(decisionLead().ReplaceAllString(office.Clean(o.Decision), ""), findDecision(sheets))
+	o.Decision = cmp.Or(decisionLead().ReplaceAllString(officefile.Clean(o.Decision), ""), findDecision(sheets))
 	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Wordings: []Wording{}}
 	leaveOut := func(line int, why i18n.Text) { r.LeftOut = append(r.LeftOut, LeftOut{line, why.In(o.Lang)}) }
 	for _, s := range skipped {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -72,7 +72,7 @@ func readSheets(b []byte) (sheets [][]row, skipped []omission, err error) {
 	count := 0
 	for _, s := range book.Sheets {
 		if count += len(s.Rows); count > maxRows {
-			return nil, nil, office.ErrLarge
+			return nil, nil, officefile.ErrLarge
 		}
 		if s.IsHidden {
 			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(s.Name, 80))})
@@ -89,12 +89,12 @@ func readSheets(b []byte) (sheets [][]row, skipped []omission, err error) {
 	return sheets, skipped, nil
 }
 
-func rowsOf(s office.Sheet) []row {
+func rowsOf(s officefile.Sheet) []row {
 	rows := make([]row, len(s.Rows))
 	for i, r := range s.Rows {
 		rows[i] = row{line: r.Line, cells: r.Cells[:min(len(r.Cells), maxColumns)]}
 		for j, c := range rows[i].cells {
-			rows[i].cells[j] = shorten(office.Clean(strings.ToValidUTF8(c[:min(len(c), 8*maxCell)], "")), maxCell)
+			rows[i].cells[j] = shorten(officefile.Clean(strings.ToValidUTF8(c[:min(len(c), 8*maxCell)], "")), maxCell)
 		}
 	}
 	for _, m := range s.Merged {
@@ -109,20 +109,20 @@ func rowsOf(s office.Sheet) []row {
 	return slices.DeleteFunc(rows, func(r row) bool { return len(r.filled()) == 0 })
 }
 
-func readBook(b []byte) (*office.Book, error) {
+func readBook(b []byte) (*officefile.Book, error) {
 	switch {
-	case len(b) > office.MaxFile:
-		return nil, office.ErrLarge
+	case len(b) > officefile.MaxFile:
+		return nil, officefile.ErrLarge
 	case bytes.HasPrefix(b, []byte("PK")):
-		return office.ReadPackage(b)
+		return officefile.ReadPackage(b)
 	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")):
-		book, err := office.ReadXLS(b)
+		book, err := officefile.ReadXLS(b)
 		if err != nil {
 			return nil, errFormat // most likely an old Word file
 		}
 		return book, nil
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(office.Decode(b))
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(b))
 	start := strings.TrimSpace(text[:min(len(text), 4096)])
 	if strings.ContainsRune(start, 0) || hasPrefix(start, "%PDF", `{\rtf`, "<") {
 		return nil, errFormat
@@ -131,23 +131,23 @@ func readBook(b []byte) (*office.Book, error) {
 }
 
 // readText splits text at the separator that yields the most rows of headings.
-func readText(text string) (*office.Book, error) {
+func readText(text string) (*officefile.Book, error) {
 	if strings.Count(text, "\n") > maxRows {
-		return nil, office.ErrLarge
+		return nil, officefile.ErrLarge
 	}
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
-			return nil, office.ErrLarge
+			return nil, officefile.ErrLarge
 		}
 	}
-	best, most := &office.Book{}, -1
+	best, most := &officefile.Book{}, -1
 	for _, separator := range "\t|,;" {
 		if !strings.ContainsRune(text, separator) {
 			continue
 		}
 		records := split(text, separator)
 		headings, labels := 0, 0
-		book := &office.Book{}
+		book := &officefile.Book{}
 		for _, r := range records {
 			if _, ok := readHeadings(r); ok {
 				headings++

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/console/browsertest"
+	"github.com/motcua/motcua/adapters/webui/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"

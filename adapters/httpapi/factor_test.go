@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // offeredKey returns the secret of the second factor that an invitation's page shows.
@@ -45,7 +45,7 @@ func (w *fixture) appCode(t *testing.T, key string) string {
 func TestTheLinkDoesNotRevealTheSecondFactor(t *testing.T) {
 	const base = "http://localhost:8080"
 	w := newFixture(t)
-	people, err := access.New(w.Engine, access.Config{})
+	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
 	otherNode, err := httpapi.New(w.Engine, httpapi.Config{Access: people})
 	check(t, err)

@@ -17,10 +17,10 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -76,7 +76,7 @@ procedures: {extract: {version: 1}}
 type fixture struct {
 	http.Handler
 	*engine.Engine
-	people *access.Access
+	people *signin.Access
 	tokens map[string]string // by "district/officer"
 }
 
@@ -94,7 +94,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	})
 	check(t, err)
 	check(t, eng.Advance(ctx, monday))
-	people, err := access.New(eng, access.Config{})
+	people, err := signin.New(eng, signin.Config{})
 	check(t, err)
 	w := &fixture{Engine: eng, people: people, tokens: map[string]string{}}
 	for _, d := range [][2]string{{"xa-a", "Nguyễn Văn An"}, {"xa-b", "Trần An"}} {
@@ -128,7 +128,7 @@ func (w *fixture) newToken(t testing.TB, district, officer string, life time.Dur
 }
 
 // invite returns the secret of an invitation that a client issues to an officer of xa-a.
-func invite(t testing.TB, by *access.Client, officer string) string {
+func invite(t testing.TB, by *signin.Client, officer string) string {
 	t.Helper()
 	invitation, err := by.Invite(t.Context(), "xa-a", officer, "")
 	check(t, err)

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -158,7 +158,7 @@ func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invita
 // changePassword changes an officer's password. That ends their sessions, so a caller
 // who used a session gets a new one.
 func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engine.Identity, password, code, newPassword string) error {
-	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{
+	err := s.Access.ChangePassword(r.Context(), who, signin.Credentials{
 		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr, Device: s.device(r),
 	}, newPassword)
 	if err != nil || who.Channel != engine.SignedIn {

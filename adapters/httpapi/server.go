@@ -15,9 +15,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // apiPrefix is the path prefix of all operations.
@@ -26,7 +26,7 @@ const apiPrefix = "/api/v1"
 // Config configures the handler that [New] returns.
 type Config struct {
 	// Access authenticates callers, and keeps their tokens. Required.
-	Access *access.Access
+	Access *signin.Access
 	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn" or
 	// "https://example.vn/motcua". Links, redirects and cookies then lie under its path.
 	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is

@@ -101,7 +101,7 @@ const (
 	deviceLife         = 366 * 24 * 60 * 60
 )
 
-// device returns the browser's value of access.Credentials.Device.
+// device returns the browser's value of signin.Credentials.Device.
 func (s *server) device(r *http.Request) string {
 	c, err := r.Cookie(s.cookieName(r) + deviceCookieSuffix)
 	if err != nil {

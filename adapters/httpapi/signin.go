@@ -15,9 +15,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 var (
@@ -76,7 +76,7 @@ type unitChoice struct {
 type persona struct{ ID, Name string }
 
 // landingURL returns the target of the redirect after signing in. next is the page that the user asked for, or "".
-// Unless they asked for a particular page, the console chooses their home page.
+// Unless they asked for a particular page, the web UI chooses their home page.
 func (s *server) landingURL(next string) string {
 	switch {
 	case s.Pages == nil:
@@ -122,7 +122,7 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	if officer := r.PostForm.Get("as"); s.canImpersonate(r) && officer != "" {
 		secret, who, err = s.Access.StartSession(r.Context(), r.PostForm.Get("district"), officer)
 	} else {
-		secret, who, err = s.Access.SignIn(r.Context(), access.Credentials{
+		secret, who, err = s.Access.SignIn(r.Context(), signin.Credentials{
 			District: r.PostForm.Get("district"), Login: strings.TrimSpace(r.PostForm.Get("login")),
 			Password: r.PostForm.Get("password"), Code: stripSpaces(r.PostForm.Get("code")), Address: r.RemoteAddr, Device: s.device(r),
 		})

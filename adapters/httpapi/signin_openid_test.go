@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // provider is a fake OpenID Connect provider with one user. It supports state, nonce and
@@ -96,7 +96,7 @@ func (p *provider) authorise(t *testing.T, b *browser) string {
 func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
 	w := newFixture(t)
 	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,"))
-	people, err := access.New(w.Engine, access.Config{})
+	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
 	p := newProvider(t)
 	p.hidden = true

@@ -12,8 +12,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -75,7 +75,7 @@ func expectPage(t testing.TB, a *httptest.ResponseRecorder, status int, texts ..
 
 func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	w := newFixture(t)
-	people, err := access.New(w.Engine, access.Config{})
+	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
 	var log bytes.Buffer
 	routes := map[string]int{}
@@ -159,7 +159,7 @@ func TestGuessingGets429(t *testing.T) {
 // The redirect after signing in never leaves this server.
 func TestNobodyIsSentElsewhere(t *testing.T) {
 	w := newFixture(t)
-	people, err := access.New(w.Engine, access.Config{})
+	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: people, Demo: true})
 	check(t, err)
@@ -197,7 +197,7 @@ func TestPlayingSomebodyNeedsADemonstration(t *testing.T) {
 	w := newFixture(t)
 	as := url.Values{"as": {"an"}, "district": {"xa-b"}}
 	expectPage(t, newBrowser(w, "http://localhost:8080").send(t, "/sign-in", as), 401)
-	people, err := access.New(w.Engine, access.Config{})
+	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: people, Demo: true, PublicURL: "https://motcua.example"})
 	check(t, err)

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -50,7 +50,7 @@ func (r *parser) readRemark(cells []string) {
 	if len(line) > 400 || !strings.ContainsAny(line, "0123456789") {
 		return
 	}
-	line = strings.ToLower(office.Clean(line))
+	line = strings.ToLower(officefile.Clean(line))
 	number := func(s string) int {
 		n, _ := strconv.Atoi(strings.NewReplacer(".", "", ",", "").Replace(s))
 		return n

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 )
 
@@ -77,7 +77,7 @@ func TestAHiddenSheetIsLeftOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.Sheets = append(b.Sheets, office.Sheet{Name: "Cũ", IsHidden: true, Rows: []office.Row{{Line: 1, Cells: []string{"A-261201-0001", "Đang xử lý", "03/12/2026"}}}})
+	b.Sheets = append(b.Sheets, officefile.Sheet{Name: "Cũ", IsHidden: true, Rows: []officefile.Row{{Line: 1, Cells: []string{"A-261201-0001", "Đang xử lý", "03/12/2026"}}}})
 	l, err := parse(b, nil)
 	if err != nil || l.Cases[0].Status != "Tạm dừng" || len(l.Warnings) != 1 || l.Warnings[0].Sheet != "Cũ" {
 		t.Errorf("%v %+v", err, l)

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
@@ -250,7 +250,7 @@ func readFile(name string, corrections Corrections) (*List, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, office.MaxFile+1))
+	b, err := io.ReadAll(io.LimitReader(f, officefile.MaxFile+1))
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -142,7 +142,7 @@ func cell(r []string, i int) string {
 	if i >= len(r) {
 		return ""
 	}
-	return office.Clean(r[i])
+	return officefile.Clean(r[i])
 }
 
 // raw returns the raw text of the row's cell with a meaning.
@@ -154,7 +154,7 @@ func (l *layout) raw(r []string, w Meaning) string {
 }
 
 // value returns the clean text of the row's cell with a meaning.
-func (l *layout) value(r []string, w Meaning) string { return office.Clean(l.raw(r, w)) }
+func (l *layout) value(r []string, w Meaning) string { return officefile.Clean(l.raw(r, w)) }
 
 // Corrections are the user's meanings for headings. They override the built-in table.
 type Corrections map[string]Meaning
@@ -166,7 +166,7 @@ const correctable = "code, due, unit, officer, status, received, filed, ended, p
 // syntax in both languages.
 func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
-	heading := office.Clean(correction[:i])
+	heading := officefile.Clean(correction[:i])
 	word := strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
 		//i18n:keep sample
@@ -209,7 +209,7 @@ func loadCorrections(dir string) (Corrections, error) {
 	if err != nil {
 		return nil, &FileError{File: name, Err: err}
 	}
-	for line := range strings.Lines(office.Decode(b)) {
+	for line := range strings.Lines(officefile.Decode(b)) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unique"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -80,13 +80,13 @@ type parser struct {
 
 // table is a sheet with a header. It goes on below a repeated header, and on a sheet that has no header.
 type table struct {
-	sheet  *office.Sheet
+	sheet  *officefile.Sheet
 	layout *layout
 }
 
 // parse finds the cases in a file. The error is a *NoListError, or a hint if the
 // codes are under another heading.
-func parse(b *office.Book, corrections Corrections) (*List, error) {
+func parse(b *officefile.Book, corrections Corrections) (*List, error) {
 	r := &parser{
 		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, rowsByUnit: map[string]int{}, epoch: b.Epoch,
 		texts: map[string]string{}, dates: map[string]externallist.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
@@ -119,7 +119,7 @@ func (l *List) addColumns(under *layout) {
 }
 
 // parseSheet reads a sheet. A hidden one is left out, with a warning if it has cases.
-func (r *parser) parseSheet(s *office.Sheet) {
+func (r *parser) parseSheet(s *officefile.Sheet) {
 	var above []string
 	for _, row := range s.Rows {
 		if !s.IsHidden {
@@ -132,7 +132,7 @@ func (r *parser) parseSheet(s *office.Sheet) {
 	}
 }
 
-func (r *parser) parseRow(sheet *office.Sheet, row office.Row, above []string) {
+func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []string) {
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
 		if codePattern.MatchString(code) {
@@ -174,7 +174,7 @@ func (r *parser) warn(sheet string, line int, msg i18n.Msg, args ...any) {
 
 // addCase adds the case in a row. Among rows with the same code, the last counts,
 // but a hidden row never replaces a visible one.
-func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
+func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Row) {
 	date := func(w Meaning) externallist.Moment {
 		m, ok := r.date(r.layout.raw(row.Cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
@@ -223,7 +223,7 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 func (r *parser) text(raw string) string {
 	s, ok := r.texts[raw]
 	if !ok {
-		s = unique.Make(office.Clean(raw)).Value()
+		s = unique.Make(officefile.Clean(raw)).Value()
 		r.texts[raw] = s
 	}
 	return s
@@ -232,7 +232,7 @@ func (r *parser) text(raw string) string {
 func (r *parser) date(raw string) (externallist.Moment, bool) {
 	m, ok := r.dates[raw]
 	if !ok {
-		if m, ok = parseMoment(office.Clean(raw), r.epoch); ok {
+		if m, ok = parseMoment(officefile.Clean(raw), r.epoch); ok {
 			r.dates[raw] = m
 		}
 	}
@@ -271,7 +271,7 @@ func (r *parser) placeOfRows() (place string) {
 
 // likelyHeadings returns the texts of the row that looks most like a header: the one
 // with the most short cells without digits.
-func likelyHeadings(b *office.Book) []string {
+func likelyHeadings(b *officefile.Book) []string {
 	var best []string
 	for _, s := range b.Sheets {
 		for _, row := range s.Rows[:min(len(s.Rows), 100)] {
@@ -290,7 +290,7 @@ func likelyHeadings(b *office.Book) []string {
 }
 
 // hasHeadings reports whether a file has a header row, ignoring corrections.
-func hasHeadings(b *office.Book) bool {
+func hasHeadings(b *officefile.Book) bool {
 	for _, s := range b.Sheets {
 		var above []string
 		for _, row := range s.Rows {

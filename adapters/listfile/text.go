@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -17,32 +17,32 @@ import (
 const maxLine = 1 << 20
 
 // readBook reads a file, detecting the format from its content, not its name.
-func readBook(b []byte) (*office.Book, error) {
+func readBook(b []byte) (*officefile.Book, error) {
 	switch {
-	case len(b) > office.MaxFile:
-		return nil, office.ErrLarge
+	case len(b) > officefile.MaxFile:
+		return nil, officefile.ErrLarge
 	case bytes.HasPrefix(b, []byte("PK")):
-		return office.ReadXLSX(b)
+		return officefile.ReadXLSX(b)
 	case bytes.HasPrefix(b, []byte("\xD0\xCF\x11\xE0")):
-		return office.ReadXLS(b)
+		return officefile.ReadXLS(b)
 	}
-	text := office.Decode(b)
+	text := officefile.Decode(b)
 	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
 	switch {
 	case strings.ContainsRune(start, 0):
 		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
-		return office.ReadXML(text)
+		return officefile.ReadXML(text)
 	case strings.HasPrefix(start, "<"):
-		return office.ReadHTML(text)
+		return officefile.ReadHTML(text)
 	}
 	return readCSV(text)
 }
 
 // readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
 // first of semicolon, comma, tab and bar that yields a header row.
-func readCSV(text string) (*office.Book, error) {
+func readCSV(text string) (*officefile.Book, error) {
 	separators := ";,\t|"
 	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
 		separators, text = first[4:5], rest
@@ -52,10 +52,10 @@ func readCSV(text string) (*office.Book, error) {
 	}
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
-			return nil, office.ErrLarge
+			return nil, officefile.ErrLarge
 		}
 	}
-	var best *office.Book
+	var best *officefile.Book
 	for _, separator := range separators {
 		b, truncated, err := splitCSV(text, separator)
 		if err != nil {
@@ -66,7 +66,7 @@ func readCSV(text string) (*office.Book, error) {
 		}
 		if hasHeadings(b) {
 			if truncated { // the missing cases would be reported as closed
-				return nil, office.ErrDamaged
+				return nil, officefile.ErrDamaged
 			}
 			return b, nil
 		}
@@ -75,8 +75,8 @@ func readCSV(text string) (*office.Book, error) {
 }
 
 // splitCSV also reports whether the text ends inside a row.
-func splitCSV(text string, separator rune) (out *office.Book, truncated bool, err error) {
-	out = &office.Book{}
+func splitCSV(text string, separator rune) (out *officefile.Book, truncated bool, err error) {
+	out = &officefile.Book{}
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma = separator
 	r.FieldsPerRecord = -1
@@ -89,7 +89,7 @@ func splitCSV(text string, separator rune) (out *office.Book, truncated bool, er
 			return out, truncated && !strings.HasSuffix(text, "\n"), nil
 		}
 		if err != nil {
-			return nil, false, office.ErrDamaged
+			return nil, false, officefile.ErrDamaged
 		}
 		truncated = len(cells) < width &&
 			(slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")

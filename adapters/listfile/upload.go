@@ -7,20 +7,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // MaxFile is the size of the largest file that is read, in bytes.
-const MaxFile = office.MaxFile
+const MaxFile = officefile.MaxFile
 
 // Add reads a file that was uploaded, and adds it to Lists or to Skipped. Its day is the date in its
 // name, or else in its title, or else today. A second download gets the name of the first, so that it
 // replaces it, also if both are uploaded together.
 func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
-	name = office.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
+	name = officefile.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	l, err := parseFile(content, corrections)
 	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok { // an upload has no flags
 		err = i18n.NewError("the codes are in column %q; give it the heading %q, and delete the column that has it", misplaced.found, misplaced.expected)

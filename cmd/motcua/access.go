@@ -7,13 +7,13 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // withAccess returns the RunE of a command that works on the access control of --db.
-func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Client, []string) error) cli.RunFunc {
+func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *signin.Client, []string) error) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
-		auth, err := access.New(s.engine, access.Config{})
+		auth, err := signin.New(s.engine, signin.Config{})
 		if err != nil {
 			return err
 		}

@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
@@ -170,7 +170,7 @@ func testExportRoundTrip(t *testing.T, db string) {
 
 // The extension file defines exactly the keys that an export uses, with their types.
 func testExportKeysAreDefined(t *testing.T, db string) {
-	b, err := os.ReadFile("../../adapters/eventlog/motcua.xesext")
+	b, err := os.ReadFile("../internal/eventlog/motcua.xesext")
 	must(t, err)
 	type part struct {
 		Keys []struct {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -41,7 +41,7 @@ Viet Nam the forms are always in Vietnamese.`),
 			if err != nil || out == "" {
 				return a.PrintResult(slip, err)
 			}
-			return cli.WriteFile(out, func(w io.Writer) error { return console.RenderSlip(w, &slip, server) })
+			return cli.WriteFile(out, func(w io.Writer) error { return webui.RenderSlip(w, &slip, server) })
 		}),
 	}
 	q.add(a, c)

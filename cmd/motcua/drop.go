@@ -16,8 +16,8 @@ import (
 	"github.com/inconshreveable/mousetrap"
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/listfile"
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
@@ -112,9 +112,9 @@ func (a *app) showInBrowser(names []string) error {
 	m, readErr := (&listReader{app: a}).readDailyReport(names, "")
 	switch file, isUnreadable := errors.AsType[*listfile.FileError](readErr); {
 	case readErr == nil:
-		err = console.RenderDailyReport(&page, m, a.Lang)
+		err = webui.RenderDailyReport(&page, m, a.Lang)
 	case isUnreadable:
-		err = console.RenderUnreadable(&page, console.UnreadableFile{File: file.File, Columns: file.Columns(), Reason: file.Reason()}, a.Lang)
+		err = webui.RenderUnreadable(&page, webui.UnreadableFile{File: file.File, Columns: file.Columns(), Reason: file.Reason()}, a.Lang)
 	default:
 		return readErr
 	}

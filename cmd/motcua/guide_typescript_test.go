@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/console/browsertest"
+	"github.com/motcua/motcua/adapters/webui/browsertest"
 )
 
 // namedFile matches a block of a guide whose first line is a comment with the name of its file.

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 func officerCmd(a *app) *cobra.Command {
@@ -27,7 +27,7 @@ days. Create a new link if the officer forgets the password or loses their phone
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server must be a URL like https://motcua.ward.example")
 			}

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/console/browsertest"
+	"github.com/motcua/motcua/adapters/webui/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/console/browsertest"
+	"github.com/motcua/motcua/adapters/webui/browsertest"
 )
 
 // wardSheet is the staff as a ward keeps it: with a title, headings, merged cells, an empty row and namesakes.

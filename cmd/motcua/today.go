@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -55,7 +55,7 @@ func (t *today) run(c *cobra.Command, names []string) error {
 	}
 	switch t.format {
 	case "html":
-		return console.RenderDailyReport(t.Out, m, t.Lang)
+		return webui.RenderDailyReport(t.Out, m, t.Lang)
 	case "message":
 		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(m), t.Lang))
 		return err

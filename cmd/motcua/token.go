@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -38,7 +38,7 @@ the service and the user. motcua trusts that header. A service with --acts-for h
 as a head, and act as both people in a move that needs two.`),
 		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
@@ -80,7 +80,7 @@ type serviceFlags struct {
 	procedures, tasks, actsFor []string
 }
 
-func (f *serviceFlags) issue(ctx context.Context, s *session, auth *access.Client, district string, life time.Duration) (doc view.Token, err error) {
+func (f *serviceFlags) issue(ctx context.Context, s *session, auth *signin.Client, district string, life time.Duration) (doc view.Token, err error) {
 	service := engine.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks}
 	grants := map[string]*bool{"applicants": &service.ForApplicants, "officers": &service.ForOfficers, "heads": &service.ForHeads}
 	for _, whom := range f.actsFor {
@@ -113,7 +113,7 @@ func tokenListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("List the tokens that are still valid"),
 		Args:  cobra.NoArgs,
-		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
+		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
@@ -129,7 +129,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Use:   "revoke ID",
 		Short: a.Say("Revoke a token at once on all servers"),
 		Args:  cobra.ExactArgs(1),
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *access.Client, ids []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *signin.Client, ids []string) error {
 			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
 				return err
 			}

@@ -12,12 +12,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -31,7 +32,7 @@ type act struct {
 	isCentral     bool // the caller is a central administrator
 	isForAll      bool // a central administrator has named no district
 	hasBothLevels bool // there are procedures of the province, and others
-	withdrawn     tenant.Withdrawals
+	withdrawn     districts.Withdrawals
 	now           time.Time
 	warnings      []string                    // of publishing Files
 	publish       func(context.Context) error // stores Files; nil if they are not to be published
@@ -44,14 +45,14 @@ func (x *act) isList() bool { return x.Decision != "" || len(x.Files) > 1 }
 
 // findSubjects records the plans whose date has come, and then makes a rollout of each procedure or of the calendar.
 func (x *act) findSubjects(ctx context.Context) (err error) {
-	if x.now, err = x.Registry.Now(ctx); err != nil {
+	if x.now, err = x.call.Districts.Now(ctx); err != nil {
 		return err
 	}
 	if !x.DryRun {
-		x.Registry.TryApplyPlans(ctx, x.now)
+		x.call.Districts.TryApplyPlans(ctx, x.now)
 	}
-	if x.withdrawn, err = x.Registry.Withdrawals(ctx); err != nil {
-		return tenant.Wrap(err)
+	if x.withdrawn, err = x.call.Districts.Withdrawals(ctx); err != nil {
+		return errmap.Wrap(err)
 	}
 	switch {
 	case x.Decision != "":
@@ -68,9 +69,9 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 
 // findDecision adds the versions that name the decision, and completes x.Decision to its whole text.
 func (x *act) findDecision(ctx context.Context) error {
-	published, err := x.Registry.Node.Machines.List(ctx)
+	published, err := x.call.Districts.Node.Machines.List(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	asked, found := i18n.Fold(x.Decision), map[string]string{} // the whole texts, by their folded form
 	for _, v := range published {
@@ -91,7 +92,7 @@ func (x *act) findDecision(ctx context.Context) error {
 	}
 	for _, v := range published {
 		if i18n.Fold(v.Decision) == i18n.Fold(x.Decision) {
-			p, err := x.Registry.Procedure(ctx, v.Name, v.Version)
+			p, err := x.call.Districts.Procedure(ctx, v.Name, v.Version)
 			if err != nil {
 				return err
 			}
@@ -110,9 +111,9 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	compiled, publish, err := x.Registry.Node.Machines.Prepare(ctx, x.Files, tenant.Beside(x.Files...), x.Config.Procedures, faults...)
+	compiled, publish, err := x.call.Districts.Node.Machines.Prepare(ctx, x.Files, districts.Beside(x.Files...), x.Config.Procedures, faults...)
 	if err != nil {
-		return tenant.WrapFileError(err)
+		return errmap.WrapFileError(err)
 	}
 	for _, p := range compiled {
 		if x.add(p); publishes {
@@ -138,9 +139,9 @@ func (x *act) add(p node.Published) {
 
 // check decides what will happen in each district, and finds the obstacles.
 func (x *act) check(ctx context.Context) error {
-	published, err := x.Registry.Node.Machines.List(ctx)
+	published, err := x.call.Districts.Node.Machines.List(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	x.hasBothLevels = slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return r.isOfProvince() != x.rollouts[0].isOfProvince() })
 	for _, r := range x.rollouts {
@@ -200,12 +201,12 @@ func (x *act) errNoTarget() error {
 func (x *act) refusal(ctx context.Context) error {
 	var reasons []i18n.Text
 	var hint i18n.Text
-	districts := map[i18n.Text][]i18n.Text{}
+	byReason := map[i18n.Text][]i18n.Text{}
 	for _, l := range x.concerned {
 		var own []i18n.Text
 		for _, t := range l.parts {
 			if t.status == view.RolloutRefused {
-				own = appendNew(own, tenant.ObstaclesText(t.obstacles, t.machine))
+				own = appendNew(own, districts.ObstaclesText(t.obstacles, t.machine))
 			}
 			for _, role := range t.obstacles.Unbound {
 				if x.publish != nil && !strings.Contains(role, "@") && !procedure.IsRank(role) {
@@ -217,9 +218,9 @@ func (x *act) refusal(ctx context.Context) error {
 			}
 		}
 		for _, why := range own {
-			label := (&match.Candidate{ID: l.district, Title: x.Registry.DistrictTitle(ctx, l.district)}).Label()
+			label := (&match.Candidate{ID: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district)}).Label()
 			reasons = appendNew(reasons, why)
-			districts[why] = append(districts[why], label)
+			byReason[why] = append(byReason[why], label)
 		}
 	}
 	if reasons == nil {
@@ -227,7 +228,7 @@ func (x *act) refusal(ctx context.Context) error {
 	}
 	lines := []i18n.Text{i18n.T("%v: nothing was recorded in any district, because some are not ready", x.subjectText())}
 	for _, why := range reasons {
-		lines = append(lines, i18n.T("  %v: %v", i18n.Join(districts[why], ", "), why))
+		lines = append(lines, i18n.T("  %v: %v", i18n.Join(byReason[why], ", "), why))
 	}
 	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n"), Hint: hint}
 }
@@ -266,7 +267,7 @@ func (x *act) write(ctx context.Context) error {
 			for _, l := range x.concerned {
 				l.err = err
 			}
-			return tenant.WrapFileError(err)
+			return errmap.WrapFileError(err)
 		}
 	}
 	if err := x.recordWithdrawals(ctx); err != nil {
@@ -277,7 +278,7 @@ func (x *act) write(ctx context.Context) error {
 		mu    sync.Mutex
 		done  int
 	)
-	if group.SetLimit(parallelDistricts); x.Registry.IsVirtual {
+	if group.SetLimit(parallelDistricts); x.call.Districts.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
 	for _, l := range x.concerned {
@@ -315,7 +316,7 @@ func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error
 	doc := view.Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []view.RolloutDistrict{}, Warnings: x.warnings}
 	switch first := x.rollouts[0]; {
 	case x.Calendar != nil:
-		doc.Calendar = tenant.CalendarEdition(x.Calendar.Data())
+		doc.Calendar = districts.CalendarEdition(x.Calendar.Data())
 		doc.Title = x.Calendar.Data().Title.In(x.Lang)
 	case !x.isList():
 		doc.Procedure = first.Procedure
@@ -348,7 +349,7 @@ var statusOrder = []view.RolloutStatus{
 }
 
 func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (view.RolloutDistrict, error) {
-	d := view.RolloutDistrict{District: l.district, Title: x.Registry.DistrictTitle(ctx, l.district).In(x.Lang)}
+	d := view.RolloutDistrict{District: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
 	adjusted, failure := x.WithoutHiddenMoves(ctx, l.adjusted)
 	for _, a := range adjusted {
 		d.MovedDues += len(a.Dues)
@@ -379,7 +380,7 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 			d.Warnings = appendNew(d.Warnings, warning.In(x.Lang))
 		}
 		if d.IsDuplicate = d.IsDuplicate || t.isDuplicate; succeeded && t.From != 0 && t.From != t.To {
-			open, err := x.Registry.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
+			open, err := x.call.Districts.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
 			d.OpenCases += open[t.From]
 			failure = errors.Join(failure, err)
 		}
@@ -415,15 +416,15 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	logs, err := x.Registry.Node.Logs(ctx)
+	logs, err := x.call.Districts.Node.Logs(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
-	outlines, err := x.Registry.Outlines(ctx, logs)
+	outlines, err := x.call.Districts.Outlines(ctx, logs)
 	if err != nil {
 		return err
 	}
-	if err := x.Registry.IndexWithdrawals(ctx, changes); err != nil {
+	if err := x.call.Districts.IndexWithdrawals(ctx, changes); err != nil {
 		return err
 	}
 	for _, o := range outlines {
@@ -434,7 +435,7 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := x.Registry.RecordWithdrawals(ctx, o.District, by, changes); err != nil {
+		if err := x.call.Districts.RecordWithdrawals(ctx, o.District, by, changes); err != nil {
 			return err
 		}
 	}

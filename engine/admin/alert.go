@@ -9,9 +9,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,14 +31,14 @@ const (
 // as a whole, it returns the alerts that need no store together with the error.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
 	host := feature.HostOf(e)
-	now, err := host.Registry.Now(ctx)
+	now, err := host.Districts.Now(ctx)
 	if err != nil {
-		return describeStalls(host.Registry.Node.Stalls()), err
+		return describeStalls(host.Districts.Node.Stalls()), err
 	}
 	all, err = storedAlerts(ctx, host, now)
-	lags, lagErr := host.Registry.Node.Lags(ctx)
-	for district, due := range host.Registry.Node.Status().Timers {
-		if o := host.Registry.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+	lags, lagErr := host.Districts.Node.Lags(ctx)
+	for district, due := range host.Districts.Node.Status().Timers {
+		if o := host.Districts.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
 			continue
 		}
 		all = append(all, view.Alert{
@@ -47,8 +47,8 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			Remedy: readTheLog,
 		})
 	}
-	all = append(all, describeStalls(append(host.Registry.Node.Stalls(), lags...))...)
-	return all, cmp.Or(err, tenant.Wrap(lagErr))
+	all = append(all, describeStalls(append(host.Districts.Node.Stalls(), lags...))...)
+	return all, cmp.Or(err, errmap.Wrap(lagErr))
 }
 
 // describeStalls returns an alert for each stall.
@@ -98,7 +98,7 @@ var stallAlerts = map[node.Work]view.Alert{
 
 // storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
 func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
-	hold, err := host.Registry.Hold(ctx)
+	hold, err := host.Districts.Hold(ctx)
 	if hold != nil {
 		all = append(all, view.Alert{
 			What: "clock", Left: view.AtOnce, Err: errors.New(hold.Doubt().EN),
@@ -109,11 +109,11 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 	if err != nil {
 		return all, err
 	}
-	logs, err := host.Registry.Node.Logs(ctx)
+	logs, err := host.Districts.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
-		return all, tenant.Wrap(err)
+		return all, errmap.Wrap(err)
 	}
-	outlines, outlineErr := host.Registry.Node.Outlines(ctx, logs)
+	outlines, outlineErr := host.Districts.Node.Outlines(ctx, logs)
 	for _, o := range outlines {
 		if !o.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{
@@ -144,5 +144,5 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, err := host.Hooks().Alerts(ctx, now)
 	_, err = node.Missing(err)
-	return slices.Concat(all, undelivered, ofPlugins), errors.Join(tenant.Wrap(outlineErr), deliveryErr, tenant.Wrap(err))
+	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(outlineErr), deliveryErr, errmap.Wrap(err))
 }

@@ -11,9 +11,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -56,13 +56,13 @@ const (
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
 func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
-	subs := host.Registry.Node.Subscriptions()
+	subs := host.Districts.Node.Subscriptions()
 	if len(subs) == 0 {
 		return nil, nil
 	}
 	index, named := map[[2]string]int{}, map[int][]string{}
 	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
-		lineage, _, _ := host.Registry.LineageOf(ctx, log)
+		lineage, _, _ := host.Districts.LineageOf(ctx, log)
 		a.District = cmp.Or(lineage, log)
 		a.Left -= now.Sub(since)
 		a.Err = fmt.Errorf("%s: %s", subscription, reason.Error)
@@ -77,7 +77,7 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 		}
 		return i
 	}
-	parked, parkedErr := host.Registry.Parked(ctx, "")
+	parked, parkedErr := host.Districts.Parked(ctx, "")
 	for _, p := range parked {
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
@@ -94,7 +94,7 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
 		}
 	}
-	letters, lettersErr := host.Registry.DeadLetters(ctx, "")
+	letters, lettersErr := host.Districts.DeadLetters(ctx, "")
 	for _, l := range letters {
 		if now.Sub(l.Since) >= node.DeadLetterAge {
 			continue
@@ -111,5 +111,5 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 		all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
 	}
 	_, err = node.Missing(cmp.Or(parkedErr, lettersErr))
-	return all, tenant.Wrap(err)
+	return all, errmap.Wrap(err)
 }

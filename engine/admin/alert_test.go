@@ -133,7 +133,7 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})
 		city.Load(Police)
 		city.Load(Ward)
-		feature.HostOf(city.Engine).Registry.Node.AddJob(node.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
+		feature.HostOf(city.Engine).Districts.Node.AddJob(node.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
 			<-gate
 			return false, nil
 		}})

@@ -11,11 +11,11 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -83,7 +83,7 @@ func (c *call) unlessOperatorMisses() error {
 	if !c.IsOperator || len(names) == 0 {
 		return nil
 	}
-	return tenant.MissingError(names)
+	return errmap.MissingError(names)
 }
 
 // approvalsAtOnce is how many registers are written at a time. On a server each write waits for the other nodes.
@@ -110,7 +110,7 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 		if o.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
 			continue
 		}
-		state, err := c.Registry.Register(ctx, o.District)
+		state, err := c.Districts.Register(ctx, o.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -120,7 +120,7 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 		}
 		waiting = append(waiting, state)
 		doc.Messages = doc.Messages + messages
-		doc.Epochs = append(doc.Epochs, slices.DeleteFunc(describe.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })...)
+		doc.Epochs = append(doc.Epochs, slices.DeleteFunc(presenter.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })...)
 		io.WriteString(base, state.LastSignOut().ID)
 	}
 	doc.Base = hex.EncodeToString(base.Sum(nil)[:16])
@@ -132,18 +132,18 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 	if len(districts) == 0 {
 		return nil, nil
 	}
-	logs, err := c.Registry.Node.Logs(ctx, districts...)
+	logs, err := c.Districts.Node.Logs(ctx, districts...)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
-	return c.Registry.Outlines(ctx, logs)
+	return c.Districts.Outlines(ctx, logs)
 }
 
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.
 func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks().Wake(seen.District)
-	return c.Registry.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
+	return c.Districts.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
 		switch {
 		case s.LastSignOut().ID != epoch:
 			return nil, errApprovalIsStale()

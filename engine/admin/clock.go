@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,7 +26,7 @@ import (
 // The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
 // clock if Config.Skew is negative. Hold returns an error only if the store fails.
 func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
-	return feature.HostOf(e).Registry.Hold(ctx)
+	return feature.HostOf(e).Districts.Hold(ctx)
 }
 
 // ConfirmClock ends a [Hold] that real downtime has caused. stated is the date and time that a person has read from
@@ -46,7 +46,7 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 	if err := call.Check(ctx, engine.OpClockConfirm, "", ""); err != nil {
 		return view.ClockConfirmed{}, err
 	}
-	hold, err := call.Registry.Hold(ctx)
+	hold, err := call.Districts.Hold(ctx)
 	if err != nil {
 		return view.ClockConfirmed{}, err
 	}
@@ -71,36 +71,36 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
 		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(hold.Seen), format(stated))
 	}
-	districts, err := c.Registry.Store.Districts(ctx)
+	districts, err := c.Districts.Store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(hold.Seen) {
 			return errs.New(errs.ErrInvalid, "the journal has an entry of %s, which is later; if a wrong clock made it, restore an earlier backup", format(d.Last))
 		}
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // recordConfirmation writes the gap of a hold into every register, and then ends the hold.
 func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) error {
-	districts, err := c.Registry.Store.Districts(ctx)
+	districts, err := c.Districts.Store.Districts(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for _, d := range districts {
 		by, err := c.AuthorIn(ctx, d.Name)
 		if err != nil {
 			return err
 		}
-		_, err = c.Registry.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
+		_, err = c.Districts.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
 			return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	now, err := c.Registry.Hold(ctx) // a backup may have taken minutes
+	now, err := c.Districts.Hold(ctx) // a backup may have taken minutes
 	if now == nil {
 		return err
 	}
-	return tenant.Wrap(c.Registry.Node.Trust(ctx, now.Seen))
+	return errmap.Wrap(c.Districts.Node.Trust(ctx, now.Seen))
 }

@@ -8,11 +8,12 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -33,42 +34,42 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if err := call.Check(ctx, engine.OpProcedureShow, "", ""); err != nil {
 		return view.Coverage{}, err
 	}
-	published, err := call.Registry.Node.Machines.List(ctx)
+	published, err := call.Districts.Node.Machines.List(ctx)
 	if err != nil {
-		return view.Coverage{}, tenant.Wrap(err)
+		return view.Coverage{}, errmap.Wrap(err)
 	}
-	districts, err := call.coveredDistricts(ctx)
+	covered, err := call.coveredDistricts(ctx)
 	if err != nil {
 		return view.Coverage{}, err
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
-	for _, d := range districts {
+	for _, d := range covered {
 		doc.Districts = append(doc.Districts, d.District)
 		doc.Titles[d.District] = d.Title
 	}
-	if doc.Scheduled, err = call.scheduledAdoptions(ctx, districts, published); err != nil {
+	if doc.Scheduled, err = call.scheduledAdoptions(ctx, covered, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := call.Today.Registry.Withdrawals(ctx)
+	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
 	if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
-		return view.Coverage{}, tenant.Wrap(err)
+		return view.Coverage{}, errmap.Wrap(err)
 	}
 	for len(published) > 0 {
 		n := 1
 		for n < len(published) && published[n].Name == published[0].Name {
 			n++
 		}
-		p, err := call.coverageOf(ctx, published[:n], districts, withdrawals)
+		p, err := call.coverageOf(ctx, published[:n], covered, withdrawals)
 		if err != nil {
 			return view.Coverage{}, err
 		}
-		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(districts) > 0 && v.Districts == len(districts) }) {
+		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
 		doc.Procedures = append(doc.Procedures, p)
 		published = published[n:]
 	}
-	doc.Calendars = call.calendarsOf(districts)
+	doc.Calendars = call.calendarsOf(covered)
 	doc.Missing = call.MissingDistricts()
 	return doc, nil
 }
@@ -78,14 +79,14 @@ const minSettled = 20
 
 // coveredDistrict is a district with the counts of its cases, by procedure.
 type coveredDistrict struct {
-	tenant.TitledDistrict
+	districts.TitledDistrict
 	counts      map[string]view.CaseCounts
 	open        map[string]int // empty if the caller may not see them
 	showFigures bool
 }
 
 // coveredDistricts returns the districts of [Client.Coverage], sorted by id.
-func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistrict, err error) {
+func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict, err error) {
 	scope, err := c.Scope(ctx) // must come first: it forgets missing districts in which the caller has no post
 	if err != nil {
 		return nil, err
@@ -98,16 +99,16 @@ func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistric
 	for _, d := range all {
 		if !d.OnlyOversees {
 			logs = append(logs, append([]string{d.District}, d.Continues...))
-			districts = append(districts, coveredDistrict{TitledDistrict: d, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+			covered = append(covered, coveredDistrict{TitledDistrict: d, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
 	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
-	withPost := tenant.NamesOf(scope)
-	for i := range districts {
-		d := &districts[i]
+	withPost := districts.NamesOf(scope)
+	for i := range covered {
+		d := &covered[i]
 		var report, adopt engine.Reach
 		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
 			var reportErr error
@@ -124,21 +125,21 @@ func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistric
 			}
 		}
 	}
-	return districts, nil
+	return covered, nil
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts []coveredDistrict, withdrawals tenant.Withdrawals) (view.ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (view.ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
-	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
+	untightened := presenter.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
 	uses := map[int]int{}
 	open := map[int]int{}
 	withdrawn := map[int]bool{}
 	bestShare := -1.0
-	for i := range districts {
-		d := &districts[i]
+	for i := range covered {
+		d := &covered[i]
 		run := d.Run(name)
 		running := run.Version
 		if err := c.addOpenCases(ctx, open, d, versions); err != nil {
@@ -154,11 +155,11 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		}
 		x := d.coverage(run, &versions[at])
 		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
-			m, err := c.Registry.Node.Machines.Get(ctx, x.Identity)
+			m, err := c.Districts.Node.Machines.Get(ctx, x.Identity)
 			if err != nil {
-				return doc, tenant.Wrap(err)
+				return doc, errmap.Wrap(err)
 			}
-			x.Allowances = describe.Allowances(m, run.Tightened, c.Lang)
+			x.Allowances = presenter.Allowances(m, run.Tightened, c.Lang)
 		}
 		if x.Settled >= minSettled && *x.OnTime > bestShare {
 			doc.Best, bestShare = new(d.District), *x.OnTime
@@ -166,7 +167,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		if !d.showFigures {
 			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
 		}
-		doc.Districts = append(slices.Grow(doc.Districts, len(districts)-i), x)
+		doc.Districts = append(slices.Grow(doc.Districts, len(covered)-i), x)
 		uses[running]++
 	}
 	for _, v := range versions {
@@ -206,7 +207,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 	if run.Version != 0 && len(d.Continues) == 0 {
 		openedBefore = d.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.Today.Registry.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
+	found, err := c.Today.Districts.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -215,14 +216,14 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 }
 
 // scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
-func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
+func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
 	list := []view.ScheduledAdoption{}
-	if c.Registry.Present != nil { // plans leave no history
+	if c.Districts.Present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.Today.Registry.UncheckedPlans(ctx, "")
+	plans, err := c.Today.Districts.UncheckedPlans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	type key struct {
 		on                  calendar.Date
@@ -230,8 +231,8 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		to, withdraws       int
 	}
 	places := map[key]int{}      // indexes into list
-	covering := map[string]int{} // indexes into districts, by log
-	for i, d := range districts {
+	covering := map[string]int{} // indexes into covered, by log
+	for i, d := range covered {
 		covering[d.District] = i
 		for _, log := range d.Continues {
 			covering[log] = i
@@ -243,8 +244,8 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		if a == nil || !isCovered {
 			continue
 		}
-		district := districts[at].District
-		if isOvertaken, err := c.isOvertaken(ctx, a, districts[at].Outline); err != nil {
+		district := covered[at].District
+		if isOvertaken, err := c.isOvertaken(ctx, a, covered[at].Outline); err != nil {
 			return nil, err
 		} else if isOvertaken {
 			continue
@@ -262,39 +263,39 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		if listed.Districts = append(listed.Districts, district); !s.IsOverdue {
 			continue
 		}
-		state, err := c.Registry.Register(ctx, district)
+		state, err := c.Districts.Register(ctx, district)
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.Today.Registry.AdoptionObstacle(ctx, state, a)
+		why, err := c.Today.Districts.AdoptionObstacle(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}
 		if !why.IsZero() {
-			listed.Problems = append(listed.Problems, districts[at].Title+": "+why.In(c.Lang))
+			listed.Problems = append(listed.Problems, covered[at].Title+": "+why.In(c.Lang))
 		}
 	}
 	return list, nil
 }
 
-// isOvertaken is [tenant.Adoption.IsOvertaken], but needs no register for the adoption of a central administrator.
-func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *register.Outline) (bool, error) {
+// isOvertaken is [districts.Adoption.IsOvertaken], but needs no register for the adoption of a central administrator.
+func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district *register.Outline) (bool, error) {
 	if a.IsCommon {
 		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
 	}
-	state, err := c.Registry.Register(ctx, district.District)
+	state, err := c.Districts.Register(ctx, district.District)
 	return err == nil && a.IsOvertaken(state), err
 }
 
 // describeScheduled describes a planned adoption. published must be sorted by name and version.
-func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
+func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
 	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
-		s.Calendar = tenant.CalendarEdition(*a.Calendar)
+		s.Calendar = districts.CalendarEdition(*a.Calendar)
 		s.Title = a.Calendar.Title.In(c.Lang)
 		return s
 	}
-	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *tenant.Adoption) int {
+	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *districts.Adoption) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
 	})
 	if s.Title = a.Procedure; isPublished {
@@ -304,11 +305,11 @@ func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published
 }
 
 // calendarsOf groups districts by their base calendar, the most used first.
-func (c *call) calendarsOf(districts []coveredDistrict) []view.CalendarCoverage {
+func (c *call) calendarsOf(covered []coveredDistrict) []view.CalendarCoverage {
 	list := []view.CalendarCoverage{}
-	for _, d := range districts {
+	for _, d := range covered {
 		data := calendar.Data{Name: d.Calendar, Edition: d.Edition, Title: d.CalendarTitle}
-		edition := tenant.CalendarEdition(data)
+		edition := districts.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
 			at = len(list)

@@ -8,12 +8,13 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -70,7 +71,7 @@ type LoadOptions struct {
 //   - [engine.ErrConflict] if the file's revision is lower than one that the district has had, if it conflicts with a
 //     change that was made after its base, or if its base is from another database or was lost by a restore.
 func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) (view.LoadResult, error) {
-	return c.loadDistrict(ctx, f, tenant.LoadOptions{On: o.On, DryRun: o.DryRun, By: o.By, Alongside: o.Alongside})
+	return c.loadDistrict(ctx, f, districts.LoadOptions{On: o.On, DryRun: o.DryRun, By: o.By, Alongside: o.Alongside})
 }
 
 // DistrictFile returns the client's district as a file. Loading that file unchanged records nothing. To change a
@@ -86,7 +87,7 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	f, _, err := call.Registry.CurrentFile(ctx, district)
+	f, _, err := call.Districts.CurrentFile(ctx, district)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
@@ -94,7 +95,7 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
 	doc := view.DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
-	for key := range call.Registry.Node.Districts.Cached(district).Timeline.Adoptions() {
+	for key := range call.Districts.Node.Districts.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
 		}
@@ -119,11 +120,11 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 	if err != nil {
 		return doc, err
 	}
-	runs, err := call.Registry.Procedures(ctx, d.Organisation())
+	runs, err := call.Districts.Procedures(ctx, d.Organisation())
 	if err != nil {
 		return doc, err
 	}
-	changes, err := call.Registry.RegisterChanges(ctx, name)
+	changes, err := call.Districts.RegisterChanges(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -136,7 +137,7 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 }
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
-func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOptions) (view.LoadResult, error) {
+func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.LoadOptions) (view.LoadResult, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
 		return view.LoadResult{}, err
@@ -149,7 +150,7 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOp
 	if o.IsAlone = !call.isCentral(checkCtx); f.Beside != nil && o.IsAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
-	l, err := call.Registry.Load(ctx, f, o)
+	l, err := call.Districts.Load(ctx, f, o)
 	if err != nil {
 		return view.LoadResult{}, err
 	}
@@ -203,7 +204,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 	case c.IsOperator:
 		return cmp.Or(by, register.CommandLine), nil
 	case by != "" && by != c.Who.Officer:
-		return "", tenant.ImpersonationError()
+		return "", errmap.ImpersonationError()
 	}
 	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
 		if err := c.Check(ctx, engine.OpDistrictLoad, d, ""); err != nil {
@@ -214,16 +215,16 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 }
 
 // describeLoad describes the result of loading a file that takes effect on the given date, or now for 0.
-func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
+func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
 	lang := c.Lang
 	doc = view.LoadedDistrict{
-		District: l.District, Title: c.Registry.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
+		District: l.District, Title: c.Districts.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
 		Reorganised: []view.ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
 		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Registry.Node.Zone(ctx, l.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Districts.Node.Zone(ctx, l.District) // a district that does not exist yet has none
 	}
 	for _, change := range l.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))
@@ -237,7 +238,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
-			District: r.District, Title: c.Registry.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
+			District: r.District, Title: c.Districts.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
 		})
 	}
 	for _, r := range l.Adjusted {
@@ -261,7 +262,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 			doc.NoLongerLate = append(doc.NoLongerLate, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
 		}
 	}
-	doc.Planned, err = c.Registry.PlannedDates(ctx, l.District)
+	doc.Planned, err = c.Districts.PlannedDates(ctx, l.District)
 	return doc, err
 }
 

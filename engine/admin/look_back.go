@@ -6,10 +6,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,29 +40,29 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	districts, err := call.DistrictsToReport(ctx)
+	ids, err := call.DistrictsToReport(ctx)
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := call.Registry.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: call.Config.Procedures}))
+	p, err := call.Districts.Node.Machines.Check(ctx, draft, districts.Beside(draft, engine.File{Beside: call.Config.Procedures}))
 	if err != nil {
-		return view.LookBack{}, tenant.Wrap(err)
+		return view.LookBack{}, errmap.Wrap(err)
 	}
 	if p.Machine == nil {
 		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
 	}
 	if o.To == 0 {
-		if o.To, err = call.latestDate(ctx, districts); err != nil {
+		if o.To, err = call.latestDate(ctx, ids); err != nil {
 			return view.LookBack{}, err
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
 		return view.LookBack{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	}
-	sum := describe.NewLookBack(p.Machine, p.Definition, call.Lang)
+	sum := presenter.NewLookBack(p.Machine, p.Definition, call.Lang)
 	n := 0
-	for _, district := range districts {
-		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *describe.Case) error {
+	for _, district := range ids {
+		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *presenter.Case) error {
 			if n++; o.Progress != nil {
 				o.Progress(n)
 			}
@@ -73,15 +74,15 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	}
 	doc := sum.Document()
 	doc.From, doc.To = o.From, o.To
-	doc.Districts = len(districts)
+	doc.Districts = len(ids)
 	doc.Missing = call.MissingDistricts()
 	return doc, nil
 }
 
 // latestDate returns the latest date of the call's time in the zones of the districts, or in UTC if there are none.
-func (c *call) latestDate(ctx context.Context, districts []string) (today calendar.Date, err error) {
-	for _, district := range districts {
-		state, err := c.Registry.Register(ctx, district)
+func (c *call) latestDate(ctx context.Context, ids []string) (today calendar.Date, err error) {
+	for _, district := range ids {
+		state, err := c.Districts.Register(ctx, district)
 		if err != nil {
 			return 0, err
 		}
@@ -92,14 +93,14 @@ func (c *call) latestDate(ctx context.Context, districts []string) (today calend
 
 // eachOpened visits the cases of a procedure that a district opened in a period and did not void, with their entries
 // and labels.
-func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
-	state, err := c.Registry.Register(ctx, district)
+func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*presenter.Case) error) error {
+	state, err := c.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	cal := state.LatestCalendar()
 	query := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
-	listErr := c.Each(ctx, district, query, func(d *describe.Case, _ *describe.ExternalCase) bool {
+	listErr := c.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
 		if d.File.Voided {
 			return true
 		}
@@ -109,5 +110,5 @@ func (c *call) eachOpened(ctx context.Context, district, procedure string, from,
 		err = visit(d)
 		return err == nil
 	})
-	return cmp.Or(listErr, tenant.Wrap(err))
+	return cmp.Or(listErr, errmap.Wrap(err))
 }

@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,11 +27,11 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	plans, err := call.Registry.Plans(ctx, district)
+	plans, err := call.Districts.Plans(ctx, district)
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(plans, func(p tenant.Plan) bool { return p.ID == id && p.File != nil })
+	i := slices.IndexFunc(plans, func(p districts.Plan) bool { return p.ID == id && p.File != nil })
 	if i < 0 {
 		return errs.New(errs.ErrNotFound, "no such change is scheduled")
 	}
@@ -43,22 +44,22 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	return call.Registry.DropPlan(ctx, &plans[i], by)
+	return call.Districts.DropPlan(ctx, &plans[i], by)
 }
 
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
 // it.
-func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
-	plans, err := c.Registry.Plans(ctx, d.Register.District)
+func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs []view.Plan, err error) {
+	plans, err := c.Districts.Plans(ctx, d.Register.District)
 	for _, p := range plans {
 		doc := view.Plan{ID: p.ID, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
 		for _, change := range p.Changes {
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
 		if p.Adoption != nil {
-			published, err := c.Registry.Node.Machines.List(ctx)
+			published, err := c.Districts.Node.Machines.List(ctx)
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			s := c.describeScheduled(p.Adoption, doc.On, published)
 			doc.ID = ""

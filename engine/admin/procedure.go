@@ -7,9 +7,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -33,7 +33,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	published, err := call.Registry.Publish(ctx, files, faults...)
+	published, err := call.Districts.Publish(ctx, files, faults...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -67,9 +67,9 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err err
 	if err := call.Check(ctx, engine.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
-	found, err := call.Registry.Node.Machines.Check(ctx, f, call.Config.Procedures)
+	found, err := call.Districts.Node.Machines.Check(ctx, f, call.Config.Procedures)
 	if err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
 	doc.Add(f.Name, found.Machine, found.Definition, found.Warnings)
 	return doc, nil

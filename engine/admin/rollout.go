@@ -9,11 +9,12 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -41,17 +42,17 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
-		versions, err := r.Registry.Node.Machines.Versions(ctx, r.Procedure)
+		versions, err := r.call.Districts.Node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		if r.Version = slices.Max(append(r.withdrawn.Without(r.Procedure, versions), 0)); !r.isCentral {
-			if r.Version, err = r.Registry.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
+			if r.Version, err = r.call.Districts.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
 				return err
 			}
 		}
 	}
-	r.subject, err = r.Registry.Procedure(ctx, r.Procedure, r.Version)
+	r.subject, err = r.call.Districts.Procedure(ctx, r.Procedure, r.Version)
 	if errors.Is(err, errs.ErrNotFound) && !r.Cancel && !r.Withdraw {
 		err = r.publishShipped(ctx, err)
 	}
@@ -68,12 +69,12 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 // any district is checked, because a district can bind only the roles of published procedures. It returns the error
 // missing if the version is not there either.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
-	version := cmp.Or(r.Version, tenant.DeclaredVersion(r.Procedure, r.Config.Procedures))
-	file, err := r.Registry.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	version := cmp.Or(r.Version, districts.DeclaredVersion(r.Procedure, r.Config.Procedures))
+	file, err := r.call.Districts.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.Registry.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
+	compiled, publish, err := r.call.Districts.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
 	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
 		return &errs.Error{
 			Kind: errs.ErrInvalid, Err: err, Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
@@ -81,11 +82,11 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 		}
 	}
 	if err != nil {
-		return tenant.WrapFileError(err)
+		return errmap.WrapFileError(err)
 	}
 	if !r.DryRun {
 		if err := publish(ctx); err != nil {
-			return tenant.WrapFileError(err)
+			return errmap.WrapFileError(err)
 		}
 	}
 	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
@@ -161,24 +162,24 @@ func (r *rollout) isOfProvince() bool {
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
 // represents all others that run and have scheduled the same.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.Registry.AllOutlines(ctx)
+	all, err := r.call.Districts.AllOutlines(ctx)
 	if err != nil || r.isCentral {
-		return tenant.DistrictsOf(all), err
+		return districts.DistrictsOf(all), err
 	}
 	scope, err := r.Scope(ctx)
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.Registry.UncheckedPlans(ctx, "")
+	plans, err := r.call.Districts.UncheckedPlans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
 			awaits[p.District] += fmt.Sprintln(a.To, r.replaces(a))
 		}
 	}
-	withPost, seen := tenant.NamesOf(scope), map[string]bool{}
+	withPost, seen := districts.NamesOf(scope), map[string]bool{}
 	for _, lineage := range all {
-		kind := fmt.Sprintln(lineage.Run(r.Procedure).Version, tenant.BaseCalendarName(calendar.Data{Name: lineage.Calendar}), lineage.OnlyOversees, awaits[lineage.District])
+		kind := fmt.Sprintln(lineage.Run(r.Procedure).Version, districts.BaseCalendarName(calendar.Data{Name: lineage.Calendar}), lineage.OnlyOversees, awaits[lineage.District])
 		for _, log := range lineage.Continues {
 			kind += awaits[log]
 		}
@@ -188,7 +189,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 		}
 		seen[kind] = seen[kind] || !hasPost
 	}
-	return names, tenant.Wrap(err)
+	return names, errmap.Wrap(err)
 }
 
 // checkRights returns ErrDenied unless the caller may adopt in every target.
@@ -201,7 +202,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		t.isAllowed = err == nil
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
-				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.Registry.DistrictTitle(ctx, t.district)),
+				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.call.Districts.DistrictTitle(ctx, t.district)),
 				Hint: i18n.T("name only districts that you administer"),
 			}
 		}
@@ -222,7 +223,7 @@ func (r *rollout) keepConcerned() {
 	wasBrought := func(t *target) bool { return t.From == r.Version && t.last.IsEverywhere }
 	if r.Calendar != nil {
 		isConcerned = func(t *target) bool {
-			return tenant.BaseCalendarName(t.state.LatestCalendar().Data()) == r.Calendar.Name()
+			return districts.BaseCalendarName(t.state.LatestCalendar().Data()) == r.Calendar.Name()
 		}
 	} else if !r.isOfProvince() && (!slices.ContainsFunc(r.targets, isConcerned) || slices.ContainsFunc(r.targets, wasBrought)) {
 		r.isEverywhere = true
@@ -282,7 +283,7 @@ func (r *rollout) takesBack(t *target) bool {
 }
 
 // bringsBack reports whether a plan withdraws a higher version, and returns to one that the call names.
-func (r *rollout) bringsBack(p tenant.Plan) bool {
+func (r *rollout) bringsBack(p districts.Plan) bool {
 	return !r.replaces(p.Adoption) && r.covers(p.Adoption.To)
 }
 
@@ -318,9 +319,9 @@ func (r *rollout) isBarredAnywhere(version int) bool {
 
 // version returns a published version of the procedure. The subject counts as published.
 func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
-	p, err := r.Registry.Node.Machines.Find(ctx, r.Procedure, number)
+	p, err := r.call.Districts.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {
 		return r.subject, nil
 	}
-	return p, tenant.Wrap(err)
+	return p, errmap.Wrap(err)
 }

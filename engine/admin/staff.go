@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -64,13 +64,13 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
-		doc, err = c.loadDistrict(ctx, engine.File{Name: source.Generated, Text: source.FormatDistrict(f)}, tenant.LoadOptions{
+		doc, err = c.loadDistrict(ctx, engine.File{Name: source.Generated, Text: source.FormatDistrict(f)}, districts.LoadOptions{
 			KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
 	}
 	if s.Base == "" {
-		err = tenant.RetryConflicts(set)
+		err = districts.RetryConflicts(set)
 	} else { // the conflict is for the caller to resolve
 		err = set()
 	}
@@ -104,7 +104,7 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
-	return call.Registry.ForgetOfficer(ctx, district, officer, by)
+	return call.Districts.ForgetOfficer(ctx, district, officer, by)
 }
 
 // withOthers returns units, and those of the current file that they neither replace nor succeed. Those lose their

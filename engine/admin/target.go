@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -22,8 +23,8 @@ type lineage struct {
 	district, by string
 	isAllowed    bool // the caller's right has been checked
 	state        *register.State
-	adoptions    []tenant.Plan     // its planned adoptions
-	files        []tenant.Plan     // its scheduled district files, the earliest first
+	adoptions    []districts.Plan  // its planned adoptions
+	files        []districts.Plan  // its scheduled district files, the earliest first
 	parts        []*target         // what the act does here
 	adjusted     []node.Adjustment // the open cases whose due dates a calendar moved
 	err          error             // why it was not written
@@ -32,12 +33,12 @@ type lineage struct {
 // target is the part of a rollout that concerns one district.
 type target struct {
 	*lineage
-	tenant.Adoption
+	districts.Adoption
 	last      organisation.Adoption // its latest recorded adoption, or zero
-	scheduled []tenant.Plan         // its planned adoptions of the procedure, the earliest first
+	scheduled []districts.Plan      // its planned adoptions of the procedure, the earliest first
 	notBefore calendar.Date         // when it was scheduled to start the procedure, or 0
-	replaced  []tenant.Plan         // the plans that the call cancels or replaces
-	rewritten []tenant.Plan         // the plans that a withdrawal changes
+	replaced  []districts.Plan      // the plans that the call cancels or replaces
+	rewritten []districts.Plan      // the plans that a withdrawal changes
 	on        calendar.Date         // 0 for now
 	status    view.RolloutStatus
 	machine   node.Published // the version To
@@ -52,9 +53,9 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	if l := x.lineages[district]; l != nil {
 		return l, nil
 	}
-	state, err := x.Registry.Node.Districts.Refresh(ctx, district)
+	state, err := x.call.Districts.Node.Districts.Refresh(ctx, district)
 	if err != nil {
-		return nil, tenant.NotFound(err, errs.NoDistrict(district))
+		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 	org := state.Timeline.Latest()
 	if by := org.ContinuedBy(); by != "" {
@@ -65,9 +66,9 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	}
 	l := &lineage{district: district, state: state}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := x.Registry.Plans(ctx, log)
+		plans, err := x.call.Districts.Plans(ctx, log)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		for _, p := range plans {
 			if p.Adoption != nil {
@@ -87,7 +88,7 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 	if err != nil {
 		return nil, err
 	}
-	t := &target{lineage: l, Adoption: tenant.Adoption{Procedure: r.Procedure, From: l.state.Timeline.Latest().Version(r.Procedure), To: r.Version}}
+	t := &target{lineage: l, Adoption: districts.Adoption{Procedure: r.Procedure, From: l.state.Timeline.Latest().Version(r.Procedure), To: r.Version}}
 	if last := l.state.Timeline.Adoption(r.Procedure); last != nil {
 		t.last = *last
 	}
@@ -96,14 +97,14 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 			t.scheduled = append(t.scheduled, p)
 		}
 	}
-	t.replaced = slices.DeleteFunc(slices.Clone(t.scheduled), func(p tenant.Plan) bool { return !r.replaces(p.Adoption) })
+	t.replaced = slices.DeleteFunc(slices.Clone(t.scheduled), func(p districts.Plan) bool { return !r.replaces(p.Adoption) })
 	return t, nil
 }
 
 // replaces reports whether the call replaces a scheduled adoption.
-func (r *rollout) replaces(a *tenant.Adoption) bool {
+func (r *rollout) replaces(a *districts.Adoption) bool {
 	if r.Calendar != nil {
-		return tenant.CalendarEdition(*a.Calendar) == tenant.CalendarEdition(r.Calendar.Data())
+		return districts.CalendarEdition(*a.Calendar) == districts.CalendarEdition(r.Calendar.Data())
 	}
 	return r.covers(cmp.Or(a.Withdraws, a.To))
 }
@@ -165,7 +166,7 @@ func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
 		}
 		isSkipped := wasSkipped
 		if p.Date() >= t.on {
-			isSkipped = a.IsBehind("", t.To) || slices.ContainsFunc(t.replaced, func(o tenant.Plan) bool { return o.ID == p.ID })
+			isSkipped = a.IsBehind("", t.To) || slices.ContainsFunc(t.replaced, func(o districts.Plan) bool { return o.ID == p.ID })
 		}
 		switch date := t.state.Zone().FormatDate(p.Date()); {
 		case isSkipped && !wasSkipped:
@@ -202,15 +203,15 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 		return nil
 	}
 	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("ask them to change it")}
-	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
+	isCommon := func(p districts.Plan) bool { return p.Adoption.IsCommon }
 	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
-		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.Registry.DistrictTitle(ctx, t.district))
+		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.call.Districts.DistrictTitle(ctx, t.district))
 		return denied
 	}
 	if t.To == 0 {
 		return nil
 	}
-	if may, err := r.Registry.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
+	if may, err := r.call.Districts.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
 		return err
 	}
 	denied.Message = i18n.T("a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
@@ -272,7 +273,9 @@ func (r *rollout) checkCode(t *target) {
 		return
 	}
 	for _, other := range r.sameCode {
-		isPlanned := slices.ContainsFunc(t.adoptions, func(p tenant.Plan) bool { return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version })
+		isPlanned := slices.ContainsFunc(t.adoptions, func(p districts.Plan) bool {
+			return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version
+		})
 		isInCall := slices.ContainsFunc(t.parts, func(o *target) bool { return o.Procedure == other.Name && o.To == other.Version })
 		if isPlanned || isInCall || t.state.Timeline.Latest().Version(other.Name) == other.Version {
 			t.isDuplicate = true
@@ -326,17 +329,17 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
-	published, err := r.Registry.Node.Machines.Versions(ctx, r.Procedure)
+	published, err := r.call.Districts.Node.Machines.Versions(ctx, r.Procedure)
 	published = slices.DeleteFunc(published, func(v int) bool {
-		return slices.ContainsFunc(t.scheduled, func(p tenant.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
+		return slices.ContainsFunc(t.scheduled, func(p districts.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
 	})
 	withdrawn := t.state.Timeline.Withdrawn(r.Procedure)
 	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, t.state.Timeline.Versions(r.Procedure)...))) {
 		if v != 0 && v < cmp.Or(r.lowest, r.Version) && !slices.Contains(withdrawn, v) {
-			return v, tenant.Wrap(err)
+			return v, errmap.Wrap(err)
 		}
 	}
-	return 0, tenant.Wrap(err)
+	return 0, errmap.Wrap(err)
 }
 
 // dateIn returns the date on which the adoption takes effect in a district, or 0 for now.
@@ -376,7 +379,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
-	cal, _, err := r.Registry.RebasedCalendar(ctx, t.state, t.Calendar)
+	cal, _, err := r.call.Districts.RebasedCalendar(ctx, t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
@@ -385,7 +388,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 		return err == nil, err
 	}
 	was, is := old.Data(), r.Calendar.Data()
-	if tenant.CalendarEdition(was) == tenant.CalendarEdition(is) {
+	if districts.CalendarEdition(was) == districts.CalendarEdition(is) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
 	}
 	if is.From > was.From || is.To < was.To {
@@ -397,14 +400,14 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 // writeLineage records in one transaction what a district gets now, and then changes its plans in another. Plans that
 // a withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
 func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
-	var now []*tenant.Adoption
-	var planned, replaced, rewritten []tenant.Plan
+	var now []*districts.Adoption
+	var planned, replaced, rewritten []districts.Plan
 	for _, t := range l.parts {
 		replaced = append(replaced, t.replaced...)
 		rewritten = append(rewritten, t.rewritten...)
 		switch t.status {
 		case view.RolloutScheduled:
-			planned = append(planned, tenant.Plan{
+			planned = append(planned, districts.Plan{
 				District: l.district, ID: t.PlanID(t.on), At: l.state.LatestCalendar().Midnight(t.on), By: l.by, Adoption: &t.Adoption,
 			})
 		case view.RolloutAdopted, view.RolloutUnchanged:
@@ -412,14 +415,14 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 		}
 	}
 	if len(rewritten) > 0 {
-		if err := x.Registry.ReplacePlans(ctx, nil, rewritten, l.by); err != nil {
+		if err := x.call.Districts.ReplacePlans(ctx, nil, rewritten, l.by); err != nil {
 			return err
 		}
 	}
 	if len(now) > 0 {
-		if l.adjusted, err = x.Registry.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
+		if l.adjusted, err = x.call.Districts.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
 			return err
 		}
 	}
-	return x.Registry.ReplacePlans(ctx, replaced, planned, l.by)
+	return x.call.Districts.ReplacePlans(ctx, replaced, planned, l.by)
 }

@@ -9,10 +9,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -48,22 +49,22 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 		return nil, err
 	}
 	trial := trialHost{feature.HostOf(sandbox)}
-	name, _ := call.Registry.Node.Machines.Declares(draft)
+	name, _ := call.Districts.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	for _, other := range others {
 		if err := trial.staffWithPlayers(ctx, other); err != nil {
 			return nil, err
 		}
 	}
-	trial.Registry.Node.Machines.CopyFrom(call.Registry.Node.Machines)
-	published, err := trial.Registry.Publish(ctx, []engine.File{draft})
+	trial.Districts.Node.Machines.CopyFrom(call.Districts.Node.Machines)
+	published, err := trial.Districts.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
 	}
-	p, err := trial.Registry.Procedure(ctx, name, published[0].Version)
+	p, err := trial.Districts.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +74,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 // copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
 // published procedures but the one named except. It returns the other districts that it copied.
 func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district, except string) (others []string, err error) {
-	published, err := c.Registry.Store.ListDefinitions(ctx, 0)
+	published, err := c.Districts.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -81,13 +82,13 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
-	state, err := c.Registry.Node.Districts.Refresh(ctx, district)
+	state, err := c.Districts.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range append(state.Outline().Bound, district) {
 		var records []store.RegisterRecord
-		for r, err := range c.Registry.Store.Register(ctx, name, 0) {
+		for r, err := range c.Districts.Store.Register(ctx, name, 0) {
 			if err != nil {
 				return nil, err
 			}
@@ -96,7 +97,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
-		names, err := kv.Name.Items(ctx, c.Registry.Store, name)
+		names, err := kv.Name.Items(ctx, c.Districts.Store, name)
 		if err != nil {
 			return nil, err
 		}
@@ -125,7 +126,7 @@ type trialHost struct{ *feature.Host }
 
 // staffWithPlayers replaces all officers of a district with invented ones.
 func (t trialHost) staffWithPlayers(ctx context.Context, district string) error {
-	state, err := t.Registry.Register(ctx, district)
+	state, err := t.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -146,14 +147,14 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 
 // putInForce makes a district run a procedure without tightened time limits, and staffs each of its vacant roles.
 func (t trialHost) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
-	state, err := t.Registry.Register(ctx, district)
+	state, err := t.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	org := state.Timeline.Latest()
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
-		if !tenant.IsStaffed(org, m.Name, r.Name) {
+		if !districts.IsStaffed(org, m.Name, r.Name) {
 			id := strings.ReplaceAll(r.Name, "@", "-")
 			u := organisation.Unit{ID: "trial-" + id, Title: r.Title, Officers: players(id, r.Title, []string{r.Name})}
 			f.Units = append(f.Units, u)
@@ -171,7 +172,7 @@ func (t trialHost) putInForce(ctx context.Context, district string, m *procedure
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
 func (t trialHost) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	_, err := t.Registry.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
+	_, err := t.Districts.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)

@@ -11,10 +11,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -44,19 +44,19 @@ func scheduleItem(c *City, file string) store.Item {
 }
 
 // alterPlan changes a stored plan behind the engine's back.
-func alterPlan(c *City, item store.Item, change func(*tenant.Plan)) {
+func alterPlan(c *City, item store.Item, change func(*districts.Plan)) {
 	c.T.Helper()
-	var p tenant.Plan
+	var p districts.Plan
 	Must(c.T, json.Unmarshal(item.Value, &p))
 	change(&p)
 	Must(c.T, kv.Plan.Put(c.T.Context(), c.Store, item.District, item.Name, p))
 }
 
 func TestAForgedPlanIsNotRecordedAndFailsTheAudit(t *testing.T) {
-	otherDay := func(p *tenant.Plan) { p.File = bytes.ReplaceAll(p.File, []byte("2026-03-20"), []byte("2026-03-06")) }
+	otherDay := func(p *districts.Plan) { p.File = bytes.ReplaceAll(p.File, []byte("2026-03-20"), []byte("2026-03-06")) }
 	for name, forge := range map[string]func(*City, store.Item){
 		"another closure": func(c *City, item store.Item) { alterPlan(c, item, otherDay) },
-		"another author":  func(c *City, item store.Item) { alterPlan(c, item, func(p *tenant.Plan) { p.By = "an" }) },
+		"another author":  func(c *City, item store.Item) { alterPlan(c, item, func(p *districts.Plan) { p.By = "an" }) },
 		"deleted":         func(c *City, item store.Item) { Must(c.T, kv.Plan.Delete(c.T.Context(), c.Store, "ward", item.Name)) },
 		"planted": func(c *City, item store.Item) {
 			Must(c.T, admin.For(c.Client).CancelPlan(c.T.Context(), item.Name))
@@ -109,7 +109,7 @@ func TestTheContinuedDistrictCommitsToAScheduledMerger(t *testing.T) {
 	c.Open("1")
 	item := scheduleItem(c, Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
 	c.CheckAudit()
-	alterPlan(c, item, func(p *tenant.Plan) { p.File = append(p.File, "\ncode: H29.99\n"...) })
+	alterPlan(c, item, func(p *districts.Plan) { p.File = append(p.File, "\ncode: H29.99\n"...) })
 	Must(t, c.Engine.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
 	if created, err := c.Store.Districts(t.Context(), "town"); err != nil || len(created) > 0 {
 		t.Errorf("the merger was recorded: %v, %v", created, err)
@@ -127,11 +127,11 @@ func TestAPlanCannotEscapeTheRegisterThatCommitsToIt(t *testing.T) {
 			item := scheduleItem(c, merger)
 			switch how {
 			case "forged":
-				alterPlan(c, item, func(p *tenant.Plan) { *p = tenant.Plan{At: p.At, Name: p.Name, File: []byte(alone)} })
+				alterPlan(c, item, func(p *districts.Plan) { *p = districts.Plan{At: p.At, Name: p.Name, File: []byte(alone)} })
 			case "replaced":
 				scheduleItem(c, alone)
 			default:
-				registry := feature.HostOf(c.Engine).Registry
+				registry := feature.HostOf(c.Engine).Districts
 				plans, err := registry.Plans(t.Context(), "town")
 				Must(t, err)
 				Must(t, registry.DropPlan(t.Context(), &plans[0], register.CommandLine))
@@ -204,7 +204,7 @@ func recordWithoutOverlay(c *City, file string) {
 	Must(c.T, err)
 	cal, err := base.Overlay(source.District("", []byte(file)).Overlay())
 	Must(c.T, err)
-	_, err = feature.HostOf(c.Engine).Registry.AppendToRegister(c.T.Context(), "ward", func(s *register.State, now time.Time) ([]register.Record, error) {
+	_, err = feature.HostOf(c.Engine).Districts.AppendToRegister(c.T.Context(), "ward", func(s *register.State, now time.Time) ([]register.Record, error) {
 		return s.RecordsForCalendar(cal, nil, register.CommandLine, now)
 	})
 	Must(c.T, err)

@@ -8,11 +8,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -45,7 +45,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 		return doc, err
 	}
 	doc.Audit, err = replay.Audit(s, nil)
-	return doc, tenant.Wrap(err)
+	return doc, errmap.Wrap(err)
 }
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
@@ -58,17 +58,17 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	if err != nil {
 		return doc, err
 	}
-	s.machines = c.Registry.Node.Machines
-	row, err := c.Registry.Node.CaseRow(ctx, k)
+	s.machines = c.Districts.Node.Machines
+	row, err := c.Districts.Node.CaseRow(ctx, k)
 	if err != nil {
-		return doc, tenant.NotFound(err, errs.NoCase(ref))
+		return doc, errmap.NotFound(err, errmap.NoCase(ref))
 	}
 	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
-	for rec, err := range c.Registry.Store.Journal(ctx, k.District, k.Case, 0) {
+	for rec, err := range c.Districts.Store.Journal(ctx, k.District, k.Case, 0) {
 		if err != nil {
-			return doc, tenant.Wrap(err)
+			return doc, errmap.Wrap(err)
 		}
 		doc.Hashes = append(doc.Hashes, hex.EncodeToString(rec.Hash[:]))
 	}
@@ -106,20 +106,20 @@ func Sealed(
 	}
 	before, err := readProgress(ctx, s)
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit reports damage as a discrepancy
-		return view.Audit{}, tenant.Wrap(err)
+		return view.Audit{}, errmap.Wrap(err)
 	}
 	source := &storeSource{ctx: ctx, store: s, node: node.New(node.Config{Store: s}), attachments: attachments, calendars: calendars}
 	v, auditErr := replay.Audit(source, seals)
 	if err != nil || auditErr != nil || v.OK || v.IsLost() {
-		return v, tenant.Wrap(auditErr)
+		return v, errmap.Wrap(auditErr)
 	}
 	after, err := readProgress(ctx, s)
 	if err != nil || reflect.DeepEqual(before, after) {
-		return v, tenant.Wrap(err)
+		return v, errmap.Wrap(err)
 	}
 	source.live = after.logs // a concurrent write may have caused the discrepancy
 	if v, err = replay.Audit(source, seals); err != nil {
-		return v, tenant.Wrap(err)
+		return v, errmap.Wrap(err)
 	}
 	v.InUse = true
 	v.Verdict = v.Claim()

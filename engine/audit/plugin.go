@@ -32,7 +32,7 @@ func New() *Plugin { return &Plugin{} }
 // Attach implements [engine.Plugin]. It writes nothing, and never fails.
 func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	w := &worker{Host: feature.HostOf(e)}
-	w.Registry.Node.AddJob(node.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
+	w.Districts.Node.AddJob(node.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
 	return nil
 }
 
@@ -48,7 +48,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 	defer w.busy.Unlock()
-	queue, err := kv.All[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore)
+	queue, err := kv.All[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore)
 	if err != nil {
 		return false, err
 	}
@@ -56,7 +56,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	var failures error
 	for _, item := range queue {
 		s := item.Value.Scope
-		isDone, err := w.Registry.Node.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
+		isDone, err := w.Districts.Node.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
 		if isDone && err == nil {
 			return true, failures
 		}
@@ -68,7 +68,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 // run takes an audit from the queue to its result. The caller holds the district's claim. An audit that is interrupted
 // stays in the queue.
 func (w *worker) run(ctx context.Context, s scope) error {
-	job, found, err := kv.Get[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore, s.name())
+	job, found, err := kv.Get[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore, s.name())
 	if !found { // another engine has finished it meanwhile
 		return err
 	}
@@ -91,11 +91,11 @@ func (w *worker) run(ctx context.Context, s scope) error {
 
 // save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
 func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) error {
-	queued, found, err := kv.Get[storedJob](ctx, w.Registry.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
+	queued, found, err := kv.Get[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
 	if !found || !maps.Equal(queued.Epochs, job.Epochs) {
 		return err
 	}
-	return kv.Write(ctx, w.Registry.Store, kv.WholeStore, items...)
+	return kv.Write(ctx, w.Districts.Store, kv.WholeStore, items...)
 }
 
 // replay audits a job's district from the beginning, and keeps the job's progress up to date. A panic becomes an error,

@@ -8,15 +8,15 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -60,22 +60,22 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		return view.CaseProof{}, err
 	}
 	var entries []casefile.Entry
-	for rec, err := range call.Registry.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
+	for rec, err := range call.Districts.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
 		if err != nil {
-			return view.CaseProof{}, tenant.Wrap(err)
+			return view.CaseProof{}, errmap.Wrap(err)
 		}
 		e, err := record.DecodeEntry(rec)
 		if err != nil {
-			return view.CaseProof{}, tenant.Wrap(err)
+			return view.CaseProof{}, errmap.Wrap(err)
 		}
 		if err := call.addDefinition(ctx, &doc, &e); err != nil {
-			return view.CaseProof{}, tenant.Wrap(err)
+			return view.CaseProof{}, errmap.Wrap(err)
 		}
 		entries = append(entries, e)
 		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
 	}
 	if len(doc.Entries) == 0 {
-		return view.CaseProof{}, errs.NoCase(ref)
+		return view.CaseProof{}, errmap.NoCase(ref)
 	}
 	if len(doc.Wordings) <= len(doc.Migrations) {
 		doc.Wordings = nil
@@ -85,7 +85,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		return view.CaseProof{}, err
 	}
 	doc.Seal = s.Text
-	return doc, tenant.Wrap(addInclusions(&doc, trees, entries))
+	return doc, errmap.Wrap(addInclusions(&doc, trees, entries))
 }
 
 // VerifyProof checks the JSON encoding of a [view.CaseProof]. It needs no store and no right. If seals is not nil, the
@@ -100,7 +100,7 @@ func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
 	}
 	v.Case = map[i18n.Lang]view.ProvedCase{}
 	for _, lang := range i18n.Languages() {
-		v.Case[lang] = describe.Proved(&v.Proof, v.Register, v.Journal, lang)
+		v.Case[lang] = presenter.Proved(&v.Proof, v.Register, v.Journal, lang)
 	}
 	return v.ProofCheck, nil
 }
@@ -110,7 +110,7 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if e.Pins() == "" {
 		return nil
 	}
-	m, err := c.Registry.Node.Machines.Pinned(ctx, e)
+	m, err := c.Districts.Node.Machines.Pinned(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -135,9 +135,9 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
 		return nil, cmp.Or(err, c.Denied(engine.OpCasePersonal))
 	}
-	private, err := c.Registry.Store.Private(ctx, k.District, k.Case)
+	private, err := c.Districts.Store.Private(ctx, k.District, k.Case)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		before := len(values)
@@ -158,13 +158,13 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
 // such seal in seals, or the current seal if seals is nil.
 func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
-	now, isAuditCopy, err := c.Registry.Trees(ctx, district)
+	now, isAuditCopy, err := c.Districts.Trees(ctx, district)
 	if err != nil {
 		return nil, seal.Seal{}, err
 	}
 	if seals == nil {
 		s, err := now.Seal(ctx, isAuditCopy)
-		return now, s, tenant.Wrap(err)
+		return now, s, errmap.Wrap(err)
 	}
 	kept, err := callersArchive{seals}.Seals(district)
 	if err != nil {
@@ -174,9 +174,9 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
 			continue
 		}
-		then, err := node.ReadTrees(ctx, c.Registry.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		then, err := node.ReadTrees(ctx, c.Districts.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
-			return then, k.Seal, tenant.Wrap(err)
+			return then, k.Seal, errmap.Wrap(err)
 		}
 		if k.Epoch == now.Epoch { // in another epoch, a restore may have lost what the seal covers
 			zone, _ := c.Engine.Zone(ctx, district) // UTC will do for a message

@@ -5,10 +5,11 @@ import (
 	"maps"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,21 +29,21 @@ func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
 	if _, ok := feature.PluginOf[*Plugin](call.Host); !ok {
 		return view.AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
 	}
-	job, found, err := readJob(ctx, call.Registry, kv.AuditQueue, s)
+	job, found, err := readJob(ctx, call.Districts, kv.AuditQueue, s)
 	if err != nil || found {
-		return job.AuditJob, tenant.Wrap(err)
+		return job.AuditJob, errmap.Wrap(err)
 	}
 	now, err := call.Engine.Now(ctx)
 	if err != nil {
 		return view.AuditJob{}, err
 	}
-	epochs, err := readEpochs(ctx, call.Registry, s.District)
+	epochs, err := readEpochs(ctx, call.Districts, s.District)
 	if err != nil {
-		return view.AuditJob{}, tenant.Wrap(err)
+		return view.AuditJob{}, errmap.Wrap(err)
 	}
 	job = storedJob{Scope: s, Epochs: epochs, AuditJob: view.AuditJob{State: view.AuditQueued, RequestedAt: now}}
-	err = kv.AuditQueue.Put(ctx, call.Registry.Store, kv.WholeStore, s.name(), job)
-	return job.AuditJob, tenant.Wrap(err)
+	err = kv.AuditQueue.Put(ctx, call.Districts.Store, kv.WholeStore, s.name(), job)
+	return job.AuditJob, errmap.Wrap(err)
 }
 
 // Latest returns the progress or the result of the audit that was last requested for the client's district. The audits
@@ -61,9 +62,9 @@ func (c Client) Latest(ctx context.Context) (view.AuditJob, error) {
 		return view.AuditJob{}, err
 	}
 	for _, table := range []kv.Table{kv.AuditQueue, kv.AuditResult} { // the order in which a job passes through them
-		job, found, err := readJob(ctx, call.Registry, table, s)
+		job, found, err := readJob(ctx, call.Districts, table, s)
 		if err != nil || found {
-			return job.AuditJob, tenant.Wrap(err)
+			return job.AuditJob, errmap.Wrap(err)
 		}
 	}
 	return view.AuditJob{}, errs.New(engine.ErrNotFound, "no audit of this district has been requested")
@@ -103,7 +104,7 @@ type storedJob struct {
 
 // readJob returns the job that a table has for a scope. A job from before a restore or a merger concerns another
 // history, and is not found.
-func readJob(ctx context.Context, r *tenant.Registry, table kv.Table, s scope) (job storedJob, found bool, err error) {
+func readJob(ctx context.Context, r *districts.Service, table kv.Table, s scope) (job storedJob, found bool, err error) {
 	job, found, err = kv.Get[storedJob](ctx, r.Store, table, kv.WholeStore, s.name())
 	if !found {
 		return storedJob{}, false, err
@@ -116,7 +117,7 @@ func readJob(ctx context.Context, r *tenant.Registry, table kv.Table, s scope) (
 }
 
 // readEpochs returns the id of the current epoch of each log in a district's lineage.
-func readEpochs(ctx context.Context, r *tenant.Registry, district string) (map[string]string, error) {
+func readEpochs(ctx context.Context, r *districts.Service, district string) (map[string]string, error) {
 	logs, err := r.Logs(ctx, district)
 	if err != nil {
 		return nil, err

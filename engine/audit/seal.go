@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,12 +25,12 @@ func NewSealer(e *engine.Engine) *Sealer { return &Sealer{feature.HostOf(e), mak
 // Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
 // continues to be sealed by itself. Logs fails only if the store does.
 func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
-	all, err := s.host.Registry.Store.Directory(ctx)
+	all, err := s.host.Districts.Store.Directory(ctx)
 	doc := view.SealedLogs{Districts: []string{}}
 	for _, d := range all {
 		doc.Districts = append(doc.Districts, d.Name)
 	}
-	return doc, tenant.Wrap(err)
+	return doc, errmap.Wrap(err)
 }
 
 // Seal returns the current seal of a district's log and register; see package seal. since has the sizes of an earlier
@@ -44,20 +44,20 @@ func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes
 	case s.turn <- struct{}{}:
 		defer func() { <-s.turn }()
 	case <-ctx.Done():
-		return doc, tenant.Wrap(ctx.Err())
+		return doc, errmap.Wrap(ctx.Err())
 	}
-	trees, isAuditCopy, err := s.host.Registry.Trees(ctx, district)
+	trees, isAuditCopy, err := s.host.Districts.Trees(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	made, err := trees.Seal(ctx, isAuditCopy)
 	if err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
 	proof, err := trees.ProveSince(since.Entries, since.Records)
 	return view.Seal{
 		District: made.District, SealSizes: view.SealSizes{Entries: made.Log.N, Records: made.Register.N},
 		Root: made.Log.Hash.String(), Epoch: made.Epoch, Key: made.Key, Signed: made.Text,
 		Proof: proof.Log, RegisterProof: proof.Register,
-	}, tenant.Wrap(err)
+	}, errmap.Wrap(err)
 }

@@ -15,13 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -46,14 +47,14 @@ type storeSource struct {
 
 // newSource returns a source for the given logs, up to where they end now.
 func newSource(ctx context.Context, h *feature.Host, logs []string) (*storeSource, error) {
-	all, err := h.Registry.Store.Districts(ctx)
+	all, err := h.Districts.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: h.Registry.Store, node: h.Registry.Node, attachments: h.Config.Attachments, calendars: h.Config.Calendars, live: live}, tenant.Wrap(err)
+	return &storeSource{ctx: ctx, store: h.Districts.Store, node: h.Districts.Node, attachments: h.Config.Attachments, calendars: h.Config.Calendars, live: live}, errmap.Wrap(err)
 }
 
 // source returns a source for the lineage of the scope's district.
 func (s scope) source(ctx context.Context, h *feature.Host) (*storeSource, error) {
-	logs, err := h.Registry.Logs(ctx, s.District)
+	logs, err := h.Districts.Logs(ctx, s.District)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +149,7 @@ func (s *storeSource) Summarised(district string) (c replay.Summarised, err erro
 }
 
 func (s *storeSource) CountSummaries(district string) (n int64, err error) {
-	counts, err := s.store.Count(s.ctx, []string{district}, tenant.VirtualEpoch, store.Grouping{Found: true}) // nothing was late by then
+	counts, err := s.store.Count(s.ctx, []string{district}, districts.VirtualEpoch, store.Grouping{Found: true}) // nothing was late by then
 	for _, c := range counts[district] {
 		n += c.Cases
 	}
@@ -193,7 +194,7 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 }
 
 func (s *storeSource) ShippedFramework(name string) *finding.Framework {
-	f, _ := indicators.Framework(name) // embedded: cannot fail
+	f, _ := shipped.Framework(name) // embedded: cannot fail
 	return f
 }
 

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -45,9 +45,9 @@ type (
 //     lack the mark of admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := feature.HostOf(e)
-	source, err := node.CopyInfo(ctx, host.Registry.Store)
+	source, err := node.CopyInfo(ctx, host.Districts.Store)
 	if err != nil {
-		return Result{}, tenant.Wrap(err)
+		return Result{}, errmap.Wrap(err)
 	}
 	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
@@ -61,7 +61,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 			return Result{}, err
 		}
 	}
-	result, err := host.Registry.Node.Backup(ctx, to, logs, opts)
+	result, err := host.Districts.Node.Backup(ctx, to, logs, opts)
 	return result, copyError(err)
 }
 
@@ -81,14 +81,14 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {
 		if isOwn, err := isOwnDistrict(ctx, host, s, d.Name); !isOwn {
-			return false, tenant.Wrap(err)
+			return false, errmap.Wrap(err)
 		}
 	}
-	return len(districts) > 0, tenant.Wrap(err)
+	return len(districts) > 0, errmap.Wrap(err)
 }
 
 func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, district string) (bool, error) {
-	ours, err := host.Registry.Store.Secret(ctx, district)
+	ours, err := host.Districts.Store.Secret(ctx, district)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
@@ -108,7 +108,7 @@ func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, distr
 	if epoch.Position == 0 {
 		return true, nil
 	}
-	for rec, err := range host.Registry.Store.Register(ctx, district, epoch.Position-1) {
+	for rec, err := range host.Districts.Store.Register(ctx, district, epoch.Position-1) {
 		return err == nil && rec.Hash == epoch.Hash, err
 	}
 	return false, nil
@@ -120,10 +120,10 @@ func logsToCopy(ctx context.Context, host *feature.Host, district string) ([]str
 	if district == "" {
 		return nil, nil
 	}
-	if _, err := host.Registry.Register(ctx, district); err != nil {
+	if _, err := host.Districts.Register(ctx, district); err != nil {
 		return nil, err
 	}
-	logs, err := host.Registry.LineageLogs(ctx, district)
+	logs, err := host.Districts.LineageLogs(ctx, district)
 	slices.Sort(logs)
 	return logs, err
 }
@@ -152,5 +152,5 @@ func copyError(err error) error {
 		return errs.New(errs.ErrCorrupt, "the copy differs from the original when read back").
 			WithHint("check the disk, then copy again")
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }

@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -382,7 +382,7 @@ func TestStaleStandbysIssueNoNumberTwice(t *testing.T) {
 	if _, err := newAccess(c).AuthenticateSession(ctx, session); !errors.Is(err, engine.ErrUnauthenticated) {
 		t.Errorf("after a loss was seen, a session gets %v", err)
 	}
-	if _, err := newAccess(c).AuthenticateToken(ctx, token.Secret); !errors.Is(err, access.ErrUnapproved) {
+	if _, err := newAccess(c).AuthenticateToken(ctx, token.Secret); !errors.Is(err, signin.ErrUnapproved) {
 		t.Errorf("after a loss was seen, a token gets %v", err)
 	}
 	c.CheckAudit()
@@ -416,12 +416,12 @@ func TestADumpThatIsRestoredIsNoticed(t *testing.T) {
 func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 	ctx, server := t.Context(), pgtest.OwnCluster(t)
 	address, dump := server.Address("postgres"), t.TempDir()+"/dump"
-	start := func() (*City, *access.Access) {
+	start := func() (*City, *signin.Access) {
 		s, err := postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create, Conns: 1})
 		Must(t, err)
 		t.Cleanup(func() { _ = s.Close() })
 		c := AnotherNode(t, s, nil)
-		door, err := access.New(c.Engine, access.Config{})
+		door, err := signin.New(c.Engine, signin.Config{})
 		Must(t, err)
 		return c, door
 	}
@@ -435,7 +435,7 @@ func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 	Must(t, err)
 
 	runTool(t, server, "pg_restore", "--clean", "--single-transaction", "--dbname", address, dump)
-	for _, want := range []error{engine.ErrUnavailable, access.ErrUnapproved} {
+	for _, want := range []error{engine.ErrUnavailable, signin.ErrUnapproved} {
 		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, want) {
 			t.Errorf("a revoked token gets %v, want %v", err, want)
 		}
@@ -509,7 +509,7 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 		t.Helper()
 		Must(t, restored.RunOnce(ctx))
 		mail.Want(t, id, handled)
-		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, access.ErrUnapproved) {
+		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, signin.ErrUnapproved) {
 			t.Errorf("the token gets %v", err)
 		}
 	}
@@ -537,8 +537,8 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 	restored.CheckAudit()
 }
 
-func newAccess(c *City) *access.Access {
-	a, err := access.New(c.Engine, access.Config{})
+func newAccess(c *City) *signin.Access {
+	a, err := signin.New(c.Engine, signin.Config{})
 	Must(c.T, err)
 	return a
 }

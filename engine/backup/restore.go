@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -46,7 +46,7 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	from := feature.HostOf(reader)
 	info, err := node.CopyInfo(ctx, backup)
 	if err != nil {
-		return result, nil, tenant.Wrap(err)
+		return result, nil, errmap.Wrap(err)
 	}
 	if info.ForAudit {
 		return result, nil, errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
@@ -58,12 +58,12 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	if err := checkClockKind(ctx, host, from, logs); err != nil {
 		return result, nil, err
 	}
-	result, begun, err := host.Registry.Node.Restore(ctx, from.Registry.Node, logs, opts)
+	result, begun, err := host.Districts.Node.Restore(ctx, from.Districts.Node, logs, opts)
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
 	for _, state := range begun {
-		epochs = append(epochs, describe.LastEpoch(state))
+		epochs = append(epochs, presenter.LastEpoch(state))
 	}
 	return result, epochs, copyError(err)
 }
@@ -71,13 +71,13 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 // checkClockKind refuses a backup whose districts were created on another kind of clock than the store has. The audit
 // trusts the times of the two kinds differently, and would fail after such a restore.
 func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string) error {
-	districts, err := from.Registry.Store.Districts(ctx, logs...)
+	districts, err := from.Districts.Store.Districts(ctx, logs...)
 	if err != nil || len(districts) == 0 {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
-	state, err := from.Registry.Register(ctx, districts[0].Name) // all districts of a store have the same kind
+	state, err := from.Districts.Register(ctx, districts[0].Name) // all districts of a store have the same kind
 	switch {
-	case err != nil || state.Virtual == host.Registry.IsVirtual:
+	case err != nil || state.Virtual == host.Districts.IsVirtual:
 		return err
 	case state.Virtual:
 		return errs.New(errs.ErrInvalid, "the backup has a virtual clock, and the database a real one").
@@ -99,22 +99,22 @@ func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string
 func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Epochs, error) {
 	host := feature.HostOf(e)
 	doc := view.Epochs{Epochs: []view.Epoch{}}
-	logs, err := host.Registry.Logs(ctx, district)
+	logs, err := host.Districts.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	for _, log := range logs {
-		state, err := host.Registry.Register(ctx, log)
+		state, err := host.Districts.Register(ctx, log)
 		if err != nil {
 			return doc, err
 		}
 		if state.HasLeft() && district == "" {
 			continue
 		}
-		if state, err = host.Registry.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
-			return doc, tenant.Wrap(err)
+		if state, err = host.Districts.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
+			return doc, errmap.Wrap(err)
 		}
-		doc.Epochs = append(doc.Epochs, describe.LastEpoch(state))
+		doc.Epochs = append(doc.Epochs, presenter.LastEpoch(state))
 	}
 	return doc, nil
 }
@@ -123,8 +123,8 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Ep
 // can do.
 func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store, occupied *node.OccupiedError) error {
 	name := occupied.District
-	if ends, _ := host.Registry.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
-		if loaded, _ := kv.Revision.Items(ctx, host.Registry.Store, name); len(loaded) > 0 {
+	if ends, _ := host.Districts.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
+		if loaded, _ := kv.Revision.Items(ctx, host.Districts.Store, name); len(loaded) > 0 {
 			return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
 				WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 		}
@@ -132,11 +132,11 @@ func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store
 	if occupied.IsOther {
 		return copyError(occupied)
 	}
-	isStale, staleErr := continues(ctx, host.Registry.Store, backup, name)
-	isNewer, newerErr := continues(ctx, backup, host.Registry.Store, name)
-	state, err := host.Registry.Node.Districts.Refresh(ctx, name)
+	isStale, staleErr := continues(ctx, host.Districts.Store, backup, name)
+	isNewer, newerErr := continues(ctx, backup, host.Districts.Store, name)
+	state, err := host.Districts.Node.Districts.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if isNewer {
 		return copyError(occupied)

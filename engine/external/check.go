@@ -8,23 +8,23 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // checkLists reports the effect that storing each incoming list would have, and warns of likely mistakes.
-func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []tenant.List) (checked []view.CheckedList, err error) {
-	stored, err := c.Registry.Lists(ctx, d.Register.District)
+func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming []districts.List) (checked []view.CheckedList, err error) {
+	stored, err := c.Districts.Lists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
 	}
-	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old tenant.List) bool {
-		return slices.ContainsFunc(incoming, func(list tenant.List) bool { return list.ID() == old.ID() })
+	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old districts.List) bool {
+		return slices.ContainsFunc(incoming, func(list districts.List) bool { return list.ID() == old.ID() })
 	}))
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
@@ -33,7 +33,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 			warnings = slices.Concat(warnings, checkListDistrict(&list, d.Names.District, earlier), checkListUnits(&list, d.Organisation().Units(), earlier))
 		}
 		if all := listsOf(after, list.System); effect != view.ListUnchanged && latestDay(all) == list.Day {
-			report, err := tenant.ReadLists(all, d, time.Time{})
+			report, err := districts.ReadLists(all, d, time.Time{})
 			if err != nil {
 				return nil, errs.Invalid(err)
 			}
@@ -53,7 +53,7 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 }
 
 // listsOf returns the lists that belong to one system.
-func listsOf(all []tenant.List, system string) (lists []externallist.List) {
+func listsOf(all []districts.List, system string) (lists []externallist.List) {
 	for _, list := range all {
 		if list.System == system {
 			lists = append(lists, list.List)
@@ -71,7 +71,7 @@ func latestDay(lists []externallist.List) (day calendar.Date) {
 }
 
 // compareList compares a list with the stored lists of its system, and returns the effect of storing it.
-func compareList(list *tenant.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
+func compareList(list *districts.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
 	warn := func(msg i18n.Msg, args ...any) { warnings = append(warnings, i18n.T(msg, args...)) }
 	latest := latestDay(stored)
 	if effect = view.ListAdded; list.Day < latest {
@@ -108,7 +108,7 @@ func compareList(list *tenant.List, stored []externallist.List) (effect view.Lis
 }
 
 // overlap counts the cases that two lists share, separately for equal and for changed rows. It ignores applicants.
-func overlap(list *tenant.List, other *externallist.List) (same, changed int) {
+func overlap(list *districts.List, other *externallist.List) (same, changed int) {
 	public := func(row externallist.Case) externallist.Case {
 		row.Applicant, row.Phone = "", ""
 		return row
@@ -129,10 +129,10 @@ func overlap(list *tenant.List, other *externallist.List) (same, changed int) {
 
 // checkListDistrict warns of a list that seems to belong to another district, judging by its place or by the office in
 // its codes. A place or office that occurs in an earlier list is accepted as the district's own.
-func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.List) []i18n.Text {
+func checkListDistrict(list *districts.List, district i18n.Text, earlier []districts.List) []i18n.Text {
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
-	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old tenant.List) bool { return old.Place == list.Place }) {
+	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old districts.List) bool { return old.Place == list.Place }) {
 		return []i18n.Text{i18n.T("The list says «%s», but this is %s.", list.Place, district)}
 	}
 	office, usual := list.Office(), ""
@@ -151,7 +151,7 @@ func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.L
 
 // checkListUnits warns of each title that matches no unit of the district, but resembles one. It does so only for the
 // first list that has the title.
-func checkListUnits(list *tenant.List, units []organisation.Unit, earlier []tenant.List) (warnings []i18n.Text) {
+func checkListUnits(list *districts.List, units []organisation.Unit, earlier []districts.List) (warnings []i18n.Text) {
 	seen := map[string]bool{}
 	for _, old := range earlier {
 		for i := range old.Cases {

@@ -7,11 +7,11 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -33,19 +33,19 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
-	stored, err := call.Registry.Lists(ctx, name)
+	stored, err := call.Districts.Lists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
 	if call.IsRewound {
-		stored = slices.DeleteFunc(slices.Clone(stored), func(list tenant.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
+		stored = slices.DeleteFunc(slices.Clone(stored), func(list districts.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
 	}
 	lists, notes := currentLists(stored)
-	now, err := call.Registry.Now(ctx)
+	now, err := call.Districts.Now(ctx)
 	if err != nil {
 		return doc, err
 	}
-	report, err := tenant.ReadLists(lists, d, calendar.Later(now, externallist.ListTime(d.Calendar(), latestDay(lists))))
+	report, err := districts.ReadLists(lists, d, calendar.Later(now, externallist.ListTime(d.Calendar(), latestDay(lists))))
 	if err != nil {
 		return doc, errs.New(errs.ErrNotFound, "no list has been loaded")
 	}
@@ -55,7 +55,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 
 // currentLists returns, without applicants, the lists of those systems that have a list for the latest day. For each
 // other system it returns a note instead, because that system's cases would otherwise seem to have ended.
-func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n.Text) {
+func currentLists(stored []districts.List) (lists []externallist.List, notes []i18n.Text) {
 	latest, day := map[string]calendar.Date{}, calendar.Date(0)
 	for _, list := range stored {
 		latest[list.System] = max(latest[list.System], list.Day)

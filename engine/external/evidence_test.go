@@ -18,11 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -126,7 +126,7 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 // A second list of a day would not be listed if its record named another day.
 func TestTheAuditCatchesAListUnderAnotherDay(t *testing.T) {
 	c := keptCity(t)
-	list := tenant.List{List: listDue(time.March, 20)[0]}
+	list := districts.List{List: listDue(time.March, 20)[0]}
 	stored, err := list.Encode(nil)
 	Must(t, err)
 	id := list.ID()

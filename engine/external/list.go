@@ -12,13 +12,14 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -74,11 +75,11 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Registry.Logs(ctx, district)
+	logs, err := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
-		items, err := kv.List.Items(ctx, call.Registry.Store, log)
+		items, err := kv.List.Items(ctx, call.Districts.Store, log)
 		if err != nil {
-			return doc, tenant.Wrap(err)
+			return doc, errmap.Wrap(err)
 		}
 		i := slices.IndexFunc(items, func(item store.Item) bool { return strings.HasPrefix(item.Name, digest) })
 		if i < 0 || len(digest) < view.ShortDigest {
@@ -86,7 +87,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 		}
 		list, err := unpackList(items[i])
 		if err != nil {
-			return doc, tenant.Wrap(items[i].Unreadable(err))
+			return doc, errmap.Wrap(items[i].Unreadable(err))
 		}
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
 		return view.StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
@@ -96,15 +97,15 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 }
 
 // unpackList returns the public part of a stored list, after checking that the item's name is the list's digest.
-func unpackList(item store.Item) (tenant.List, error) {
+func unpackList(item store.Item) (districts.List, error) {
 	stored, err := register.UnpackList(item.Value)
 	if err != nil {
-		return tenant.List{}, err
+		return districts.List{}, err
 	}
 	if stored.Digest() != item.Name {
-		return tenant.List{}, errors.New("the list does not have its digest")
+		return districts.List{}, errors.New("the list does not have its digest")
 	}
-	return tenant.DecodePublic(stored)
+	return districts.DecodePublic(stored)
 }
 
 // load checks lists, and stores them if stores is set.
@@ -117,7 +118,7 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	if err != nil {
 		return doc, err
 	}
-	now, err := c.Registry.Now(ctx)
+	now, err := c.Districts.Now(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -150,31 +151,31 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	}
 	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
 	return view.ExternalLists{
-		District: name, Title: d.Title(), Systems: describe.CountSystems(all, ""), Lists: checked, Unmatched: describe.UnmatchedNames(all),
+		District: name, Title: d.Title(), Systems: presenter.CountSystems(all, ""), Lists: checked, Unmatched: presenter.UnmatchedNames(all),
 	}, err
 }
 
 // mergeLists assigns each list to its system, joins the lists that have the same system, day and file name, and sorts
 // the result by key.
-func mergeLists(system string, lists []externallist.List) ([]tenant.List, error) {
-	merged := map[register.List]tenant.List{}
+func mergeLists(system string, lists []externallist.List) ([]districts.List, error) {
+	merged := map[register.List]districts.List{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
 			return nil, errs.New(errs.ErrInvalid, "a list has a case without a code")
 		}
-		list := tenant.List{System: cmp.Or(system, l.Source()), List: l}
+		list := districts.List{System: cmp.Or(system, l.Source()), List: l}
 		list.Cases = slices.Concat(merged[list.ID()].Cases, l.Cases)
 		list.Doubts = slices.Concat(merged[list.ID()].Doubts, l.Doubts)
 		merged[list.ID()] = list
 	}
-	return slices.SortedFunc(maps.Values(merged), func(a, b tenant.List) int { return strings.Compare(a.ID().Key(), b.ID().Key()) }), nil
+	return slices.SortedFunc(maps.Values(merged), func(a, b districts.List) int { return strings.Compare(a.ID().Key(), b.ID().Key()) }), nil
 }
 
 // storeLists stores the result of mergeLists, and records the new and changed lists in the register. A replaced list
 // stays in the store, without its applicants.
-func (c *call) storeLists(ctx context.Context, district, by string, lists []tenant.List) error {
+func (c *call) storeLists(ctx context.Context, district, by string, lists []districts.List) error {
 	var replaced []string
-	err := c.Registry.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
+	err := c.Districts.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
 		current, erased := s.Lists()
 		var items []store.Item
 		replaced = nil
@@ -191,10 +192,10 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []tena
 				replaced = append(replaced, old)
 			}
 		}
-		return records, kv.Write(ctx, c.Registry.Store, district, items...)
+		return records, kv.Write(ctx, c.Districts.Store, district, items...)
 	})
 	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
 		return err
 	}
-	return c.Registry.PruneApplicants(ctx, district)
+	return c.Districts.PruneApplicants(ctx, district)
 }

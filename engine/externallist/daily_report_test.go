@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -269,7 +269,7 @@ type failer interface {
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := indicators.Framework("lists")
+	framework, err := shipped.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -79,7 +79,7 @@ func newTown(t testing.TB) *town {
 	if w.calendar, err = procedures.Calendar("vietnam"); err != nil {
 		t.Fatal(err)
 	}
-	if w.framework, err = indicators.Framework(""); err != nil {
+	if w.framework, err = shipped.Framework(""); err != nil {
 		t.Fatal(err)
 	}
 	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {

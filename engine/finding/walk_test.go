@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -101,14 +101,14 @@ var vietnam = sync.OnceValue(func() *calendar.Calendar {
 
 // editions are the standard framework, and a stricter one.
 var editions = sync.OnceValue(func() []*finding.Framework {
-	text, err := os.ReadFile("../internal/indicators/standard.yaml")
+	text, err := os.ReadFile("../internal/indicator/shipped/standard.yaml")
 	if err != nil {
 		panic(err)
 	}
 	stricter := strings.NewReplacer("5 working days", "2 working days", "16 working hours", "3 working hours", "returns: 2", "returns: 1").Replace(string(text))
 	var list []*finding.Framework
 	for _, text := range []string{string(text), stricter} {
-		f, err := indicators.Read("standard.yaml", []byte(text))
+		f, err := shipped.Read("standard.yaml", []byte(text))
 		if err != nil {
 			panic(err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -119,7 +119,7 @@ func newWorld(t testing.TB, name string, framework string) *world {
 		t.Fatal(err)
 	}
 	w.calendars = map[string]*calendar.Calendar{w.calendar.Version(): w.calendar}
-	if w.framework, err = indicators.Read("framework.yaml", []byte(framework)); err != nil {
+	if w.framework, err = shipped.Read("framework.yaml", []byte(framework)); err != nil {
 		t.Fatal(err)
 	}
 	w.file.District = "d1"
@@ -336,7 +336,7 @@ func cites(seqs []int64) string {
 // standard is the framework that ships.
 func standard(t testing.TB) string {
 	t.Helper()
-	b, err := os.ReadFile("../internal/indicators/standard.yaml")
+	b, err := os.ReadFile("../internal/indicator/shipped/standard.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -35,9 +35,9 @@ type alert struct {
 
 // alertItems returns the item that stores an alert under a key, or no item if no sender can reach the officer.
 func (nf *notifier) alertItems(ctx context.Context, district, key string, a alert) ([]store.Item, error) {
-	choice, _, err := kv.Get[choices](ctx, nf.Registry.Store, kv.Choice, district, a.To.Officer)
+	choice, _, err := kv.Get[choices](ctx, nf.Districts.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if a.To.Phone = choice.Phone; !nf.plugin.reaches(a.To) {
 		return nil, nil
@@ -48,8 +48,8 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 // storedPerson reads an officer's name and address from the store, not from the cache. It returns the zero Person if
 // none is stored.
 func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
-	p, _, err := kv.Get[organisation.Person](ctx, nf.Registry.Store, kv.Name, district, officer)
-	return p, tenant.Wrap(err)
+	p, _, err := kv.Get[organisation.Person](ctx, nf.Districts.Store, kv.Name, district, officer)
+	return p, errmap.Wrap(err)
 }
 
 // alertOfReset stores an alert about an invitation that can replace a password.
@@ -58,7 +58,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	if err != nil {
 		return err
 	}
-	now, err := nf.Registry.Now(ctx)
+	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 		return err
 	}
 	defer nf.rounds.Delete(district)
-	return tenant.Wrap(kv.Write(ctx, nf.Registry.Store, district, items...))
+	return errmap.Wrap(kv.Write(ctx, nf.Districts.Store, district, items...))
 }
 
 // alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
@@ -110,11 +110,11 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
 		return err
 	}
-	isSilent, err := nf.Registry.Node.IsSilent(ctx, district)
-	if err != nil || nf.Registry.Node.IsTrial {
-		return tenant.Wrap(err)
+	isSilent, err := nf.Districts.Node.IsSilent(ctx, district)
+	if err != nil || nf.Districts.Node.IsTrial {
+		return errmap.Wrap(err)
 	}
-	now, err := nf.Registry.Now(ctx)
+	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 		a.At = after.At
 		items, itemsErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, itemsErr); err == nil && len(items) > 0 {
-			err = tenant.Wrap(kv.Write(ctx, nf.Registry.Store, after.District, items...))
+			err = errmap.Wrap(kv.Write(ctx, nf.Districts.Store, after.District, items...))
 			nf.rounds.Delete(after.District)
 		}
 		if errors.Is(err, errs.ErrUnavailable) { // other errors mean a damaged name, which is about to be replaced
@@ -205,13 +205,13 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 
 // waitingAlerts returns the items of the district's alerts, by officer.
 func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, error) {
-	items, err := kv.Alert.Items(ctx, r.Registry.Store, r.districtID)
+	items, err := kv.Alert.Items(ctx, r.Districts.Store, r.districtID)
 	byOfficer := map[string][]store.Item{}
 	for _, item := range items {
 		a, _ := kv.Decode[alert](item) // sendAlert reports one that is unreadable
 		byOfficer[a.To.Officer] = append(byOfficer[a.To.Officer], item)
 	}
-	return byOfficer, tenant.Wrap(err)
+	return byOfficer, errmap.Wrap(err)
 }
 
 // sendAlert sends an alert and deletes it, and reports whether it did. Otherwise the alert is to be tried again.

@@ -14,13 +14,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -37,7 +37,7 @@ const (
 
 // applicant is the applicant of one case: what is true now, what they were last told, and what they are owed.
 type applicant struct {
-	*describe.Case
+	*presenter.Case
 	progress view.Progress
 	status   status
 	told     informed
@@ -45,11 +45,11 @@ type applicant struct {
 }
 
 // applicantOf compares a case, which must have its history, with what its applicant was last told.
-func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *applicant, err error) {
+func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (a *applicant, err error) {
 	a = &applicant{Case: new(*d), progress: d.Progress()}
 	a.status = statusOf(d, &a.progress)
-	if a.told, _, err = kv.Get[informed](ctx, nf.Registry.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
-		return nil, tenant.Wrap(err)
+	if a.told, _, err = kv.Get[informed](ctx, nf.Districts.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
+		return nil, errmap.Wrap(err)
 	}
 	a.told.upgrade(d, a.status)
 	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
@@ -78,9 +78,9 @@ func (a *applicant) isInDoubt() bool {
 }
 
 // addPrivate adds the personal values to a case.
-func (nf *notifier) addPrivate(ctx context.Context, d *describe.Case) (err error) {
-	d.Private, err = nf.Registry.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
-	return tenant.Wrap(err)
+func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err error) {
+	d.Private, err = nf.Districts.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
+	return errmap.Wrap(err)
 }
 
 // handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
@@ -146,7 +146,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, chi
 	if err != nil || !mayBeTold(l) || l.Case.Ended() {
 		return err
 	}
-	now, err := nf.Registry.Now(ctx)
+	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
@@ -161,14 +161,14 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, chi
 	if err != nil || !a.isOwedNews(now) && !a.isInDoubt() {
 		return err
 	}
-	if err := kv.Write(ctx, nf.Registry.Store, root.District, node.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
-		return tenant.Wrap(err)
+	if err := kv.Write(ctx, nf.Districts.Store, root.District, node.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
+		return errmap.Wrap(err)
 	}
-	return tenant.Wrap(nf.Registry.Node.RequestRetry(ctx, root.District, applicantSubscription))
+	return errmap.Wrap(nf.Districts.Node.RequestRetry(ctx, root.District, applicantSubscription))
 }
 
 // readWithParts is readNow with the descendants that need something from the applicant.
-func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
+func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
 	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
 	if err != nil {
 		return nil, err
@@ -183,7 +183,7 @@ func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.La
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
 func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
-	district, _, err := nf.Registry.LineageOf(ctx, delivery.District)
+	district, _, err := nf.Districts.LineageOf(ctx, delivery.District)
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	if err != nil {
 		return err
 	}
-	now, err := nf.Registry.Now(ctx)
+	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
@@ -215,18 +215,18 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if !a.isOwedNews(now) {
-		return tenant.Wrap(node.DropDeadLetter(ctx, nf.Registry.Store, delivery.District, letter))
+		return errmap.Wrap(node.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
 		return nil
 	}
-	if err := node.DropDeadLetter(ctx, nf.Registry.Store, delivery.District, letter); err != nil {
-		return tenant.Wrap(err)
+	if err := node.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter); err != nil {
+		return errmap.Wrap(err)
 	}
 	if err := nf.addPrivate(ctx, a.Case); err != nil {
 		return err
 	}
-	to := describe.ParseContact(a.Values()[procedure.Phone])
+	to := presenter.ParseContact(a.Values()[procedure.Phone])
 	if to == (view.Recipient{}) || !nf.plugin.reaches(to) {
 		return nil
 	}
@@ -271,23 +271,23 @@ func (a *applicant) notificationID() string {
 // requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
 // what was sent. The subscription gets that epoch only once the district is approved.
 func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error {
-	now, err := nf.Registry.Now(ctx)
+	now, err := nf.Districts.Now(ctx)
 	if err != nil || !d.Epoch.NeedsApproval {
 		return err
 	}
 	var items []store.Item
-	for row, err := range store.All(ctx, nf.Registry.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
+	for row, err := range store.All(ctx, nf.Districts.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		items = append(items, node.Requeue(applicantSubscription, row.Case, row.Seq, now))
 	}
 	for page := range slices.Chunk(items, requeuePage) {
-		if err := kv.Write(ctx, nf.Registry.Store, d.District, page...); err != nil {
-			return tenant.Wrap(err)
+		if err := kv.Write(ctx, nf.Districts.Store, d.District, page...); err != nil {
+			return errmap.Wrap(err)
 		}
 	}
-	return tenant.Wrap(nf.Registry.Node.RequestRetry(ctx, d.District, applicantSubscription))
+	return errmap.Wrap(nf.Districts.Node.RequestRetry(ctx, d.District, applicantSubscription))
 }
 
 // resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
@@ -295,7 +295,7 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error
 func (nf *notifier) resends(ctx context.Context, district string) (n int, err error) {
 	cases, err := nf.queuedCases(ctx, district)
 	if err != nil {
-		return 0, tenant.Wrap(err)
+		return 0, errmap.Wrap(err)
 	}
 	for id := range cases {
 		k := store.Key{District: district, Case: id}
@@ -316,7 +316,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 		if err := errors.Join(err, nf.addPrivate(ctx, d)); err != nil {
 			return 0, err
 		}
-		to := describe.ParseContact(d.Values()[procedure.Phone])
+		to := presenter.ParseContact(d.Values()[procedure.Phone])
 		isReached := to != (view.Recipient{}) && a.told.RejectedAt.IsZero() && (!nf.plugin.hasSender() || nf.plugin.reaches(to))
 		if isReached && a.isOwedNews(d.Now) {
 			n++
@@ -328,9 +328,9 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 // queuedCases returns the cases of a log that the applicants' subscription will look at once the district is approved:
 // those that it has parked or not read yet and, after a restore, all open ones.
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
-	state, stateErr := nf.Registry.Register(ctx, district)
-	parked, parkedErr := nf.Registry.Parked(ctx, district)
-	handled, err := nf.Registry.Node.Handled(ctx, applicantSubscription, district)
+	state, stateErr := nf.Districts.Register(ctx, district)
+	parked, parkedErr := nf.Districts.Parked(ctx, district)
+	handled, err := nf.Districts.Node.Handled(ctx, applicantSubscription, district)
 	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
 		return nil, err
 	}
@@ -341,7 +341,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if handled > 0 { // otherwise no engine has sent notifications here, and the past is no news
-		for rec, err := range nf.Registry.Store.Log(ctx, district, handled) {
+		for rec, err := range nf.Districts.Store.Log(ctx, district, handled) {
 			if err != nil {
 				return nil, err
 			}
@@ -349,7 +349,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if !state.IsApproved(state.LastRestore()) {
-		for row, err := range store.All(ctx, nf.Registry.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+		for row, err := range store.All(ctx, nf.Districts.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
 			if err != nil {
 				return nil, err
 			}
@@ -361,12 +361,12 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 
 // applicantNotification says whether an applicant has been told what is true of a case. It returns nil if there is
 // nothing to tell, or if neither this engine nor any other has had a sender for the district.
-func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
+func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // a command leaves the sending to the server
-		handled, err := nf.Registry.Node.Handled(ctx, applicantSubscription, d.File.District)
+		handled, err := nf.Districts.Node.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		isSending = handled > 0
 	}

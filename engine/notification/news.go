@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -81,26 +81,26 @@ func (nf *notifier) recordNews(ctx context.Context, d node.Delivery) error {
 		items = append(items, kv.News.JSON(n.name(), n))
 	}
 	if len(items) > 0 {
-		err = kv.Write(ctx, nf.Registry.Store, d.District, items...)
+		err = kv.Write(ctx, nf.Districts.Store, d.District, items...)
 	}
 	if len(items) > 0 || isPrompt(&entry) {
-		district, _, _ := nf.Registry.LineageOf(ctx, d.District) // after an error, the news waits for the next regular round
+		district, _, _ := nf.Districts.LineageOf(ctx, d.District) // after an error, the news waits for the next regular round
 		nf.rounds.Delete(district)
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // readNews reads the news of the district and its predecessors, sorted by case and entry. News that is dated later than
 // now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readNews(ctx context.Context, now time.Time) error {
-	logs, err := r.Registry.Logs(ctx, r.districtID)
+	logs, err := r.Districts.Logs(ctx, r.districtID)
 	for _, log := range logs {
-		stored, err := kv.All[news](ctx, r.Registry.Store, kv.News, log)
+		stored, err := kv.All[news](ctx, r.Districts.Store, kv.News, log)
 		for _, item := range stored {
 			switch n := item.Value; {
 			case !slices.Contains(view.OfficerTopics, n.Topic): // release 0.1.0 kept the applicants' news here too
 				requeued := node.Requeue(applicantSubscription, node.CaseKey(log, n.Case).Case, n.Seq, now)
-				err = cmp.Or(err, kv.Write(ctx, r.Registry.Store, log, requeued, kv.News.Deletion(item.Name)), r.Registry.Node.RequestRetry(ctx, log, applicantSubscription))
+				err = cmp.Or(err, kv.Write(ctx, r.Districts.Store, log, requeued, kv.News.Deletion(item.Name)), r.Districts.Node.RequestRetry(ctx, log, applicantSubscription))
 			case n.At.After(now):
 				r.comeBack(n.At)
 			default:
@@ -109,7 +109,7 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 			}
 		}
 		if err != nil {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 	}
 	slices.SortFunc(r.news, func(a, b news) int { return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq)) })

@@ -12,15 +12,15 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -109,7 +109,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if err != nil {
 		return nil, err
 	}
-	now, err := r.Registry.Now(ctx)
+	now, err := r.Districts.Now(ctx)
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
 	if err != nil || len(settings.Topics) == 0 || !r.plugin.reaches(to) || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
@@ -117,9 +117,9 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if isRejected, err := r.isRejected(ctx, to); isRejected || err != nil {
 		return nil, err
 	}
-	t, _, err := kv.Get[told](ctx, r.Registry.Store, kv.Told, r.districtID, officer)
+	t, _, err := kv.Get[told](ctx, r.Districts.Store, kv.Told, r.districtID, officer)
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	if t.Items == nil {
 		t.Items = map[string]calendar.Date{}
@@ -288,7 +288,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 
 // isLateWithoutFinding reports whether a running clock of a case has expired and no finding reports the delay, as when
 // an outside body or a vacancy has caused it. Nobody is blamed then, but the applicant is still waiting.
-func isLateWithoutFinding(d *describe.Case) bool {
+func isLateWithoutFinding(d *presenter.Case) bool {
 	hasExpired := func(k casefile.Timer) bool { return k.Active && k.Expired }
 	reportsDelay := func(f finding.Finding) bool { return f.Indicator == "overdue" || f.Indicator == "ping-pong" }
 	return slices.ContainsFunc(d.File.Clocks, hasExpired) && !slices.ContainsFunc(d.Found(), reportsDelay)
@@ -313,9 +313,9 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine
 			continue
 		}
 		if c.External == nil {
-			p, err := r.Registry.Node.Machines.Find(ctx, c.Procedure, c.Version)
+			p, err := r.Districts.Node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			if p.Machine.Confidential {
 				continue
@@ -388,7 +388,7 @@ func isDueInForce(c *casefile.Case, due time.Time) bool {
 }
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.
-func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
+func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
 	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
 	if err != nil {
 		return nil, err

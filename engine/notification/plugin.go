@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -26,22 +26,22 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Host: feature.HostOf(e), plugin: p.config}
-	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Resends: nf.resends})
+	nf.AddHooks(plugin.Hooks{Told: nf.applicantNotification, Resends: nf.resends})
 	if !p.config.hasSender() {
 		return nil
 	}
-	err := nf.Registry.Node.BeginSubscription(ctx, applicantSubscription, "")
+	err := nf.Districts.Node.BeginSubscription(ctx, applicantSubscription, "")
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	// in release 0.1.0 that subscription served the officers too
-	err = nf.Registry.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
+	err = nf.Districts.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Registry.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
-	nf.AddHooks(hook.Set{
+	nf.Districts.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.AddHooks(plugin.Hooks{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },
 	})

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -34,7 +34,7 @@ const (
 type round struct {
 	*notifier
 	districtID string
-	district   *describe.District
+	district   *presenter.District
 	site       string // the base of links, without a trailing slash
 	news       []news
 	next       time.Time // when the district needs its next round
@@ -59,27 +59,27 @@ func (r *round) hold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if isSilent, err := r.Registry.Node.IsSilent(ctx, r.districtID); isSilent {
+	if isSilent, err := r.Districts.Node.IsSilent(ctx, r.districtID); isSilent {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	now, isOpen, err := r.clock(ctx)
 	if err != nil {
 		return err
 	}
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
-	if alerts, err := kv.Alert.Items(ctx, r.Registry.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
-		return tenant.Wrap(err)
+	if alerts, err := kv.Alert.Items(ctx, r.Districts.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
+		return errmap.Wrap(err)
 	}
-	isDone, err := r.Registry.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+	isDone, err := r.Districts.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
 		r.comeBack(now.Add(r.Config.Lease))
 	}
-	return tenant.Wrap(err)
+	return errmap.Wrap(err)
 }
 
 // wasQuiet reports whether the district was found quiet at some time since it opened today. Its officers then needed no
@@ -93,8 +93,8 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
-	if now, err = r.Registry.Node.Now(ctx); err != nil {
-		return now, false, tenant.Wrap(err)
+	if now, err = r.Districts.Node.Now(ctx); err != nil {
+		return now, false, errmap.Wrap(err)
 	}
 	cal := r.district.Calendar()
 	if opens := cal.NextOpen(now); opens.After(now) {
@@ -120,17 +120,17 @@ func (r *round) comeBack(at time.Time) {
 func (r *round) saveItems(ctx context.Context, district string, items ...store.Item) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.Config.Lease)
 	defer cancel()
-	return tenant.Wrap(kv.Write(ctx, r.Registry.Store, district, items...))
+	return errmap.Wrap(kv.Write(ctx, r.Districts.Store, district, items...))
 }
 
-// deliver hands a notification to the sender that reaches its recipient. The errors are those of [tenant.Registry.Send].
+// deliver hands a notification to the sender that reaches its recipient. The errors are those of [districts.Service.Send].
 func (r *round) deliver(ctx context.Context, n view.Notification) error {
 	n.District = r.districtID
 	n.Sender = r.district.Names.District.In(n.Language)
 	sender, destination := r.plugin.senderTo(n.To)
 	ctx, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
 	defer cancel()
-	return r.Registry.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
+	return r.Districts.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
 }
 
 // send calls [round.attempt] if the district is still open, and reports whether the notification is done with.
@@ -186,9 +186,9 @@ func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
 
 // isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
 func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
-	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Registry.Store, kv.DeadLetter, r.districtID, to.Officer)
+	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Districts.Store, kv.DeadLetter, r.districtID, to.Officer)
 	if letter.Address == "" || letter.Address == addressOf(to) {
-		return letter.Address != "", tenant.Wrap(err)
+		return letter.Address != "", errmap.Wrap(err)
 	}
 	return false, r.saveItems(ctx, r.districtID, kv.DeadLetter.Deletion(letter.Name()))
 }
@@ -196,15 +196,15 @@ func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error)
 // dropOldDeadLetters deletes the dead letters of notifications that are no longer listed, unless they hold the address
 // of an officer who still has a post.
 func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
-	letters, err := r.Registry.DeadLetters(ctx, r.districtID)
+	letters, err := r.Districts.DeadLetters(ctx, r.districtID)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for _, l := range letters {
 		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > node.DeadLetterAge
 		if isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer) {
-			if err := kv.DeadLetter.Delete(ctx, r.Registry.Store, r.districtID, l.Name()); err != nil {
-				return tenant.Wrap(err)
+			if err := kv.DeadLetter.Delete(ctx, r.Districts.Store, r.districtID, l.Name()); err != nil {
+				return errmap.Wrap(err)
 			}
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
 // schedule says when this engine holds rounds. It is only kept in memory, because losing it merely
@@ -30,11 +30,11 @@ type failures struct{ first, last time.Time }
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
 // trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
 func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
-	now, err := nf.Registry.Node.Now(ctx)
+	now, err := nf.Districts.Node.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
 	}
-	names, err := nf.Registry.Node.Directory.Names(ctx)
+	names, err := nf.Districts.Node.Directory.Names(ctx)
 	running := new(now.Add(roundInterval))
 	due := slices.DeleteFunc(names, func(district string) bool {
 		next, ok := nf.rounds.Load(district)
@@ -61,12 +61,12 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 			}
 			nf.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
 		})
-		if nf.Registry.IsVirtual {
+		if nf.Districts.IsVirtual {
 			rounds.Wait()
 		}
 	}
 	rounds.Wait()
-	return false, errors.Join(tenant.Wrap(err), errors.Join(failures...))
+	return false, errors.Join(errmap.Wrap(err), errors.Join(failures...))
 }
 
 // quietAmong returns the districts that cannot have anything to tell, so that their registers need not be read. Those
@@ -76,8 +76,8 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if len(districts) <= node.FewDistricts {
 		return nil
 	}
-	logs, _ := nf.Registry.Node.Logs(ctx, districts...)
-	outlines, _ := nf.Registry.Node.Outlines(ctx, logs)
+	logs, _ := nf.Districts.Node.Logs(ctx, districts...)
+	outlines, _ := nf.Districts.Node.Outlines(ctx, logs)
 	quiet, isEmpty := map[string]bool{}, map[string]bool{}
 	for _, d := range logs {
 		isEmpty[d.Name] = d.Log == 0
@@ -90,7 +90,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if len(quiet) == 0 {
 		return nil
 	}
-	alerts, err := nf.Registry.Items(ctx, kv.Alert, "")
+	alerts, err := nf.Districts.Items(ctx, kv.Alert, "")
 	if err != nil {
 		return nil
 	}

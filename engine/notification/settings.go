@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -51,7 +51,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if err != nil {
 		return doc, err
 	}
-	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: describe.ParseContact(s.Phone).Phone}
+	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: presenter.ParseContact(s.Phone).Phone}
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
 			return doc, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
@@ -62,11 +62,11 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 		return doc, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
 			WithHint("choose one of %v", i18n.Languages())
 	}
-	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
+	if choice.Phone != presenter.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Write(ctx, call.Registry.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
-		return doc, tenant.Wrap(err)
+	if err := kv.Write(ctx, call.Districts.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
+		return doc, errmap.Wrap(err)
 	}
 	return call.settings(ctx, district, officer)
 }
@@ -94,14 +94,14 @@ func (c *call) settings(ctx context.Context, district, officer string) (view.Not
 
 // settingsOf returns the settings of an officer.
 func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc view.NotificationSettings, err error) {
-	names, err := nf.Registry.DisplayNames(ctx, district)
+	names, err := nf.Districts.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
-	choice, _, err := kv.Get[choices](ctx, nf.Registry.Store, kv.Choice, district, officer)
+	choice, _, err := kv.Get[choices](ctx, nf.Districts.Store, kv.Choice, district, officer)
 	return view.NotificationSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: nf.plugin.Mail != nil, HasGateway: nf.plugin.Gateway != nil,
-	}, tenant.Wrap(err)
+	}, errmap.Wrap(err)
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,7 +32,7 @@ type status struct {
 const voided = "(voided)"
 
 // statusOf returns the status of a case whose progress is p.
-func statusOf(d *describe.Case, p *view.Progress) status {
+func statusOf(d *presenter.Case, p *view.Progress) status {
 	s := status{Topic: view.TopicStatus}
 	switch {
 	case p.IsVoided:
@@ -67,7 +67,7 @@ func statusOf(d *describe.Case, p *view.Progress) status {
 }
 
 // requestForPapers returns the entry that asked for the papers which a case waits for, or 0 if it waits for none.
-func requestForPapers(d *describe.Case) int64 {
+func requestForPapers(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
 	}
@@ -90,7 +90,7 @@ func asksForPapers(e *casefile.Entry) bool {
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.
-func (s status) follows(told status, d *describe.Case, p *view.Progress) bool {
+func (s status) follows(told status, d *presenter.Case, p *view.Progress) bool {
 	if s.isInProgress() && told.isInProgress() { // a date is news only if the applicant can rely on it
 		return s.Due.Equal(told.Due) || s.Due.IsZero() || p.IsLate || p.Awaits != ""
 	}
@@ -101,18 +101,18 @@ func (s status) follows(told status, d *describe.Case, p *view.Progress) bool {
 
 // isNoNews reports whether the case has ended in a way that matters only to an applicant who was told something else:
 // it was voided or withdrawn, or its result was collected.
-func (s status) isNoNews(d *describe.Case) bool {
+func (s status) isNoNews(d *presenter.Case) bool {
 	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
 }
 
 // isCollected reports whether the case has ended with the handing over of a result that was ready.
-func (s status) isCollected(d *describe.Case) bool {
+func (s status) isCollected(d *presenter.Case) bool {
 	isAbandoned := slices.Contains([]procedure.Outcome{procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn}, d.File.Outcome)
 	return s.Ending != "" && !isAbandoned && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
 }
 
 // hasEndedBefore reports whether a case has ended, and did so before a time.
-func hasEndedBefore(d *describe.Case, at time.Time) bool {
+func hasEndedBefore(d *presenter.Case, at time.Time) bool {
 	return d.File.Ended() && !slices.ContainsFunc(d.Entries, func(e casefile.Entry) bool { return e.Outcome != "" && !e.At.Before(at) })
 }
 
@@ -134,7 +134,7 @@ type informed struct {
 }
 
 // upgrade fills in the status of a record that release 0.1.0 has stored.
-func (i *informed) upgrade(d *describe.Case, now status) {
+func (i *informed) upgrade(d *presenter.Case, now status) {
 	if i.Seq == 0 || i.Seq > int64(len(d.Entries)) {
 		return
 	}
@@ -163,7 +163,7 @@ type difference struct {
 
 // differenceTo compares what an applicant was told with the status s, and returns the message that they are owed. Its
 // topic is "" if there is none. The case must have its personal values if its contact has changed.
-func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) difference {
+func (i *informed) differenceTo(s status, d *presenter.Case, p *view.Progress) difference {
 	owed := difference{topic: s.Topic}
 	if s.isInProgress() && p.PromisedBefore != nil && !p.IsLate && p.Awaits == "" {
 		owed.topic = view.TopicNewDate
@@ -227,7 +227,7 @@ func contactIn(data []casefile.Datum) string {
 
 // isSameContact reports whether an earlier [contactOf] a case has the addresses that the case has now. An unknown
 // contact counts as the same.
-func isSameContact(d *describe.Case, earlier string) bool {
+func isSameContact(d *presenter.Case, earlier string) bool {
 	if earlier == "" || earlier == contactOf(d.File) {
 		return true
 	}
@@ -235,5 +235,5 @@ func isSameContact(d *describe.Case, earlier string) bool {
 	decoded, _ := hex.DecodeString(earlier)
 	copy(commitment[:], decoded)
 	typed := d.PrivateValue(procedure.Phone, commitment)
-	return typed != nil && describe.ParseContact(string(typed)) == describe.ParseContact(d.Values()[procedure.Phone])
+	return typed != nil && presenter.ParseContact(string(typed)) == presenter.ParseContact(d.Values()[procedure.Phone])
 }

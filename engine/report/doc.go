@@ -33,7 +33,7 @@
 //
 // An indicator framework says which findings motcua looks for, and sets their thresholds. [Framework] returns a shipped
 // one. All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own,
-// start from a YAML file in the folder engine/internal/indicators, parse it with [ReadFramework], and return it from
+// start from a YAML file in the folder engine/internal/indicator/shipped, parse it with [ReadFramework], and return it from
 // engine.Config.Indicators.
 //
 // # Errors

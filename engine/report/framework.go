@@ -1,9 +1,9 @@
 package report
 
 import (
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/errs"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 )
 
 // Framework returns a shipped indicator framework:
@@ -15,7 +15,7 @@ import (
 //
 // An empty name means "standard". Any other name gives an engine.ErrNotFound. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
-	f, err := indicators.Framework(name)
+	f, err := shipped.Framework(name)
 	if err != nil {
 		const have = "general, lists, logs, standard"
 		return nil, errs.New(errs.ErrNotFound, "no indicator framework «%s»; available: %s", name, have)
@@ -26,5 +26,5 @@ func Framework(name string) (*finding.Framework, error) {
 // ReadFramework parses and checks the YAML text of an indicator framework. file is used only in error messages. The
 // error is a *source.Error with all problems.
 func ReadFramework(file string, b []byte) (*finding.Framework, error) {
-	return indicators.Read(file, b)
+	return shipped.Read(file, b)
 }

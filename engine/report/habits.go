@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -37,7 +37,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 		return nil
 	}
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	for _, unit := range s.Habits(found) {
 		family.Units = append(family.Units, unit)
@@ -52,7 +52,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 }
 
 // findHabits returns the habits that a report on the survey's period finds, and the number of entries that it has read.
-func (c *call) findHabits(ctx context.Context, s *describe.Survey) (found []finding.OfficeFinding, entries int, err error) {
+func (c *call) findHabits(ctx context.Context, s *presenter.Survey) (found []finding.OfficeFinding, entries int, err error) {
 	for _, state := range append([]*register.State{s.District.Register}, s.Continued...) {
 		s.Survey.Register = surveyedRegister{State: state, survey: s}
 		err := c.readLog(ctx, logQueryOf(s, state.District), func(id uuid.UUID, e *casefile.Entry) error {
@@ -67,7 +67,7 @@ func (c *call) findHabits(ctx context.Context, s *describe.Survey) (found []find
 		}
 	}
 	for _, f := range s.Offices {
-		if describe.IsHabit(f) {
+		if presenter.IsHabit(f) {
 			found = append(found, f)
 		}
 	}

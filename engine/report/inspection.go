@@ -4,12 +4,13 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -35,7 +36,7 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 	if err := call.resolveInspection(ctx, d, &query); err != nil {
 		return doc, err
 	}
-	rounds := &describe.Rounds{Between: query.Between, Designed: query.Designed}
+	rounds := &presenter.Rounds{Between: query.Between, Designed: query.Designed}
 	period := view.ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
 	s, err := call.survey(ctx, d, &period, &finding.Survey{Each: rounds.Add})
 	if err != nil {
@@ -56,7 +57,7 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 
 // resolveInspection replaces the names in a query with ids, and checks that the query asks for either one indicator or
 // two units.
-func (c *call) resolveInspection(ctx context.Context, d *describe.District, query *view.InspectionQuery) (err error) {
+func (c *call) resolveInspection(ctx context.Context, d *presenter.District, query *view.InspectionQuery) (err error) {
 	switch one, other := &query.Between[0], &query.Between[1]; {
 	case query.Finding != "" && *one+*other == "":
 		var known match.Candidates
@@ -68,7 +69,7 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, quer
 		if err != nil && !retirement.IsZero() {
 			return &errs.Error{Kind: errs.ErrInvalid, Message: retirement}
 		}
-		return errs.AsInvalid(err)
+		return errmap.AsInvalid(err)
 	case query.Finding == "" && *one != "" && *other != "":
 		for i := range query.Between {
 			if err := c.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new("")); err != nil {

@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // lateCase is an open case in which an office is late. Either own or external is set.
 type lateCase struct {
 	view.Case
-	own      *describe.Case
-	external *describe.ExternalCase
+	own      *presenter.Case
+	external *presenter.ExternalCase
 }
 
 // lateKeys divides the late cases of a district into the two kinds.
@@ -49,7 +49,7 @@ func (o *overview) addLate(ctx context.Context) error {
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
 	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: engine.ByDue}
-	err := o.Each(ctx, district, query, func(own *describe.Case, external *describe.ExternalCase) bool {
+	err := o.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
 		if own != nil {
 			cases = append(cases, &lateCase{Case: own.Summary(), own: own})
 		} else {

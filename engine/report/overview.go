@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -69,8 +69,8 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 		return view.City{}, err
 	}
 	o := overview{
-		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]describe.Result{},
-		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
+		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]presenter.Result{},
+		described: map[string]*presenter.District{}, settled: map[string]view.Punctuality{},
 		lateExternal: map[string][]lateResult{}, blamed: map[string]bool{},
 	}
 	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
@@ -92,10 +92,10 @@ type overview struct {
 	query     OverviewQuery
 	doc       view.City
 	districts []string
-	recounted map[string][]store.Count      // fresh counts by log, which replace the stored summaries
-	described map[string]*describe.District // by district
-	settled   map[string]view.Punctuality   // the own results of all time, by district
-	external  map[string][]describe.Result  // the results of external cases, by district
+	recounted map[string][]store.Count       // fresh counts by log, which replace the stored summaries
+	described map[string]*presenter.District // by district
+	settled   map[string]view.Punctuality    // the own results of all time, by district
+	external  map[string][]presenter.Result  // the results of external cases, by district
 
 	lateExternal map[string][]lateResult // by district
 	blamed       map[string]bool         // the units of a single district that must not be praised
@@ -110,22 +110,22 @@ type lateResult struct {
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
 // other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left out.
 func (o *overview) catchUp(ctx context.Context) error {
-	logs, err := o.Registry.LogsOfEach(ctx, o.districts)
+	logs, err := o.Districts.LogsOfEach(ctx, o.districts)
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	progress, err := o.Registry.Node.Progress(ctx, slices.Concat(logs...)...)
+	progress, err := o.Districts.Node.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
-		isShort := log.End <= budget || o.Registry.Present != nil
+		isShort := log.End <= budget || o.Districts.Present != nil
 		isRecounted := false
 		isObsolete := false
 		if !isShort {
-			if isObsolete, err = o.Registry.Node.HasObsoleteSummaries(ctx, log); err != nil {
-				return tenant.Wrap(err)
+			if isObsolete, err = o.Districts.Node.HasObsoleteSummaries(ctx, log); err != nil {
+				return errmap.Wrap(err)
 			}
 		}
 		if log.End > 0 && (isShort || isObsolete && log.End <= budget+maxRecountedAfterUpgrade) {
@@ -150,16 +150,16 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
-	if o.Registry.Present == nil {
-		if changed, err := o.Registry.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
-			return false, tenant.Wrap(err)
+	if o.Districts.Present == nil {
+		if changed, err := o.Districts.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+			return false, errmap.Wrap(err)
 		}
 	}
-	reg, err := o.Registry.Register(ctx, log)
+	reg, err := o.Districts.Register(ctx, log)
 	if err != nil {
 		return false, err
 	}
-	summaries, err := o.Registry.Node.FreshSummaries(ctx, reg, o.At)
+	summaries, err := o.Districts.Node.FreshSummaries(ctx, reg, o.At)
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		s := &summaries[i]
@@ -168,7 +168,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		}
 	}
 	o.recounted[log] = counts
-	return true, tenant.Wrap(err)
+	return true, errmap.Wrap(err)
 }
 
 // countCases returns the counts of each district, its predecessors included. It reads summaries, so its cost does not
@@ -177,7 +177,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 //
 // Findings that arise only from the passing of time may be a quarter of an hour old. Count.Late is exact.
 func (c *call) countCases(ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs, err := c.Registry.LogsOfEach(ctx, districts)
+	logs, err := c.Districts.LogsOfEach(ctx, districts)
 	if err != nil {
 		return nil, err
 	}
@@ -218,11 +218,11 @@ func (o *overview) addFigures(ctx context.Context) error {
 
 // addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
 func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error {
-	var all []describe.ExternalCase
-	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *describe.Case, d *describe.ExternalCase) bool {
+	var all []presenter.ExternalCase
+	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *presenter.Case, d *presenter.ExternalCase) bool {
 		x := d.Settlement()
 		if !x.At.IsZero() {
-			o.external[n.District] = append(o.external[n.District], describe.ResultOf(x))
+			o.external[n.District] = append(o.external[n.District], presenter.ResultOf(x))
 		}
 		if x.IsLate {
 			key := view.CaseKey{District: n.District, ID: d.Code(), IsExternal: true}
@@ -231,7 +231,7 @@ func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error
 		all = append(all, *d)
 		return true
 	})
-	systems := describe.CountSystems(all, "")
+	systems := presenter.CountSystems(all, "")
 	for _, s := range systems {
 		n.Overdue += s.Overdue
 		n.External.Overdue += s.Overdue
@@ -256,7 +256,7 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 	today := cal.DateOf(o.At)
 	o.doc.NextWorkingDay = after(today)
 	query := engine.Query{Open: true, Order: engine.ByDue, Due: engine.Span{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
-	return o.Each(ctx, o.districts[0], query, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+	return o.Each(ctx, o.districts[0], query, func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
 		var c view.Case
 		if own != nil {
 			c = own.Summary()
@@ -286,7 +286,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
 	o.doc.Rows = []view.CaseRow{}
 	fields := map[string]string{} // by the folded title of a procedure
-	add := func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+	add := func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
 		var row view.CaseRow
 		if externalCase != nil {
 			row = externalCase.Row(first, last)
@@ -339,9 +339,9 @@ func (o *overview) addLoop(ctx context.Context) error {
 	}
 	district := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
-	err := o.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *describe.Case, _ *describe.ExternalCase) bool {
+	err := o.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
 		if l := own.Loop(); l.Cases > 0 {
-			loops = describe.AddLoop(loops, l)
+			loops = presenter.AddLoop(loops, l)
 		}
 		return true
 	})

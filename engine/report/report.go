@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -65,14 +65,14 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
 		return view.Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
-	describe.RankDistricts(doc.Ranking, query.MinCases)
+	presenter.RankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.AsOf(ctx, call.Within)
 	return doc, err
 }
 
 // ownerIn looks an id up among the present and former units of a district, first as a unit and then as an officer. It
 // returns the zero Owner if the id is neither.
-func ownerIn(d *describe.District, id string) finding.Owner {
+func ownerIn(d *presenter.District, id string) finding.Owner {
 	if d.Unit(id) != nil {
 		return finding.Owner{Unit: id}
 	}
@@ -87,16 +87,16 @@ func ownerIn(d *describe.District, id string) finding.Owner {
 }
 
 // completeReport adds what no log shows: dependency cycles, and the figures that include external cases.
-func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *describe.Survey) error {
+func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *presenter.Survey) error {
 	for _, m := range s.Runs {
 		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
 			continue
 		}
-		cycles, err := c.Registry.FindCycles(ctx, s.Organisation(), m)
+		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), m)
 		if err != nil {
 			return err
 		}
-		doc.Cycles = append(doc.Cycles, describe.DependencyCycles(m, cycles, s.Lang)...)
+		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(m, cycles, s.Lang)...)
 	}
 	var at time.Time
 	if s.Query.To != "" {
@@ -107,6 +107,6 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 		externalCases = nil
 	}
 	s.AddPraised(doc, externalCases)
-	doc.External = describe.CountSystems(externalCases, s.Query.Unit)
+	doc.External = presenter.CountSystems(externalCases, s.Query.Unit)
 	return err
 }

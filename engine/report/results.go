@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/cache"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -30,7 +30,7 @@ const trendMonths = 6
 // districtResults are the results of a district by month and unit, as of readAt. Calls share them through the cache, so
 // they must not be changed.
 type districtResults struct {
-	results []describe.Result
+	results []presenter.Result
 	sum     view.Punctuality
 	readAt  time.Time
 }
@@ -41,7 +41,7 @@ func (o *overview) addResults(ctx context.Context) error {
 	if o.doc.Period == "" {
 		o.doc.Period = view.MonthOf(today)
 	}
-	first, last, err := describe.ParsePeriod(o.doc.Period)
+	first, last, err := presenter.ParsePeriod(o.doc.Period)
 	if err != nil {
 		return err
 	}
@@ -77,8 +77,8 @@ func (o *overview) addResults(ctx context.Context) error {
 
 // resultsOfEach returns the own results of each district. If a district's results come from the cache, the results that
 // were recorded since are added to the current month, without a unit.
-func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Result, error) {
-	all := map[string][]describe.Result{}
+func (o *overview) resultsOfEach(ctx context.Context) (map[string][]presenter.Result, error) {
+	all := map[string][]presenter.Result{}
 	cached := map[string]*districtResults{}
 	var uncached, outdated []string
 	for _, district := range o.districts {
@@ -106,9 +106,9 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 			defer mu.Unlock()
 			for _, district := range some {
 				r := &districtResults{readAt: o.At}
-				r.results, r.sum = describe.Results(counts[district])
+				r.results, r.sum = presenter.Results(counts[district])
 				all[district] = r.results
-				if o.Registry.Present == nil {
+				if o.Districts.Present == nil {
 					o.cache().Put(district, r)
 				}
 			}
@@ -120,9 +120,9 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 
 // cachedResults returns the cached results of a district, and the sum of the results that were recorded since. It
 // returns nil if the district must be counted.
-func (o *overview) cachedResults(district string) (_ *districtResults, since describe.Result) {
+func (o *overview) cachedResults(district string) (_ *districtResults, since presenter.Result) {
 	r, ok := o.cache().Get(district)
-	if !ok || o.Registry.Present != nil || len(o.districts) <= maxRecountedDistricts {
+	if !ok || o.Districts.Present != nil || len(o.districts) <= maxRecountedDistricts {
 		return nil, since
 	}
 	sum := o.settled[district]
@@ -138,5 +138,5 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since des
 
 // cache returns the engine's cache of results, by district.
 func (o *overview) cache() *cache.Cache[string, *districtResults] {
-	return cache.Shared[string, *districtResults](&o.Today.Registry.Node.Caches)
+	return cache.Shared[string, *districtResults](&o.Today.Districts.Node.Caches)
 }

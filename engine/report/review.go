@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/cache"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,8 +32,8 @@ type kept[T any] struct {
 
 // readOrReuse returns what read returns for a district, or what it returned recently if it had to read many rows.
 func readOrReuse[T any](o *overview, district string, mayLag bool, read func() (value T, rows int, err error)) (T, error) {
-	mayLag = mayLag && o.Registry.Present == nil
-	shared := cache.Shared[string, kept[T]](&o.Today.Registry.Node.Caches)
+	mayLag = mayLag && o.Districts.Present == nil
+	shared := cache.Shared[string, kept[T]](&o.Today.Districts.Node.Caches)
 	last, ok := shared.Get(district)
 	if mayLag && ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL {
 		return last.value, nil
@@ -62,7 +62,7 @@ func (o *overview) bounds(district string) (from, to time.Time) {
 // addFindings adds the families and the lost time, and says whom to follow up and whom to praise. Unless the query
 // asks for findings, it reads them only to confirm the praise of a unit.
 func (o *overview) addFindings(ctx context.Context) error {
-	describe.SingleOut(&o.doc, o.blamed)
+	presenter.SingleOut(&o.doc, o.blamed)
 	praisesUnits := len(o.districts) == 1 && len(o.doc.Praised) > 0
 	if !o.query.Findings && !praisesUnits {
 		return nil
@@ -89,7 +89,7 @@ func (o *overview) addFindings(ctx context.Context) error {
 	slices.SortFunc(o.doc.Lost, func(a, b view.TimeLost) int {
 		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.ID, b.ID))
 	})
-	describe.SingleOut(&o.doc, o.blamed)
+	presenter.SingleOut(&o.doc, o.blamed)
 	return nil
 }
 
@@ -105,7 +105,7 @@ func distinct(cases []view.CaseKey) []view.CaseKey {
 
 // addReviews adds the cases of a district to the families and to the lost time.
 func (o *overview) addReviews(ctx context.Context, district string) error {
-	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]describe.Review, int, error) {
+	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]presenter.Review, int, error) {
 		return o.review(ctx, district)
 	})
 	if err != nil {
@@ -115,7 +115,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	first, last, _ := o.doc.Period.Dates()
 	for _, x := range o.lateExternal[district] {
 		if view.MonthOf(first) <= x.month && x.month <= view.MonthOf(last) {
-			reviews = append(reviews, describe.Review{Case: x.key, IsSettledLate: true})
+			reviews = append(reviews, presenter.Review{Case: x.key, IsSettledLate: true})
 		}
 	}
 	d := o.described[district]
@@ -134,8 +134,8 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 
 // review reads the journals of those own cases of a district that may have a finding or a delay in the period. It also
 // returns how many summaries it has looked at.
-func (o *overview) review(ctx context.Context, district string) (reviews []describe.Review, rows int, err error) {
-	logs, err := o.Registry.Logs(ctx, district)
+func (o *overview) review(ctx context.Context, district string) (reviews []presenter.Review, rows int, err error) {
+	logs, err := o.Districts.Logs(ctx, district)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -144,12 +144,12 @@ func (o *overview) review(ctx context.Context, district string) (reviews []descr
 	for _, log := range logs {
 		ids, n, err := o.casesToReview(ctx, log, from, to)
 		if err != nil {
-			return nil, 0, tenant.Wrap(err)
+			return nil, 0, errmap.Wrap(err)
 		}
 		query.IDs = append(query.IDs, ids...)
 		rows += n
 	}
-	listErr := o.Each(ctx, district, query, func(own *describe.Case, _ *describe.ExternalCase) bool {
+	listErr := o.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
 		err = o.AddJournal(ctx, own)
 		if errors.Is(err, store.ErrCorrupt) { // the audit reports it, and one case must not take the overview with it
 			err = nil
@@ -158,7 +158,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []descr
 		if err != nil {
 			return false
 		}
-		var r describe.Review
+		var r presenter.Review
 		r, err = own.Review(from, to)
 		r.Case = view.CaseKey{District: district, ID: own.File.ID}
 		reviews = append(reviews, r)
@@ -173,7 +173,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}
-	changed, err := o.Registry.Node.Unsummarised(ctx, log)
+	changed, err := o.Districts.Node.Unsummarised(ctx, log)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -185,7 +185,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 		{Status: store.Ended, Order: store.ByChange, Changed: store.Span{From: from}, Opened: store.Span{Until: to}},
 	} {
 		query.District = log
-		for s, err := range store.AllSummaries(ctx, o.Registry.Store, query) {
+		for s, err := range store.AllSummaries(ctx, o.Districts.Store, query) {
 			if err != nil {
 				return nil, 0, err
 			}

@@ -11,12 +11,12 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -24,7 +24,7 @@ import (
 
 // survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
 // may set the owner or a callback in of; survey fills in the other fields from the query.
-func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
+func (c *call) survey(ctx context.Context, d *presenter.District, query *view.ReportQuery, of *finding.Survey) (_ *presenter.Survey, err error) {
 	s, err := c.newSurvey(ctx, d, of)
 	if err != nil {
 		return nil, err
@@ -46,23 +46,23 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
 		s.Survey.Register = surveyedRegister{State: state, survey: s}
 		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 	}
-	if s.Runs, err = c.Registry.Procedures(ctx, d.Organisation()); err != nil {
+	if s.Runs, err = c.Districts.Procedures(ctx, d.Organisation()); err != nil {
 		return nil, err
 	}
 	return s, c.addSurveyedCases(ctx, s)
 }
 
 // newSurvey returns a survey of a district and its predecessors that has read no log yet.
-func (c *call) newSurvey(ctx context.Context, d *describe.District, of *finding.Survey) (*describe.Survey, error) {
-	common, err := c.Registry.Indicators(d.Register, d.Calendar())
+func (c *call) newSurvey(ctx context.Context, d *presenter.District, of *finding.Survey) (*presenter.Survey, error) {
+	common, err := c.Districts.Indicators(d.Register, d.Calendar())
 	if err != nil {
 		return nil, err
 	}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Registry.Node.Machines.Get(ctx, identity) }
-	s := &describe.Survey{District: d, Others: map[string]*describe.District{}, Survey: of, Common: common}
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Districts.Node.Machines.Get(ctx, identity) }
+	s := &presenter.Survey{District: d, Others: map[string]*presenter.District{}, Survey: of, Common: common}
 	for _, state := range d.Continued {
 		s.Others[state.District], err = c.District(ctx, state.District)
 		if err != nil {
@@ -93,7 +93,7 @@ func period(query *view.ReportQuery, local calendar.Zone, now time.Time) (from, 
 const progressInterval = 1000
 
 // surveyLog feeds one log to a survey. An auditor's survey of one procedure has its confidential cases too.
-func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district string, progress func(int)) error {
+func (c *call) surveyLog(ctx context.Context, s *presenter.Survey, district string, progress func(int)) error {
 	reach, err := c.Reach(ctx, engine.OpAuditExport, district)
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 
 // logQueryOf selects the cases of a log that the findings of a survey depend on. Habits are judged afresh in each quarter,
 // so it begins with the quarter in which the period begins.
-func logQueryOf(s *describe.Survey, district string) logQuery {
+func logQueryOf(s *presenter.Survey, district string) logQuery {
 	q := logQuery{district: district, to: s.To}
 	if !s.From.IsZero() {
 		cal := s.Calendar()
@@ -128,7 +128,7 @@ func logQueryOf(s *describe.Survey, district string) logQuery {
 
 // addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an
 // answered finding.
-func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err error) {
+func (c *call) addSurveyedCases(ctx context.Context, s *presenter.Survey) (err error) {
 	keys := map[store.Key]bool{}
 	s.Journals = map[string][]view.Entry{}
 	for i := range s.Cases {
@@ -164,7 +164,7 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 // surveyedRegister is a district's register with the indicators that a survey applies.
 type surveyedRegister struct {
 	*register.State
-	survey *describe.Survey
+	survey *presenter.Survey
 }
 
 func (r surveyedRegister) Framework(position int64) *finding.Framework {

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -32,17 +32,17 @@ const totalsAtOnce = 200
 // shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
 	host := feature.HostOf(eng)
-	now, err := host.Registry.Now(ctx)
+	now, err := host.Districts.Now(ctx)
 	if err != nil {
 		return t, err
 	}
-	logs, err := host.Registry.Node.Logs(ctx)
+	logs, err := host.Districts.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
-		return t, tenant.Wrap(err)
+		return t, errmap.Wrap(err)
 	}
-	outlines, err := host.Registry.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
+	outlines, err := host.Districts.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
-		return t, tenant.Wrap(err)
+		return t, errmap.Wrap(err)
 	}
 	var names []string
 	for _, o := range outlines {
@@ -51,8 +51,8 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := node.Gather(ctx, host.Registry.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, host.Registry.Node, names, now)
+		parts, _ := node.Gather(ctx, host.Districts.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+			return count(ctx, host.Districts.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
 			t.Districts = t.Districts + part.Districts
@@ -60,7 +60,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 			t.Overdue = t.Overdue + part.Overdue
 		}
 	}
-	return t, tenant.Wrap(ctx.Err())
+	return t, errmap.Wrap(ctx.Err())
 }
 
 // count counts the open and the overdue cases of districts.

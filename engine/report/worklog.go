@@ -10,10 +10,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -33,7 +33,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Registry.Logs(ctx, district)
+	logs, err := call.Districts.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -58,7 +58,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 		all = append(all, items...)
 		name = cmp.Or(name, d.NameAt(officer, end))
 	}
-	doc = describe.SumWork(all)
+	doc = presenter.SumWork(all)
 	doc.Officer = officer
 	doc.OfficerName = name
 	doc.Month = month
@@ -70,13 +70,13 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []view.CompletedWork, err error) {
 	cases := map[uuid.UUID]bool{}
 	err = c.readLog(ctx, logQuery{district: district, from: from, to: to}, func(id uuid.UUID, entry *casefile.Entry) error {
-		if describe.IsCompletedWork(entry, officer, from, to) {
+		if presenter.IsCompletedWork(entry, officer, from, to) {
 			cases[id] = true
 		}
 		return nil
 	})
 	if err != nil {
-		return nil, tenant.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
 	for id := range cases {
 		d, err := c.ReadCase(ctx, store.Key{District: district, Case: id})
@@ -85,7 +85,7 @@ func (c *call) completedWork(ctx context.Context, district, officer string, from
 		}
 		items, err := d.CompletedWork(officer, from, to)
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, errmap.Wrap(err)
 		}
 		all = append(all, items...)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -117,7 +117,7 @@ func TestEvidence(t *testing.T) {
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := indicators.Framework("lists")
+	framework, err := shipped.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

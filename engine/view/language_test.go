@@ -16,11 +16,11 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/externallist",
+	"engine", "engine/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view", "engine/externallist",
 	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
-	"engine/internal/errs", "engine/internal/indicators", "engine/internal/attachment", "engine/internal/feature",
-	"engine/internal/hook", "engine/internal/kv", "engine/internal/match", "engine/internal/tenant",
-	"adapters/console", "adapters/listfile", "adapters/eventlog", "adapters/internal/web", "adapters/render",
+	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/internal/feature",
+	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
+	"adapters/webui", "adapters/listfile", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 

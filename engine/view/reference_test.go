@@ -13,7 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -133,7 +133,7 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 func TestTheReferenceListsEveryIndicator(t *testing.T) {
 	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}", "{receiver}", "",
 		"{hub}", "{routed}", "{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
-	standard, err := indicators.Framework("standard")
+	standard, err := shipped.Framework("standard")
 	testcity.Must(t, err)
 	_, rows := reference(t, "Findings")
 	want := map[string][]string{}

@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
 // poster posts entries to webhooks on behalf of one engine.
@@ -29,7 +30,7 @@ type poster struct {
 // webhooks is incomplete, it ends none.
 func (p *poster) scan(ctx context.Context) error {
 	hooks, err := storedWebhooks(ctx, p.Host, "")
-	p.Registry.Node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+	p.Districts.Node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
 		stored := map[string]bool{}
 		for _, hook := range hooks {
 			name := hook.subscription()
@@ -75,10 +76,10 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 		return err
 	}
 	// Another engine may have changed or removed the webhook since the last scan, or does so while Send waits.
-	if isStored, err := kv.Webhook.Has(ctx, p.Registry.Store, hook.district, hook.id); !isStored {
-		return tenant.Wrap(err)
+	if isStored, err := kv.Webhook.Has(ctx, p.Districts.Store, hook.district, hook.id); !isStored {
+		return errmap.Wrap(err)
 	}
-	return p.Registry.Send(ctx, hook.subscription(), func() error {
+	return p.Districts.Send(ctx, hook.subscription(), func() error {
 		switch isSuspended, err := isSuspended(ctx, p.Host, hook); {
 		case err != nil:
 			return err
@@ -86,17 +87,17 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 			return &errs.UnreachableError{Err: errSuspended}
 		}
 		// The address is read last, because the change that ends a suspension may replace it.
-		current, isStored, err := kv.Get[storedWebhook](ctx, p.Registry.Store, kv.Webhook, hook.district, hook.id)
+		current, isStored, err := kv.Get[storedWebhook](ctx, p.Districts.Store, kv.Webhook, hook.district, hook.id)
 		if !isStored {
-			return tenant.Wrap(err)
+			return errmap.Wrap(err)
 		}
 		failure := p.sender.Send(ctx, current.URL, current.Secret, event.ID, body)
 		if failure != nil {
-			if isStored, err := kv.Webhook.Has(ctx, p.Registry.Store, hook.district, hook.id); !isStored && err == nil {
+			if isStored, err := kv.Webhook.Has(ctx, p.Districts.Store, hook.district, hook.id); !isStored && err == nil {
 				return nil // what was stored about the failure now would never be cleaned up
 			}
 		}
-		return tenant.InsistOnEpoch(d, failure)
+		return districts.InsistOnEpoch(d, failure)
 	})
 }
 
@@ -111,14 +112,14 @@ var errSuspended = i18n.NewError("the webhook is suspended, because the person w
 // longer change it. The operator's webhooks are never suspended.
 func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (bool, error) {
 	ctx = node.WithRegisterCache(ctx)
-	logs, err := h.Registry.LineageLogs(ctx, hook.district)
+	logs, err := h.Districts.LineageLogs(ctx, hook.district)
 	if err != nil {
 		return false, err
 	}
 	var author engine.Identity
 	var since time.Time
 	for _, log := range logs { // a change is recorded in the district that led the lineage at the time
-		state, err := h.Registry.Register(ctx, log)
+		state, err := h.Districts.Register(ctx, log)
 		if err != nil {
 			return false, err
 		}
@@ -133,7 +134,7 @@ func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (boo
 	if district, officer, isDelegate := strings.Cut(author.Officer, ":"); isDelegate {
 		author = engine.Identity{District: district, Officer: officer}
 	}
-	home, err := h.Registry.Register(ctx, author.District)
+	home, err := h.Districts.Register(ctx, author.District)
 	if err != nil {
 		return asSuspension(err)
 	}

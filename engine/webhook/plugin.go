@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/plugin"
 )
 
 // Plugin makes an engine post to webhooks. Add it to the Plugins of [engine.Config]. It is immutable, so several
@@ -19,7 +19,7 @@ func New(config Config) *Plugin { return &Plugin{config} }
 func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	if p.config.Sender != nil {
 		poster := &poster{feature.HostOf(e), p.config.Sender}
-		poster.AddHooks(hook.Set{Scan: poster.scan})
+		poster.AddHooks(plugin.Hooks{Scan: poster.scan})
 	}
 	return nil
 }

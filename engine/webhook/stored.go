@@ -28,9 +28,9 @@ type storedWebhook struct {
 func (w *storedWebhook) subscription() string { return subscriptionPrefix + w.id }
 
 // storedWebhooks returns the webhooks that a district has added, or those of all districts for "". Like
-// [tenant.Registry.Items], it may return some webhooks together with an error.
+// [districts.Service.Items], it may return some webhooks together with an error.
 func storedWebhooks(ctx context.Context, h *feature.Host, district string) (all []storedWebhook, err error) {
-	items, err := h.Registry.Items(ctx, kv.Webhook, district)
+	items, err := h.Districts.Items(ctx, kv.Webhook, district)
 	for _, item := range items {
 		hook, err := kv.Decode[storedWebhook](item)
 		if err != nil {

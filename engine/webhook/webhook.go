@@ -13,13 +13,14 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -57,18 +58,18 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 	if err != nil {
 		return doc, err
 	}
-	ends, err := call.Registry.Store.Districts(ctx, hook.Logs...)
+	ends, err := call.Districts.Store.Districts(ctx, hook.Logs...)
 	if err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
-	if err := call.Registry.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
-		return doc, tenant.Wrap(err)
+	if err := call.Districts.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
+		return doc, errmap.Wrap(err)
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
-		return doc, tenant.Wrap(err)
+		return doc, errmap.Wrap(err)
 	}
-	if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
-		return doc, tenant.Wrap(err)
+	if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+		return doc, errmap.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
 	doc, err = call.describeWebhook(ctx, hook)
@@ -101,7 +102,7 @@ func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 			return doc, err
 		}
 		if w.Rejected = len(letters); len(letters) > 0 {
-			w.Rejection = new(tenant.DescribeDeadLetter(slices.MinFunc(letters, func(a, b node.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
+			w.Rejection = new(districts.DescribeDeadLetter(slices.MinFunc(letters, func(a, b node.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
 		}
 		if w.IsSuspended, err = isSuspended(ctx, call.Host, &hook); err != nil {
 			return doc, err
@@ -111,7 +112,7 @@ func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 			return doc, err
 		}
 		if w.Parked = len(parked); len(parked) > 0 {
-			w.Failure = new(tenant.DescribeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) }), call.Lang))
+			w.Failure = new(districts.DescribeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) }), call.Lang))
 		}
 		doc.Webhooks = append(doc.Webhooks, w)
 	}
@@ -157,19 +158,19 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 	// gone by then.
 	wasSuspended, err := isSuspended(ctx, call.Host, &hook)
 	if err != nil {
-		return view.Webhook{}, tenant.Wrap(err)
+		return view.Webhook{}, errmap.Wrap(err)
 	}
 	if wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
-			return view.Webhook{}, tenant.Wrap(err)
+		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+			return view.Webhook{}, errmap.Wrap(err)
 		}
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
-		return view.Webhook{}, tenant.Wrap(err)
+		return view.Webhook{}, errmap.Wrap(err)
 	}
 	if !wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
-			return view.Webhook{}, tenant.Wrap(err)
+		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+			return view.Webhook{}, errmap.Wrap(err)
 		}
 	}
 	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed
@@ -189,21 +190,21 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 		return 0, err
 	}
 	if dropped, err = call.countUndelivered(ctx, hook); err != nil {
-		return 0, tenant.Wrap(err)
+		return 0, errmap.Wrap(err)
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
-	if err := kv.Webhook.Delete(ctx, call.Registry.Store, hook.district, id); err != nil {
-		return 0, tenant.Wrap(err)
+	if err := kv.Webhook.Delete(ctx, call.Districts.Store, hook.district, id); err != nil {
+		return 0, errmap.Wrap(err)
 	}
 	for _, log := range hook.Logs {
-		if err := call.Registry.Node.ForgetSubscription(ctx, log, hook.subscription()); err != nil {
-			return 0, tenant.Wrap(err)
+		if err := call.Districts.Node.ForgetSubscription(ctx, log, hook.subscription()); err != nil {
+			return 0, errmap.Wrap(err)
 		}
 	}
-	if err := kv.Pause.Delete(ctx, call.Registry.Store, kv.WholeStore, hook.subscription()); err != nil {
-		return 0, tenant.Wrap(err)
+	if err := kv.Pause.Delete(ctx, call.Districts.Store, kv.WholeStore, hook.subscription()); err != nil {
+		return 0, errmap.Wrap(err)
 	}
 	return dropped, call.AnnounceSubscriptions(ctx)
 }
@@ -231,7 +232,7 @@ func (c Client) Retry(ctx context.Context, id string) error {
 }
 
 func (c *call) retry(ctx context.Context, hook storedWebhook) error {
-	if err := c.Registry.Retry(ctx, hook.subscription(), hook.Logs); err != nil {
+	if err := c.Districts.Retry(ctx, hook.subscription(), hook.Logs); err != nil {
 		return err
 	}
 	return c.AnnounceSubscriptions(ctx)
@@ -284,22 +285,22 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.URL, err = c.checkAddress(endpoint.URL); err != nil {
 		return hook, err
 	}
-	if hook.district, _, err = c.Registry.LineageOf(ctx, district); err != nil {
+	if hook.district, _, err = c.Districts.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
 	for _, typed := range endpoint.Procedures {
 		name, err := c.Client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
 		if err != nil {
-			return hook, errs.AsInvalid(err)
+			return hook, errmap.AsInvalid(err)
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
-	if hook.Logs, err = c.Registry.Logs(ctx, hook.district); err != nil {
+	if hook.Logs, err = c.Districts.Logs(ctx, hook.district); err != nil {
 		return hook, err
 	}
 	others, err := storedWebhooks(ctx, c.Host, hook.district)
 	if err != nil {
-		return hook, tenant.Wrap(err)
+		return hook, errmap.Wrap(err)
 	}
 	if len(others) >= maxWebhooks {
 		return hook, &errs.Error{
@@ -307,13 +308,13 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 			Hint: i18n.T("remove one"),
 		}
 	}
-	hook.Added, err = c.Registry.Now(ctx)
+	hook.Added, err = c.Districts.Now(ctx)
 	return hook, err
 }
 
 // recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to body.
 func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body register.Webhook) error {
-	district, _, err := c.Registry.LineageOf(ctx, hook.district)
+	district, _, err := c.Districts.LineageOf(ctx, hook.district)
 	if err != nil {
 		return err
 	}
@@ -324,7 +325,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 	if u, err := url.Parse(hook.URL); err == nil {
 		body.Host = u.Host
 	}
-	return c.Registry.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
+	return c.Districts.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(register.WebhookKind, hook.id, body)}, nil
 	})
 }
@@ -332,13 +333,13 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 // entriesBehind returns how many entries of its logs a webhook's subscription has not handled yet.
 func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, err error) {
 	for _, log := range hook.Logs {
-		handled, err := c.Registry.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Districts.Node.Handled(ctx, hook.subscription(), log)
 		if err != nil {
-			return 0, tenant.Wrap(err)
+			return 0, errmap.Wrap(err)
 		}
-		ends, err := c.Registry.Node.Logs(ctx, log)
+		ends, err := c.Districts.Node.Logs(ctx, log)
 		if err != nil {
-			return 0, tenant.Wrap(err)
+			return 0, errmap.Wrap(err)
 		}
 		for _, end := range ends {
 			n += end.Log - handled
@@ -353,7 +354,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.We
 	if err != nil {
 		return view.Webhook{}, err
 	}
-	logs, err := c.Registry.LineageLogs(ctx, hook.district)
+	logs, err := c.Districts.LineageLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
@@ -372,14 +373,14 @@ func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []stor
 		return nil, err
 	}
 	for _, district := range districts {
-		logs, err := c.Registry.LineageLogs(ctx, district)
+		logs, err := c.Districts.LineageLogs(ctx, district)
 		if err != nil {
 			return nil, err
 		}
 		for _, log := range logs {
 			hooks, err := storedWebhooks(ctx, c.Host, log)
 			if err != nil {
-				return nil, tenant.Wrap(err)
+				return nil, errmap.Wrap(err)
 			}
 			slices.SortStableFunc(hooks, func(a, b storedWebhook) int { return a.Added.Compare(b.Added) })
 			all = append(all, hooks...)
@@ -391,10 +392,10 @@ func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []stor
 // undelivered returns the parked cases and the dead letters of a webhook.
 func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []node.Parked, letters []node.DeadLetter, err error) {
 	for _, log := range hook.Logs {
-		p, parkedErr := c.Registry.Parked(ctx, log)
-		l, lettersErr := c.Registry.DeadLetters(ctx, log)
+		p, parkedErr := c.Districts.Parked(ctx, log)
+		l, lettersErr := c.Districts.DeadLetters(ctx, log)
 		if err := cmp.Or(parkedErr, lettersErr); err != nil {
-			return nil, nil, tenant.Wrap(err)
+			return nil, nil, errmap.Wrap(err)
 		}
 		parked = append(parked, slices.DeleteFunc(p, func(p node.Parked) bool { return p.Subscription != hook.subscription() })...)
 		letters = append(letters, slices.DeleteFunc(l, func(l node.DeadLetter) bool { return l.Subscription != hook.subscription() })...)
@@ -421,11 +422,11 @@ func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int,
 		note(l.District, l.Case, l.Seq)
 	}
 	for _, log := range hook.Logs {
-		handled, err := c.Registry.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Districts.Node.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, err
 		}
-		for rec, err := range c.Registry.Store.Log(ctx, log, handled) {
+		for rec, err := range c.Districts.Store.Log(ctx, log, handled) {
 			if err != nil {
 				return 0, err
 			}

@@ -1,4 +1,4 @@
-// Package web has what the API and the console share: the one table from an error to its
+// Package web has what the API and the web UI share: the one table from an error to its
 // code, HTTP status and title, the id, base path, language and time limit of a request, the base
 // style sheet, and the hashes of a Content-Security-Policy.
 package web
@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // The codes of problems, other than the refusal codes of package casefile.
@@ -98,8 +98,8 @@ var errorCodes = []struct {
 }{
 	{engine.ErrUnauthenticated, CodeSignedOut},
 	{engine.ErrDenied, CodeDenied},
-	{access.ErrTooManyAttempts, CodeTooManyAttempts},
-	{access.ErrUnapproved, CodeUnapproved},
+	{signin.ErrTooManyAttempts, CodeTooManyAttempts},
+	{signin.ErrUnapproved, CodeUnapproved},
 	{engine.ErrQuota, CodeQuota},
 	{engine.ErrNotFound, CodeNotFound},
 	{engine.ErrGone, CodeGone},

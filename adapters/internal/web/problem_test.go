@@ -13,9 +13,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,7 +28,7 @@ func TestClassify(t *testing.T) {
 	}{
 		{&engine.Error{Kind: engine.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
 		{&engine.Error{Kind: engine.ErrDenied}, "denied", http.StatusForbidden},
-		{&engine.Error{Kind: access.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
+		{&engine.Error{Kind: signin.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
 		{fmt.Errorf("wrapped: %w", &engine.Error{Kind: engine.ErrNotFound}), "not_found", http.StatusNotFound},
 		{&engine.Error{Kind: engine.ErrConflict}, "conflict", http.StatusConflict},
 		{&engine.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},

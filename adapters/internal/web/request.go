@@ -71,7 +71,7 @@ func (h requestHandler) WithGroup(name string) slog.Handler {
 	return requestHandler{h.Handler.WithGroup(name)}
 }
 
-// SignedInParameter marks the first request for "/" after a sign-in. The console redirects it to the user's home page.
+// SignedInParameter marks the first request for "/" after a sign-in. The web UI redirects it to the user's home page.
 const SignedInParameter = "signed-in"
 
 // UnattendedHeader marks a request that a page sends by itself, which does not keep a session alive.

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -157,7 +157,7 @@ func hintFor(err error) i18n.Text {
 		{e.Noun == engine.NounCalendar, "see motcua case show --json"},
 		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
 		{e.Noun == engine.NounDocument, "attach it with --doc DOCUMENT=FILE"},
-		{e.Noun == access.NounToken, "see motcua token list"},
+		{e.Noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
 	} {

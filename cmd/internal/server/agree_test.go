@@ -21,10 +21,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -143,7 +143,7 @@ func (w *town) check(err error) {
 }
 
 func (w *town) signIn() {
-	auth, err := access.New(w.engine, access.Config{})
+	auth, err := signin.New(w.engine, signin.Config{})
 	w.check(err)
 	for _, reader := range readers {
 		district, officer, _ := strings.Cut(reader, "/")

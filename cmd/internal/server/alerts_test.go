@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -72,7 +72,7 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 		_, err := admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "district.yaml", Text: []byte(file)}, admin.LoadOptions{})
 		must(t, err)
 	}
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
 	must(t, err)

@@ -9,9 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
@@ -38,7 +38,7 @@ type Backend struct {
 	Folders  map[string]string // whose disks are watched, by what they hold
 }
 
-// Export writes a download for auditors, as the console requests it.
+// Export writes a download for auditors, as the web UI requests it.
 func (b Backend) Export(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error {
 	if format == "db" {
 		return b.exportDatabase(ctx, to, district)

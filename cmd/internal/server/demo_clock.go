@@ -5,11 +5,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// DemoClock is the pace of the sample city. Working time passes [console.DemoSpeed] times as fast as
+// DemoClock is the pace of the sample city. Working time passes [webui.DemoSpeed] times as fast as
 // real time, and all other time at once. It is safe for concurrent use.
 type DemoClock struct {
 	mu      sync.Mutex
@@ -50,7 +50,7 @@ func (c *DemoClock) wait(ctx context.Context, cal *calendar.Calendar, last, next
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(working / console.DemoSpeed):
+	case <-time.After(working / webui.DemoSpeed):
 	}
 	if resumed := c.pause(); resumed != nil {
 		select {

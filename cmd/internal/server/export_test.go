@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -40,7 +40,7 @@ func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
 		return os.WriteFile(file, []byte(o.District), 0o600)
 	}}, slog.New(slog.DiscardHandler))
 	check(err)
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	check(err)
 	for _, c := range []struct{ officer, query, gets string }{
 		{"em", "", "north"}, {"em", "?district=north", "north"}, {"em", "?district=", "north"}, {"em", "?district=south", ""}, {"an", "", ""},

@@ -15,10 +15,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -51,7 +51,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	ended := make(chan error)
 	go func() { ended <- s.Run(t.Context(), l) }()
 	t.Cleanup(func() { <-ended })
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	check(err)
 
 	// expect makes a request as an officer, and looks for a text in the response. A body is a form or JSON.

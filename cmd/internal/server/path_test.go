@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -121,7 +121,7 @@ func TestAServerUnderAPath(t *testing.T) {
 	start("/api/v1/docs")
 
 	wantLocation(send(site+"/city", ""), "/sign-in?next=%2Fcity")
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	must(t, err)
 	invitation, err := auth.Operator("en").Invite(t.Context(), "xa-a", "an", site)
 	must(t, err)

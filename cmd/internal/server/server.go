@@ -19,16 +19,16 @@ import (
 	"github.com/VictoriaMetrics/metrics"
 	"golang.org/x/net/netutil"
 
-	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // Server serves an engine.
@@ -59,12 +59,12 @@ type Server struct {
 // New returns a server with the API and the pages. Its feeds end when ctx does. It refuses an empty database that
 // has backups; see [CheckNoBackups].
 func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*Server, error) {
-	var sessions access.Config
+	var sessions signin.Config
 	if settings.Demo { // sessions expire by the simulated clock, which is fast
-		sessions = access.Config{Session: demoSession, Idle: demoSession}
+		sessions = signin.Config{Session: demoSession, Idle: demoSession}
 	}
 	sessions.Log = log
-	auth, err := access.New(b.Engine, sessions)
+	auth, err := signin.New(b.Engine, sessions)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		root = settings.https.root
 		s.watch(certificateFailure, settings.https.alerts)
 	}
-	site := console.Config{
+	site := webui.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
 		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, Alerts: s.Alerts, Docs: b.Docs, Log: log,
 	}
@@ -104,7 +104,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		site.DemoClock = b.DemoClock
 		site.DemoStory = city.ChooseStory
 	}
-	pages, err := console.New(b.Engine, site)
+	pages, err := webui.New(b.Engine, site)
 	if err != nil {
 		return nil, err
 	}

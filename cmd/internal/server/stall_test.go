@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // The tests in this file stop the writes of a real PostgreSQL, and give what the server then reports to promtool. Each
@@ -53,7 +53,7 @@ func startStalled(t *testing.T) *stalled {
 	t.Cleanup(func() { _ = errors.Join(st.Close(), s.db.Close()) })
 	s.db.SetMaxIdleConns(0) // the server may be restarted
 	eng := openWard(t, engine.Config{Store: st})
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(t.Context(), "xa-a", "an", time.Hour)
 	must(t, err)

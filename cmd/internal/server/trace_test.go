@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -44,7 +44,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	check(err)
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, logger)
 	check(err)
-	auth, err := access.New(eng, access.Config{})
+	auth, err := signin.New(eng, signin.Config{})
 	check(err)
 
 	at, shown := "/cases/"+opened.Number, 0

@@ -12,11 +12,11 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
@@ -31,7 +31,7 @@ const publicURL = "https://motcua.xa-a.example"
 type installation struct {
 	store   store.Store
 	engine  *engine.Engine
-	access  *access.Access
+	access  *signin.Access
 	handler http.Handler
 	nightly *server.Backups
 	alerts  func(context.Context) []view.Alert
@@ -89,7 +89,7 @@ func (w *world) install(database string) (*installation, error) {
 	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) error {
 		return backend.Backup(ctx, file, backup.Options{})
 	}}
-	in.access, err = access.New(eng, access.Config{})
+	in.access, err = signin.New(eng, signin.Config{})
 	w.check(err)
 	return in, nil
 }

@@ -97,7 +97,7 @@ func check(p *pkg) (breaches []string) {
 		if in(file, senders) {
 			checkSender(p.info, tree, report)
 		}
-		if within(file, tenant) {
+		if within(file, districts) {
 			checkNoCaller(p.info, tree, report)
 		}
 	}
@@ -205,7 +205,7 @@ func checkNoCaller(info *types.Info, tree *ast.File, report reporter) {
 	for n := range ast.Preorder(tree) {
 		if id, ok := n.(*ast.Ident); ok && slices.Contains(callerTypes, id.Name) {
 			if _, isType := info.ObjectOf(id).(*types.TypeName); isType {
-				report(id, "may not name %s: package tenant knows no caller", id.Name)
+				report(id, "may not name %s: package districts knows no caller", id.Name)
 			}
 		}
 	}

@@ -37,7 +37,7 @@ func expectBreaches(t *testing.T, file, text string) {
 
 // planted holds breaches that are written by hand, so they do not follow a change of the tables.
 var planted = map[string]string{
-	"engine/internal/errs/planted.go": `package planted
+	"engine/errs/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/store" // may not import
 `,
@@ -57,7 +57,7 @@ import _ "github.com/motcua/motcua/engine/casefile" // may not import
 
 import _ "github.com/motcua/motcua/engine/procedure/source" // may not import
 `,
-	"engine/internal/tenant/planted.go": `package planted
+	"engine/internal/districts/planted.go": `package planted
 
 import "github.com/motcua/motcua/engine" // may not import
 
@@ -81,37 +81,37 @@ var _ = time.NewTicker(time.Second) // no ticker
 
 import (
 	_ "github.com/motcua/motcua/engine/admin" // may not import
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/plugin"
 )
 
 func init() {
-	hook.Host = nil // may not use hook.Host
-	hook.Host(nil) // may not use hook.Host
-	_ = hook.Begin // may not use hook.Begin
+	plugin.Host = nil // may not use plugin.Host
+	plugin.Host(nil) // may not use plugin.Host
+	_ = plugin.Begin // may not use plugin.Begin
 }
 `,
 	"engine/feature.go": `package planted
 
-import "github.com/motcua/motcua/engine/internal/hook"
+import "github.com/motcua/motcua/engine/internal/plugin"
 
 func init() {
-	hook.Host = nil
-	hook.Host = nil // may not use hook.Host
-	hook.Host(nil) // may not use hook.Host
+	plugin.Host = nil
+	plugin.Host = nil // may not use plugin.Host
+	plugin.Host(nil) // may not use plugin.Host
 }
 
-func later() { hook.Begin = nil } // may not use hook.Begin
+func later() { plugin.Begin = nil } // may not use plugin.Begin
 `,
 	"engine/internal/feature/planted.go": `package planted
 
-import "github.com/motcua/motcua/engine/internal/hook"
+import "github.com/motcua/motcua/engine/internal/plugin"
 
 func init() {
-	hook.Host = nil // may not use hook.Host
-	_ = &hook.Begin // may not use hook.Begin
+	plugin.Host = nil // may not use plugin.Host
+	_ = &plugin.Begin // may not use plugin.Begin
 }
 `,
-	"engine/access/planted.go": `package planted
+	"engine/signin/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/report" // may not import
 `,
@@ -235,7 +235,7 @@ func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
 		expect(place, "import \"time\"\nvar _ = time.Now() // time.Now")
 	}
 	for library := range libraryUsers {
-		expectImport("engine/access", library, "may not import")
+		expectImport("engine/signin", library, "may not import")
 	}
 	for _, b := range bans {
 		for _, place := range b.in {
@@ -282,8 +282,8 @@ func TestMembersOfTheNodeAreCounted(t *testing.T) {
 import "github.com/motcua/motcua/engine/internal/feature"
 
 func use(h *feature.Host) []any {
-	n := h.Registry.Node
-	return []any{n.Log, n.CaseRow, h.Registry.Node.CaseRow, h.Registry.Store}
+	n := h.Districts.Node
+	return []any{n.Log, n.CaseRow, h.Districts.Node.CaseRow, h.Districts.Store}
 }
 `)
 	if err != nil {

@@ -21,49 +21,49 @@ var layers = [][]string{
 	{"engine/internal/history"},
 	{"engine/finding"},
 	{"engine/procedure/source"},
-	{"engine/internal/indicators"},
+	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/internal/node", "engine/view", "procedures"},
-	{"engine/internal/errs"},
-	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match"},
-	{"engine/internal/hook"},
-	{tenant},
+	{"engine/errs"},
+	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match"},
+	{"engine/internal/plugin", "engine/internal/errmap"},
+	{districts},
 	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/feature"},
 	features,
 	{"adapters/render"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
-	{"adapters/console"},
+	{"adapters/webui"},
 	{"cmd", "engine/examples"},
 }
 
 // features stand on package feature. Each can be read, tested or left out alone.
 var features = []string{
-	"engine/access", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
+	"engine/signin", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
 }
 
 // importsInLayer lists the exceptions to the rule that the groups of a layer do not import each other.
 var importsInLayer = map[string]string{
-	"engine/access": "engine/admin", // the first run loads a district
+	"engine/signin": "engine/admin", // the first run loads a district
 }
 
 // onlyImports lists the groups that may import only some of the packages below them.
 var onlyImports = map[string][]string{
-	"engine/internal/kv":   {"engine/store"},
-	"engine/internal/errs": viewAndPure,
-	"adapters/render":      viewAndPure,
+	"engine/internal/kv": {"engine/store"},
+	"engine/errs":        viewAndPure,
+	"adapters/render":    viewAndPure,
 }
 
 var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
 // import a feature or, apart from the senders, package engine.
-var frontEnds = []string{"adapters/httpapi", "adapters/console", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+var frontEnds = []string{"adapters/httpapi", "adapters/webui", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
 
 // senders deliver the engine's messages. Of package engine, they may use only senderErrors.
 var (
@@ -79,7 +79,7 @@ const (
 
 // Features reach the core only through entryPoints. One file of package engine sets each of them once, in its
 // function init, and one package calls them.
-var entryPoints = []string{"hook.Begin", "hook.Host"}
+var entryPoints = []string{"plugin.Begin", "plugin.Host"}
 
 const (
 	entrySetter = "engine/feature.go"
@@ -90,8 +90,8 @@ const (
 // method of feature.Runner or feature.Reader.
 const maxNodeMembers = 35
 
-// tenant reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
-const tenant = "engine/internal/tenant"
+// districts reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
+const districts = "engine/internal/districts"
 
 var callerTypes = []string{"Client", "Identity", "Operation"}
 
@@ -103,7 +103,7 @@ var bans = []ban{
 	},
 	{
 		rule: "responses are built from what the engine has read",
-		in:   []string{"engine/internal/describe"}, imports: []string{"context", "os", module + "engine/internal/node"},
+		in:   []string{"engine/internal/presenter"}, imports: []string{"context", "os", module + "engine/internal/node"},
 	},
 	{
 		rule: "only features stand on package feature",
@@ -135,10 +135,10 @@ var bans = []ban{
 	},
 	{
 		rule: "a front end on the network asks as its caller",
-		in:   []string{"adapters/httpapi", "adapters/console"},
-		uses: []string{"engine.Engine.Operator", "access.Access.Operator"},
+		in:   []string{"adapters/httpapi", "adapters/webui"},
+		uses: []string{"engine.Engine.Operator", "signin.Access.Operator"},
 		// The feed reads a log once for all who may follow it. The demo and a trial have no real cases.
-		except: []string{"adapters/httpapi/feed.go", "adapters/console/demo.go", "adapters/console/editor_trial.go"},
+		except: []string{"adapters/httpapi/feed.go", "adapters/webui/demo.go", "adapters/webui/editor_trial.go"},
 	},
 	{
 		rule: "no exported cell is a formula; write tables with render.CSV",
@@ -147,7 +147,7 @@ var bans = []ban{
 	},
 	{
 		rule: "one table, in package web, turns errors into statuses",
-		in:   []string{"adapters/httpapi", "adapters/console"},
+		in:   []string{"adapters/httpapi", "adapters/webui"},
 		uses: []string{"http.StatusForbidden", "http.StatusNotFound", "http.StatusConflict", "http.StatusPreconditionFailed", "http.StatusUnprocessableEntity"},
 	},
 }
@@ -164,18 +164,18 @@ type ban struct {
 // as a literal: package kv, and whatever implements or tests those methods. All other code names a table
 // of package kv, so every stored item has a rule for backup and for erasure.
 var itemStores = []string{
-	"engine/internal/kv", "engine/store", "engine/access/items.go",
+	"engine/internal/kv", "engine/store", "engine/signin/items.go",
 	"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore",
 }
 
 // pure lists the packages and files whose results depend only on their arguments.
 var pure = []string{
-	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator", "engine/organisation", "engine/procedure",
+	"engine/i18n", "engine/calendar", "engine/internal/journal", "engine/internal/indicator/indicator.go", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
 	"engine/internal/merkle", "engine/seal",
 	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/timeline.go",
 	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
-	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
+	"cmd/internal/eventlog/checker.go", "cmd/internal/eventlog/checker_judge.go", "cmd/internal/eventlog/checker_report.go",
 }
 
 // zoneReader copies a zone from the database into a calendar. Nothing that is replayed calls it.
@@ -195,7 +195,7 @@ var impure = []string{
 // libraryUsers lists the only packages and files that may import each library.
 var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {fsmCaller},
-	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
+	"github.com/goccy/go-yaml":     {"engine/procedure/source", "cmd/internal/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
 	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/execute.go", "engine/internal/node/join.go", "cmd/motcua-lab/internal/bench"},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
@@ -206,10 +206,10 @@ var libraryUsers = map[string][]string{
 	"github.com/wneessen/go-mail":  {"adapters/mail"},
 	"github.com/emersion":          {"adapters/mail/mailtest"},
 	"github.com/spf13/cobra":       {"cmd"},
-	"github.com/yuin/goldmark":     {"adapters/console/guide.go"},
+	"github.com/yuin/goldmark":     {"adapters/webui/guide.go"},
 	"github.com/jedib0t/go-pretty": {"adapters/render"},
 	"rsc.io/qr":                    {"adapters/render"},
-	"github.com/chromedp":          {"adapters/console/browsertest"},
+	"github.com/chromedp":          {"adapters/webui/browsertest"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
@@ -224,10 +224,10 @@ var libraryUsers = map[string][]string{
 // so a new package needs one too.
 var withoutExample = []string{
 	"cmd", "procedures", "engine/examples",
-	"engine/access", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
-	"engine/internal/describe", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
+	"engine/signin", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
+	"engine/internal/presenter", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
 	"engine/internal/node", "engine/internal/record", "engine/internal/register", "engine/internal/replay", "engine/internal/testcity",
-	"adapters/annex", "adapters/attachmentbucket/s3test", "adapters/bpmn", "adapters/console", "adapters/eventlog", "adapters/httpapi",
+	"adapters/annex", "adapters/attachmentbucket/s3test", "adapters/bpmn", "adapters/webui", "adapters/httpapi",
 	"adapters/internal", "adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
 }
 

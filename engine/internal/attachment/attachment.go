@@ -15,9 +15,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -39,7 +39,7 @@ type Marked struct {
 func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if len(marks) > 0 && !replace {
 		return m.find(ctx, marks)
@@ -53,15 +53,15 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		items = append(items, kv.AttachmentMark.Deletion(old))
 	}
 	if err := kv.Write(ctx, m.Items, kv.WholeStore, items...); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	// If two engines began at once, at least one of them now sees both marks. If its files lack the other mark, it
 	// withdraws its own.
 	if marks, err = m.readMarks(ctx); err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	if err = m.find(ctx, marks); err != nil {
-		return errors.Join(err, tenant.Wrap(kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)))
+		return errors.Join(err, errmap.Wrap(kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)))
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (m *Marked) Remove(ctx context.Context, name string) error {
 func (m *Marked) CheckForCopy(ctx context.Context) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {
-		return tenant.Wrap(err)
+		return errmap.Wrap(err)
 	}
 	return unusable(m.find(ctx, marks))
 }

@@ -8,8 +8,8 @@ import (
 	"log"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/errs"
 )
 
 // Three engines share a store, but the third has been given other storage for its attachments.

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -185,7 +185,7 @@ source: [Mẫu]
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
 	c.Indicators = func() (*finding.Framework, error) {
-		return indicators.Read("hurried.yaml", []byte(quickIndicators))
+		return shipped.Read("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = readProcedure
 	return c

@@ -7,34 +7,34 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Mode says what a call is going to do.
-type Mode = hook.Mode
+type Mode = plugin.Mode
 
 // The modes of [Begin].
 const (
 	// Present reads the store as it is now, whatever the client's time.
-	Present = hook.Present
+	Present = plugin.Present
 	// Change writes. [Begin] returns ErrInvalid for a client that asks about another time, and ErrUnavailable while
 	// the system clock is not trusted.
-	Change = hook.Change
+	Change = plugin.Change
 	// UnheldChange is Change for a call that may write while the system clock is not trusted.
-	UnheldChange = hook.UnheldChange
+	UnheldChange = plugin.UnheldChange
 	// Query reads cases as of the client's time, with everything that has fallen due by then.
-	Query = hook.Query
+	Query = plugin.Query
 	// CaseQuery is Query for a call about one case. It reads the row of each case at most once.
-	CaseQuery = hook.CaseQuery
+	CaseQuery = plugin.CaseQuery
 	// RegisterQuery is Query for a call that reads no case, and so need not compute what has fallen due.
-	RegisterQuery = hook.RegisterQuery
+	RegisterQuery = plugin.RegisterQuery
 )
 
 // Call is one call of a feature on behalf of a client. It remembers what it has read, so it must not be
@@ -71,7 +71,7 @@ type Request = struct {
 // The returned context caches the districts' registers. Use it for checks and reads. Use the original
 // context to change a register, because a change must see every new record.
 func Begin(ctx context.Context, client *engine.Client, mode Mode) (context.Context, *Call, error) {
-	ctx, begun, err := hook.Begin(ctx, client, mode)
+	ctx, begun, err := plugin.Begin(ctx, client, mode)
 	if err != nil {
 		return ctx, nil, err
 	}
@@ -80,7 +80,7 @@ func Begin(ctx context.Context, client *engine.Client, mode Mode) (context.Conte
 	return ctx, &Call{Caller: caller, Request: request, Host: HostOf(then), Today: HostOf(today), Client: client}, nil
 }
 
-// engineCall is what [hook.Begin] returns.
+// engineCall is what [plugin.Begin] returns.
 type engineCall interface {
 	Caller
 	// Facts returns what the client asks, the engine as of the call's time, and the engine of today.
@@ -132,18 +132,18 @@ type Reader interface {
 	// Scope returns the logs in which the caller may have a post, sorted. It omits districts that do not answer.
 	Scope(ctx context.Context) ([]store.District, error)
 	// TitledDistricts returns all current districts that answer, sorted by id.
-	TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error)
+	TitledDistricts(ctx context.Context) ([]districts.TitledDistrict, error)
 	// MissingDistricts returns the districts that the call has left out so far, because they did not answer.
 	MissingDistricts() view.Missing
 	// AsOf returns the time and the log positions on which a response about a district rests, or a response about
 	// all districts for "".
 	AsOf(ctx context.Context, district string) (view.AsOf, error)
 	// District returns what responses need to know of a district. An unknown one is an ErrNotFound.
-	District(ctx context.Context, name string) (*describe.District, error)
+	District(ctx context.Context, name string) (*presenter.District, error)
 	// Assume makes District return d instead of reading that district. The preview of a change needs this.
-	Assume(d *describe.District)
+	Assume(d *presenter.District)
 	// History describes the changes of a register. runs are the procedures whose titles it may need.
-	History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
+	History(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
 	// Catalogue returns every published version, with the districts that run it.
 	Catalogue(ctx context.Context) (view.Catalogue, error)
 	// ResolveFilters replaces the names that somebody has typed with ids, and leaves empty strings unchanged. An
@@ -154,25 +154,25 @@ type Reader interface {
 	// It does not accept an external case.
 	FindOwnCase(ctx context.Context, ref string, op engine.Operation) (store.Key, error)
 	// ReadCase reads a case with its journal and history, but without personal values.
-	ReadCase(ctx context.Context, k store.Key) (*describe.Case, error)
+	ReadCase(ctx context.Context, k store.Key) (*presenter.Case, error)
 	// AddParts adds the current, open descendants of a case that need something from the applicant.
-	AddParts(ctx context.Context, d *describe.Case) error
+	AddParts(ctx context.Context, d *presenter.Case) error
 	// RootOf returns the case whose receipt the applicant of a case holds. That may be the case itself.
 	RootOf(ctx context.Context, k store.Key) (store.Key, error)
 	// AddEntries adds the journal to a case that Each has visited.
-	AddEntries(ctx context.Context, d *describe.Case) error
+	AddEntries(ctx context.Context, d *presenter.Case) error
 	// AddJournal is AddEntries that also adds the history.
-	AddJournal(ctx context.Context, d *describe.Case) error
+	AddJournal(ctx context.Context, d *presenter.Case) error
 	// AddPrivate adds the personal values of a case if the caller may read them, and logs that they did.
-	AddPrivate(ctx context.Context, d *describe.Case) error
+	AddPrivate(ctx context.Context, d *presenter.Case) error
 	// Each visits the cases of a district and its predecessors that match a query, until the query's limit or
 	// until visit returns false. It is for figures, so it visits no confidential case, whoever the caller is.
 	// Exactly one argument of visit is not nil.
-	Each(ctx context.Context, district string, q engine.Query, visit func(*describe.Case, *describe.ExternalCase) bool) error
+	Each(ctx context.Context, district string, q engine.Query, visit func(*presenter.Case, *presenter.ExternalCase) bool) error
 	// CountLogs counts the cases in each group of logs from their summaries, except confidential ones.
 	// recounted replaces the counts of some logs, and may be nil.
 	CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error)
 	// ExternalCasesAt returns the external cases of one district, sorted by code, as of the time at. at must not be
 	// later than the call's time, and zero means the call's time.
-	ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error)
+	ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]presenter.ExternalCase, error)
 }

@@ -46,7 +46,7 @@ func (h *Host) RecordCredential(ctx context.Context, c Credential) error {
 	if s := c.For.Service; s != nil {
 		body.Service, _ = json.Marshal(view.Service(*s)) // strings cannot fail
 	}
-	err = h.Registry.AppendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
+	err = h.Districts.AppendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(kind, c.ID, body)}, nil
 	})
 	if err != nil || !c.IsReset {

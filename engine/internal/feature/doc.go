@@ -2,8 +2,8 @@
 //
 // A feature, such as package report or webhook, is built on the core, and the core does not know the feature. A
 // feature that works for a client starts each method with [Begin], checks the right through the [Call] that it
-// gets, and then reads or writes. A feature that needs no caller uses [HostOf] to get a [Host]. The field Registry
-// of both is the registry of package tenant, which reads and changes districts, and has the store and the node. A
+// gets, and then reads or writes. A feature that needs no caller uses [HostOf] to get a [Host]. The field Districts
+// of both is the service of package districts, which reads and changes districts, and has the store and the node. A
 // feature may also use the packages below the core directly, such as tenant, node, kv and describe. It must not begin
 // to use a further member of the node; a new need becomes a method of [Runner] or [Reader].
 //

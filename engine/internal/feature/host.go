@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/hook"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -14,8 +14,8 @@ import (
 // Host is an engine as a feature sees it, without a caller. It is safe for concurrent use.
 type Host struct {
 	Runner
-	// Registry has the store, the node and the districts. It is not embedded, so that every use of them is visible.
-	Registry *tenant.Registry
+	// Districts has the store, the node and the districts. It is not embedded, so that every use of them is visible.
+	Districts *districts.Service
 	// Engine gives access to the public API.
 	Engine *engine.Engine
 	// Config is the engine's configuration, with its defaults filled in. It must not be changed.
@@ -24,16 +24,16 @@ type Host struct {
 
 // HostOf returns the host of an engine.
 func HostOf(e *engine.Engine) *Host {
-	runner := hook.Host(e).(engineRunner)
+	runner := plugin.Host(e).(engineRunner)
 	registry, config := runner.Parts()
-	return &Host{Runner: runner, Registry: registry, Engine: e, Config: config}
+	return &Host{Runner: runner, Districts: registry, Engine: e, Config: config}
 }
 
-// engineRunner is what [hook.Host] returns.
+// engineRunner is what [plugin.Host] returns.
 type engineRunner interface {
 	Runner
-	// Parts returns the registry and the configuration of the engine.
-	Parts() (*tenant.Registry, *engine.Config)
+	// Parts returns the service and the configuration of the engine.
+	Parts() (*districts.Service, *engine.Config)
 }
 
 // Runner is what a feature may ask of the core without a caller. No method checks a right.
@@ -48,9 +48,9 @@ type Runner interface {
 	ProjectDistrict(ctx context.Context, district string) error
 
 	// AddHooks adds a plugin's hooks. It may be called only from the plugin's Attach method.
-	AddHooks(hook.Set)
+	AddHooks(plugin.Hooks)
 	// Hooks returns the hooks of all plugins.
-	Hooks() hook.List
+	Hooks() plugin.List
 	// Subscribe adds a subscription. A name that is in use is an ErrConflict.
 	Subscribe(*node.Subscription) error
 	// CallHandler calls h for a delivery to the named subscription. It limits the call to Config.HandlerTimeout,

@@ -82,7 +82,7 @@ var (
 	Alert = declare("alert", ToBackup, OfficerInValue)
 )
 
-// The tables of package access. Their values refer to officers only by id.
+// The tables of package signin. Their values refer to officers only by id.
 var (
 	// Account holds an officer's password hash and second factor, under the officer's id. It stays
 	// when the officer's name is erased, because the officer may still have a post.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/procedure"
 )
 

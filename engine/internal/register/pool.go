@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/journal"
 )
 
@@ -92,6 +92,6 @@ func buildFramework(data indicator.Data) (*finding.Framework, []indicator.Fault)
 	if data.Name == "general" {
 		name = data.Name
 	}
-	shipped, _ := indicators.Framework(name) // embedded: cannot fail
+	shipped, _ := shipped.Framework(name) // embedded: cannot fail
 	return shipped.Translate(data)
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -231,7 +231,7 @@ var acts = []attack{
 		}
 		o.open(march(9, 9), "prompt")
 		o.configure = func(c *engine.Config) { // as 0.1.0 would have obeyed, or as an operator's own program does
-			c.Indicators = func() (*finding.Framework, error) { return indicators.Framework("lists") }
+			c.Indicators = func() (*finding.Framework, error) { return shipped.Framework("lists") }
 		}
 		o.start(o.store)
 		o.play(load(march(9, 10), "an", wardFile))
@@ -245,7 +245,7 @@ var acts = []attack{
 		o := newOffice(s)
 		o.configure = func(c *engine.Config) {
 			c.Indicators = func() (*finding.Framework, error) {
-				lists, err := indicators.Framework("lists")
+				lists, err := shipped.Framework("lists")
 				data := lists.Data()
 				data.Name = "standard"
 				lax, _ := finding.NewFramework(data)

@@ -98,7 +98,7 @@ func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
 		}
 	}
 	isUsed := map[string]bool{}
-	for _, m := range search(`\bkv\.(\w+)`, "../tenant/*.go") {
+	for _, m := range search(`\bkv\.(\w+)`, "../districts/*.go") {
 		isUsed[m[1]] = true
 	}
 	for _, m := range search(`(\w+) = declare\("([^"]+)"`, "../kv/tables.go") {
@@ -107,7 +107,7 @@ func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
 		case len(effects[kind]) != 1:
 			t.Errorf("the section [register] of stored.txt must list %s once", kind)
 		case isUsed[table] && effects[kind][0] == "No effect.":
-			t.Errorf("package tenant uses kv.%s; check it against the register before it feeds a record, and say so in stored.txt", table)
+			t.Errorf("package districts uses kv.%s; check it against the register before it feeds a record, and say so in stored.txt", table)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 

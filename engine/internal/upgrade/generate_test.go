@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
@@ -26,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -222,7 +222,7 @@ func (g generator) fill() {
 	g.receiver.webhookSecret = g.want.WebhookSecret
 	check(g.eng.On(g.ctx, "archive", g.receiver.handle))
 	get(notification.For(g.as("chi")).SetSettings(g.ctx, view.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
-	accounts := get(access.New(g.eng, access.Config{}))
+	accounts := get(signin.New(g.eng, signin.Config{}))
 	g.want.Token = get(accounts.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
 	link := get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
 	get(accounts.SetPassword(g.ctx, link[strings.LastIndexAny(link, "/=#")+1:], "", "seven herons cross the river", ""))
@@ -292,7 +292,7 @@ func (g generator) fill() {
 	g.receiver.refused = g.want.Cases["parked"]
 	g.wait(time.Minute)
 	check(g.as("an").SaveDraft(g.ctx, g.want.Cases["parked"], "decline", map[string][]string{"reason": {"Half a sentence"}}))
-	session, _, err := accounts.SignIn(g.ctx, access.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	session, _, err := accounts.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	g.want.Session = get(session, err)
 
 	// No background work follows, so this bundle's first part is still to be opened, and the move to be delivered.

@@ -14,13 +14,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -184,7 +184,7 @@ func (in *installation) checkOfficialList(t *testing.T) {
 }
 
 func (in *installation) checkCredentials(t *testing.T) {
-	accounts, err := access.New(in.eng, access.Config{})
+	accounts, err := signin.New(in.eng, signin.Config{})
 	must(t, err)
 	check := func(credential string, who engine.Identity, err error) {
 		t.Helper()
@@ -196,7 +196,7 @@ func (in *installation) checkCredentials(t *testing.T) {
 	check("token", who, err)
 	who, err = accounts.AuthenticateSession(t.Context(), in.want.Session)
 	check("session", who, err)
-	_, who, err = accounts.SignIn(t.Context(), access.Credentials{Login: "binh", Password: "seven herons cross the river"})
+	_, who, err = accounts.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	check("password", who, err)
 }
 

@@ -47,7 +47,7 @@ func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 
 func TestTheFrameworksThatShipValidate(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
-	for path, b := range districtFiles(t, "../engine/internal/indicators/*.yaml") {
+	for path, b := range districtFiles(t, "../engine/internal/indicator/shipped/*.yaml") {
 		if _, faults := framework(filepath.Base(path), b); len(faults) > 0 {
 			t.Error(formatFaults(faults))
 		}
@@ -73,7 +73,7 @@ func TestTheSchemaKnowsEveryDetector(t *testing.T) {
 }
 
 func FuzzFramework(f *testing.F) {
-	for _, b := range districtFiles(f, "../engine/internal/indicators/*.yaml") {
+	for _, b := range districtFiles(f, "../engine/internal/indicator/shipped/*.yaml") {
 		f.Add(b)
 	}
 	for _, b := range districtFiles(f, "testdata/broken/indicators/*.yaml") {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // client calls the server over HTTP, with a token for each officer.
@@ -23,7 +23,7 @@ type client struct {
 	tokens map[string]string // by district and officer
 }
 
-func (w *client) issueTokens(ctx context.Context, auth *access.Access, districts []string) (err error) {
+func (w *client) issueTokens(ctx context.Context, auth *signin.Access, districts []string) (err error) {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
 			if w.tokens[district+officer], err = newToken(ctx, auth, district, officer); err != nil {
@@ -34,7 +34,7 @@ func (w *client) issueTokens(ctx context.Context, auth *access.Access, districts
 	return nil
 }
 
-func newToken(ctx context.Context, auth *access.Access, district, officer string) (string, error) {
+func newToken(ctx context.Context, auth *signin.Access, district, officer string) (string, error) {
 	token, err := auth.Operator(i18n.EN).NewToken(ctx, district, officer, 24*time.Hour)
 	return token.Secret, err
 }

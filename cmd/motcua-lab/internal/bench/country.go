@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -107,7 +107,7 @@ func loadCountry(ctx context.Context, p database, wards int, steps *progress) (t
 		}
 		steps.step()
 	}
-	auth, err := access.New(e, access.Config{})
+	auth, err := signin.New(e, signin.Config{})
 	if err != nil {
 		return "", err
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -74,7 +74,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 		return s, err
 	}
 	w := &client{http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}}, tokens: map[string]string{}}
-	auth, err := access.New(c.engine, access.Config{})
+	auth, err := signin.New(c.engine, signin.Config{})
 	if err != nil {
 		return s, err
 	}

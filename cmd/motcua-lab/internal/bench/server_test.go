@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/adapters/webui"
 	host "github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -46,11 +46,11 @@ func serveFile(path string) error {
 	if err != nil {
 		return err
 	}
-	who, err := access.New(e, access.Config{})
+	who, err := signin.New(e, signin.Config{})
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(e, console.Config{Access: who, Caller: httpapi.Caller})
+	pages, err := webui.New(e, webui.Config{Access: who, Caller: httpapi.Caller})
 	if err != nil {
 		return err
 	}

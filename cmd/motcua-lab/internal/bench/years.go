@@ -13,7 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -189,7 +189,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		}
 		steps.step()
 	}
-	auth, err := access.New(e, access.Config{})
+	auth, err := signin.New(e, signin.Config{})
 	if err != nil {
 		return err
 	}

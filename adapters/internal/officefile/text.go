@@ -1,0 +1,66 @@
+package officefile
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+	xunicode "golang.org/x/text/encoding/unicode"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Decode returns the text of a file in UTF-8, UTF-16 or, failing that, Windows-1258, the
+// old Vietnamese code page.
+func Decode(b []byte) string {
+	order := xunicode.LittleEndian
+	half := len(b) / 2
+	switch {
+	case bytes.HasPrefix(b, []byte("\xEF\xBB\xBF")):
+		return string(b[3:])
+	case bytes.HasPrefix(b, []byte("\xFE\xFF")), half > 0 && b[0] == 0 && b[1] != 0:
+		order = xunicode.BigEndian
+	case bytes.HasPrefix(b, []byte("\xFF\xFE")), half > 0 && b[1] == 0 && b[0] != 0:
+	case utf8.Valid(b[:len(b)-partialRuneLen(b)]):
+		return string(b)
+	default:
+		b, _ = charmap.Windows1258.NewDecoder().Bytes(b) // cannot fail: every byte decodes
+		return string(b)
+	}
+	b, _ = xunicode.UTF16(order, xunicode.UseBOM).NewDecoder().Bytes(b) // invalid input becomes U+FFFD
+	return string(b)
+}
+
+// partialRuneLen returns the length of an incomplete UTF-8 sequence at the end of b.
+func partialRuneLen(b []byte) int {
+	for i := 1; i <= min(len(b), utf8.UTFMax-1); i++ {
+		if utf8.RuneStart(b[len(b)-i]) {
+			if utf8.FullRune(b[len(b)-i:]) {
+				return 0
+			}
+			return i
+		}
+	}
+	return 0
+}
+
+// Clean normalises a text for display and comparison: NFC, single spaces, none at the
+// ends, and no control characters, invisible ones or look-alikes.
+func Clean(s string) string {
+	simple := true // the common case
+	for i := 0; i < len(s) && simple; i++ {
+		simple = s[i] > ' ' && s[i] < 0x7f || s[i] == ' ' && i > 0 && i < len(s)-1 && s[i-1] != ' '
+	}
+	if simple {
+		return s
+	}
+	s = strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Cc, unicode.Cf) && !unicode.IsSpace(r) {
+			return -1
+		}
+		return r
+	}, s)
+	return strings.Join(strings.Fields(i18n.Plain(s)), " ")
+}

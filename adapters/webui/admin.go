@@ -1,0 +1,392 @@
+package webui
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// administration is a request about one district: the user's own, or the one that the URL names.
+type administration struct {
+	*request
+	client   *engine.Client
+	district view.District
+	cal      *calendar.Calendar
+	today    calendar.Date
+	// exported is the district as a file, and file is the same for editing. Only loadFile sets them.
+	exported view.DistrictFile
+	file     *organisation.File
+}
+
+func (s *server) mountAdmin(mux *http.ServeMux) {
+	mux.Handle("GET /history", s.handle(about((*administration).showHistory)))
+	for pattern, handler := range map[string]func(*administration) error{
+		"GET /admin":               (*administration).showAdmin,
+		"GET /admin/district.yaml": (*administration).downloadDistrict,
+		"GET /admin/{change}":      (*administration).change,
+		"POST /admin/{change}":     (*administration).change,
+		"POST /admin/cancellation": (*administration).cancelPlan,
+		"POST /admin/approval":     (*administration).approve,
+		"GET /admin/invitation":    (*administration).invite,
+		"POST /admin/invitation":   (*administration).invite,
+		"GET /admin/tokens":        (*administration).tokens,
+		"POST /admin/tokens":       (*administration).tokens,
+		"GET /admin/webhooks":      (*administration).webhooks,
+		"POST /admin/webhooks":     (*administration).webhooks,
+	} {
+		mux.Handle(pattern, s.handle(administer(handler)))
+	}
+}
+
+// about adapts the handler of a page about a district.
+func about(handler func(*administration) error) func(*request) error {
+	return func(req *request) (err error) {
+		a := &administration{request: req}
+		a.client = req.client.Within(cmp.Or(req.r.URL.Query().Get("district"), req.home.ContinuedBy, req.user.District))
+		if a.district, err = a.client.District(req.ctx()); err != nil {
+			return err
+		}
+		if a.cal, err = a.client.Calendar(req.ctx(), ""); err != nil {
+			return err
+		}
+		a.today = a.cal.DateOf(req.now)
+		return handler(a)
+	}
+}
+
+// administer is about for a page that needs the district's file, and so the right to load one.
+func administer(handler func(*administration) error) func(*request) error {
+	return about(func(a *administration) (err error) {
+		a.exported, err = admin.For(a.client).DistrictFile(a.ctx())
+		if errors.Is(err, engine.ErrDenied) {
+			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("this page is only for the district's administrators")}
+		}
+		if err != nil {
+			return err
+		}
+		a.file = source.District("", []byte(a.exported.File)).File
+		return handler(a)
+	})
+}
+
+// url returns the address of a page about the same district. query is pairs of names and values.
+func (a *administration) url(path string, query ...string) string {
+	q := url.Values{}
+	for pair := range slices.Chunk(query, 2) {
+		q.Set(pair[0], pair[1])
+	}
+	if a.district.District != a.user.District {
+		q.Set("district", a.district.District)
+	}
+	return buildURL(path, q)
+}
+
+// adminLayout is the layout of a page about a district.
+type adminLayout struct {
+	layout
+	Notice *banner
+	// Ward is the title of the district if it is not the user's own. AdminURL leads back to its overview.
+	Ward, AdminURL string
+}
+
+func (a *administration) newAdminLayout(title string) adminLayout {
+	l := adminLayout{layout: a.newLayout(title, "/admin"), AdminURL: a.url("/admin")}
+	if a.district.District != a.user.District {
+		l.Ward = a.district.Title
+	}
+	return l
+}
+
+// adminPage lists what an administrator can change.
+type adminPage struct {
+	adminLayout
+	Approval    *approvalForm
+	Alerts      *adminSection
+	Columns     [2][]adminSection
+	Staff, Runs int
+	HasVacancy  bool
+	History     history
+	Elsewhere   []link // the other districts that the user administers
+}
+
+type adminSection struct {
+	Title   string
+	Rows    []adminRow
+	Actions []link // buttons beside the title
+	Links   []link // rarely needed, and folded away
+}
+
+// adminRow is something with the changes that can be made to it. Warning is shown in red.
+type adminRow struct {
+	Title, Detail, Warning string
+	Actions                []link
+}
+
+type link struct{ Title, URL string }
+
+func (a *administration) link(msg i18n.Msg, path string, query ...string) link {
+	return link{a.say(msg), a.url(path, query...)}
+}
+
+func (a *administration) showAdmin() (err error) {
+	p := adminPage{adminLayout: a.newAdminLayout(a.say("Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
+	q := a.r.URL.Query()
+	if on, isPlanned := calendar.ParseDate(q.Get("planned")); isPlanned {
+		p.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
+	} else if q.Has("recorded") {
+		p.Notice = &banner{Text: a.say("The change is recorded.")}
+	}
+	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
+	p.Columns = [2][]adminSection{{a.staffSection(), a.unitSection()}, {a.wardSection(), a.calendarSection(), a.procedureSection()}}
+	if p.Approval, err = a.newApprovalForm(); err != nil {
+		return err
+	}
+	if p.Approval != nil && p.AwaitsApproval && a.district.District == a.home.District {
+		p.Epoch, p.AwaitsApproval = "", false // the form says both
+	}
+	if rows := a.alertRows(p.Approval != nil); rows != nil {
+		p.Alerts = &adminSection{Title: a.say("Needs attention now"), Rows: rows}
+	}
+	p.Columns[1] = append(p.Columns[1], a.serverSection())
+	if p.History, err = a.history(5, 0); err != nil {
+		return err
+	}
+	if p.Elsewhere, err = a.othersAdministered(); err != nil {
+		return err
+	}
+	return a.render(http.StatusOK, "admin.html", p)
+}
+
+// maxAlertRows is how many alerts of one kind the overview shows for other districts.
+const maxAlertRows = 5
+
+// alertRows returns the alerts on which somebody must act now, as far as the user may see them.
+// It omits the one that would only send the user to the approval form on the same page.
+func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
+	if a.Alerts == nil {
+		return nil
+	}
+	elsewhere, isCut := map[string]int{}, false
+	for _, alert := range a.Alerts(a.ctx()) {
+		isElsewhere := alert.District != "" && alert.District != a.district.District
+		if !alert.IsDue() || isElsewhere && !a.can(engine.OpDistrictLoad, alert.District) {
+			continue
+		}
+		if hasApprovalForm && alert.What == "approval" && !isElsewhere {
+			continue
+		}
+		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}
+		if isElsewhere {
+			if elsewhere[alert.What]++; elsewhere[alert.What] > maxAlertRows {
+				isCut = true
+				continue
+			}
+			row.Actions = []link{{alert.District, buildURL("/admin", url.Values{"district": {alert.District}})}}
+		}
+		rows = append(rows, row)
+	}
+	if isCut {
+		rows = append(rows, adminRow{Detail: a.say("More districts have these alerts; the server log lists them all.")})
+	}
+	return rows
+}
+
+// serverSection is for whoever runs the server. It names what the server cannot do as it was started, and leads to the
+// technical pages.
+func (a *administration) serverSection() adminSection {
+	s := adminSection{Title: a.say("The server"), Links: []link{
+		a.link("Connect other programs", "/admin/tokens"),
+		a.link("Download the district file", "/admin/district.yaml"),
+		a.link("Upload a district file", "/admin/file"),
+	}}
+	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
+		s.Rows = append(s.Rows, adminRow{Title: a.say("No notifications are sent"), Detail: a.say(
+			"Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from.")})
+	}
+	if a.IsInternal {
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Applicants cannot look up a case from home"), Detail: a.say(
+			"Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme).")})
+	}
+	return s
+}
+
+// othersAdministered links to the wards of somebody in a city's offices, which run no procedures.
+func (a *administration) othersAdministered() (links []link, err error) {
+	if len(a.district.Procedures) > 0 {
+		return nil, nil
+	}
+	all, err := a.client.Within("").Districts(a.ctx())
+	for _, d := range all.Districts {
+		if d.District != a.district.District && a.can(engine.OpDistrictLoad, d.District) {
+			links = append(links, link{d.Title, buildURL("/admin", url.Values{"district": {d.District}})})
+		}
+	}
+	return links, err
+}
+
+func (a *administration) wardSection() adminSection {
+	row := adminRow{Title: a.district.Title, Detail: a.say("Code: %s", cmp.Or(a.file.Code, a.say("none")))}
+	if chair := deref(a.topUnit()).Head; chair != "" {
+		row.Detail += a.say("; chair: %s", a.district.OfficerName(chair))
+	}
+	row.Actions = []link{a.link("Edit", "/admin/district")}
+	return adminSection{Title: a.say("The district"), Rows: []adminRow{row}}
+}
+
+func (a *administration) staffSection() adminSection {
+	s := adminSection{Title: a.say("Staff"), Actions: []link{
+		a.link("Add an officer", "/admin/officer"), a.link("Print invitations", "/admin/invitation"),
+	}}
+	for _, officer := range a.officers() {
+		id, row := officer.Value, adminRow{Title: officer.Title}
+		var details []string
+		var posts []link
+		row.Actions = []link{a.link("Record an absence", "/admin/absence", "officer", id)}
+		for _, u := range a.file.Units {
+			title := u.Title.In(a.lang)
+			if u.ListsOfficer(id) {
+				posts = append(posts, link{a.say("Edit the post in %s", title), a.url("/admin/officer", "officer", id, "unit", u.ID)})
+			}
+			if u.Head == id {
+				details = append(details, a.say("%s (head)", title))
+			} else if u.ListsOfficer(id) {
+				details = append(details, title)
+			}
+		}
+		if len(posts) == 1 {
+			posts[0].Title = a.say("Edit name, unit and roles")
+		}
+		for _, l := range a.file.Leave {
+			if days := dateRange(a.cal.Zone(), l.From, l.To); l.Officer == id && l.To >= a.today {
+				details = append(details, a.say("away %s", days))
+				row.Actions = append(row.Actions, link{a.say("Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
+			}
+		}
+		row.Detail = strings.Join(details, "; ")
+		row.Actions = slices.Concat(row.Actions, posts, []link{
+			a.link("Add a post in another unit", "/admin/officer", "officer", id),
+			a.link("Reset the password", "/admin/invitation", "officer", id),
+			a.link("Leaves the office", "/admin/departure", "officer", id),
+		})
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+func (a *administration) calendarSection() adminSection {
+	s := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
+	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
+		row := adminRow{Title: a.say("Year %d", year)}
+		first := calendar.DateOf(year, time.January, 1)
+		edit := link{a.say("Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
+		if a.cal.Provisional(first) {
+			row.Detail = a.say("Due dates are calculated with a provisional calendar")
+			edit.Title = a.say("Enter the days off of %d", year)
+		} else if y, err := a.cal.Year(year); err == nil {
+			row.Detail = a.say("%d {day|days} off, %d worked by swap", len(y.Closures), len(y.Worked))
+		} else {
+			continue // the calendar ends before
+		}
+		// Next year's days off are announced in the autumn.
+		if row.Actions = []link{edit}; year == (a.today+90).Year() && a.cal.Provisional(first) {
+			row.Warning = a.say("Not entered yet")
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	for _, c := range slices.SortedFunc(slices.Values(a.file.Closures), func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }) {
+		if a.today-30 <= c.Date && (c.Date <= a.today+30 || !slices.Contains(a.file.Announced, c.Date.Year())) {
+			s.Rows = append(s.Rows, adminRow{
+				Title: a.cal.Zone().FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
+				Actions: []link{a.link("Open it again", "/admin/reopening", "date", c.Date.String())},
+			})
+		}
+	}
+	return s
+}
+
+func (a *administration) unitSection() adminSection {
+	s := adminSection{Title: a.say("Units"), Actions: []link{a.link("Add a unit", "/admin/unit")}}
+	for _, c := range a.units("") {
+		u := a.file.Unit(c.Value)
+		row := adminRow{Title: c.Title, Detail: a.say("%d {officer|officers}", len(u.Officers)), Actions: []link{
+			a.link("Edit", "/admin/unit", "unit", u.ID), a.link("Merge into another unit", "/admin/merger", "unit", u.ID),
+		}}
+		if row.Warning = a.district.Vacancy(u.ID, a.lang); u.Head != "" {
+			row.Detail += a.say("; head: %s", a.district.OfficerName(u.Head))
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+// maxProcedureRows is how many procedures the overview names.
+const maxProcedureRows = 10
+
+func (a *administration) procedureSection() adminSection {
+	s := adminSection{Title: a.say("Procedures in force"), Actions: []link{a.link("Choose procedures", "/admin/procedures")}}
+	runs := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int { return compareTitles(x.Title, y.Title) })
+	for _, p := range firstN(runs, maxProcedureRows) {
+		s.Rows = append(s.Rows, adminRow{
+			Title: p.Title, Detail: a.say("Version %d", p.Version), Actions: []link{{a.say("Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
+		})
+	}
+	if more := len(runs) - maxProcedureRows; more > 0 {
+		s.Rows = append(s.Rows, adminRow{Detail: a.say("procedures::and %d more", more)})
+	}
+	return s
+}
+
+// officers returns the officers of the file, by name.
+func (a *administration) officers() (list []view.Choice) {
+	for id := range maps.Keys(a.file.People()) {
+		list = append(list, view.Choice{Value: id, Title: a.district.OfficerName(id)})
+	}
+	return sortedChoices(list)
+}
+
+// units returns the units of the file but one, by title.
+func (a *administration) units(except string) (list []view.Choice) {
+	for _, u := range a.file.Units {
+		if u.ID != except {
+			list = append(list, view.Choice{Value: u.ID, Title: u.Title.In(a.lang)})
+		}
+	}
+	return sortedChoices(list)
+}
+
+func sortedChoices(list []view.Choice) []view.Choice {
+	slices.SortFunc(list, func(x, y view.Choice) int {
+		return cmp.Or(compareTitles(x.Title, y.Title), cmp.Compare(x.Value, y.Value))
+	})
+	return list
+}
+
+func dateRange(local calendar.Zone, from, to calendar.Date) string {
+	if from == to {
+		return local.FormatDate(from)
+	}
+	return local.FormatDate(from) + " – " + local.FormatDate(to)
+}
+
+func (a *administration) downloadDistrict() error {
+	a.w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
+	a.w.Header().Set("Content-Disposition", `attachment; filename="`+a.district.District+`.yaml"`)
+	_, _ = a.w.Write([]byte(render.Text(a.exported, a.lang))) // a failed write means that the client has gone
+	return nil
+}

@@ -1,0 +1,183 @@
+package webui
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// inputs builds a form and reads its answers in one pass. An input that the user left as it was
+// shown has the value of today, so it overwrites nothing that somebody else changed meanwhile.
+type inputs struct {
+	language i18n.Lang
+	posted   url.Values // nil if the form is only shown
+	all      []*input
+}
+
+// newInputs begins a form, with the answers of the request if that is a POST.
+func (req *request) newInputs() (inputs, error) {
+	if req.r.Method != http.MethodPost {
+		return inputs{language: req.lang}, nil
+	}
+	err := req.parseForm()
+	return inputs{language: req.lang, posted: req.r.PostForm}, err
+}
+
+// check returns an ErrInvalid if any answer has a problem.
+func (f *inputs) check() error {
+	if slices.ContainsFunc(f.all, func(in *input) bool { return in.Problem != "" }) {
+		return badRequest(nil, "nothing is recorded yet: complete the marked fields")
+	}
+	return nil
+}
+
+// input is one question of a form.
+type input struct {
+	Name, Label, Hint string
+	// Kind is "select", "ticks", "long" or the type of an HTML input.
+	Kind    string
+	Choices []view.Choice
+	// Folded are more choices of check boxes, which are rarely ticked.
+	Folded []view.Choice
+	// Notes are shown below choices, by their value.
+	Notes map[string]string
+	// Values are the answer, and Was is what holds without one.
+	Values     []string
+	Was        string
+	IsRequired bool
+	Problem    string
+
+	form *inputs
+}
+
+// wasPrefix begins the name of the hidden input with the value that was shown.
+const wasPrefix = "was."
+
+func (f *inputs) add(in *input) *input {
+	in.form, f.all = f, append(f.all, in)
+	return in
+}
+
+// ask adds an input for one value, which is now current.
+func (f *inputs) ask(name, kind, label, current string) *input {
+	read := func(name string) string { return strings.TrimSpace(i18n.Normalise(f.posted.Get(name))) }
+	value := read(name)
+	if value == read(wasPrefix+name) {
+		value = current
+	}
+	return f.add(&input{Name: name, Kind: kind, Label: label, Values: []string{value}, Was: current})
+}
+
+// choose adds a list from which one is chosen. none is the title of the empty choice.
+func (f *inputs) choose(name, label, current, none string, choices []view.Choice) *input {
+	in := f.ask(name, "select", label, current)
+	if in.Choices = append([]view.Choice{{Title: none}}, choices...); !in.offers(in.Value()) {
+		in.Values = nil
+		in.refuse("That choice is no longer available; choose again.")
+	}
+	return in
+}
+
+// tick adds check boxes, of which current are ticked.
+func (f *inputs) tick(name, label string, current []string, choices []view.Choice) *input {
+	in := f.add(&input{Name: name, Kind: "ticks", Label: label, Choices: choices, Was: strings.Join(current, " ")})
+	was := strings.Fields(f.posted.Get(wasPrefix + name))
+	is := f.posted[name]
+	in.Values = slices.DeleteFunc(slices.Clone(current), func(v string) bool { return slices.Contains(was, v) && !slices.Contains(is, v) })
+	for _, v := range is {
+		if !slices.Contains(was, v) && !in.Has(v) && in.offers(v) {
+			in.Values = append(in.Values, v)
+		}
+	}
+	return in
+}
+
+// confirm adds one check box, and reports whether it is ticked.
+func (f *inputs) confirm(name, label string, current bool) bool {
+	return f.tick(name, "", firstN([]string{"yes"}, btoi(current)), []view.Choice{{Value: "yes", Title: label}}).Has("yes")
+}
+
+// Value returns the answer of an input for one value.
+func (in *input) Value() string { return strings.Join(in.Values, "") }
+
+// Has reports whether a choice is among the answers.
+func (in *input) Has(value string) bool { return slices.Contains(in.Values, value) }
+
+func (in *input) offers(value string) bool {
+	return hasChoice(in.Choices, value)
+}
+
+// refuse notes the first problem with a posted answer.
+func (in *input) refuse(msg i18n.Msg, args ...any) {
+	if in.form.posted != nil && in.Problem == "" {
+		in.Problem = say(in.form.language, msg, args...)
+	}
+}
+
+// fold moves the choices that are neither usual nor ticked to Folded.
+func (in *input) fold(isUsual func(value string) bool) {
+	in.Choices = slices.DeleteFunc(in.Choices, func(c view.Choice) bool {
+		isRare := !isUsual(c.Value) && !in.Has(c.Value)
+		if isRare {
+			in.Folded = append(in.Folded, c)
+		}
+		return isRare
+	})
+}
+
+func (in *input) hint(text string) *input {
+	in.Hint = text
+	return in
+}
+
+func (in *input) required() *input {
+	switch in.IsRequired = true; {
+	case in.Value() != "":
+	case in.Choices != nil:
+		in.refuse("Choose one.")
+	default:
+		in.refuse("Fill this in.")
+	}
+	return in
+}
+
+// date returns the answer as a date, or 0.
+func (in *input) date() calendar.Date {
+	d, ok := calendar.ParseTypedDate(in.Value())
+	if !ok && in.Value() != "" {
+		in.refuse("Write the date like 28/12/2026.")
+	}
+	if !ok {
+		return 0
+	}
+	return d
+}
+
+// title returns the answer as a title. If it says what old does, it keeps the other language.
+func (in *input) title(old i18n.Text) i18n.Text {
+	if in.Value() == old.In(in.form.language) {
+		return old
+	}
+	t, ok := i18n.Parse(in.Value())
+	if !ok && in.Value() != "" {
+		//i18n:keep sample
+		in.refuse("A | only separates Vietnamese from English: «Một cửa | Desk».")
+	}
+	return t
+}
+
+// dateValue returns a date as an input holds it, or "" for 0.
+func dateValue(d calendar.Date) string {
+	if d == 0 {
+		return ""
+	}
+	return d.String()
+}
+
+// Rows returns the height of a text area, in lines.
+func (in *input) Rows() int { return min(strings.Count(in.Value(), "\n")+4, 24) }

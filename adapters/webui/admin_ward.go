@@ -1,0 +1,74 @@
+package webui
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// editWard changes the ward's name, its code and its chair.
+func (c *change) editWard() error {
+	c.title = c.say("Name, code and chair")
+	c.file.Title = c.ask("ward", "text", c.say("Name on receipts"), c.file.Title.In(c.lang)).required().title(c.file.Title)
+	c.askCode()
+	was := deref(c.topUnit()).Head
+	if chair := c.chooseChair(was, c.say("Nobody yet"), c.officers()).Value(); chair != was {
+		c.putUnder(chair)
+	}
+	c.askDate()
+	return nil
+}
+
+// askCode asks for the code with which the numbers of new cases begin.
+func (c *change) askCode() *input {
+	in := c.ask("code", "text", c.say("The office's code"), c.file.Code)
+	in.hint(c.say("If any; case numbers begin with it, as in H99.12.07"))
+	c.file.Code = strings.ToUpper(in.Value())
+	if slices.ContainsFunc(c.file.Check(), func(f organisation.Fault) bool { return f.Path == "code" }) {
+		in.refuse("A code has only letters, digits, and dots between them.")
+	}
+	return in
+}
+
+// chooseChair asks who the chair is. none is the title of the empty choice.
+func (c *change) chooseChair(current, none string, people []view.Choice) *input {
+	return c.choose("chair", c.say("Who is the chair?"), current, none, people).hint(
+		c.say("The chair can read, chase and reassign the cases of all units."))
+}
+
+// committeeUnit is the id of the unit above all others, if the staff list names no such unit.
+const committeeUnit = "committee"
+
+// topUnit returns the unit that the chair heads: one that is part of no other, and is called the committee or else has
+// units below it. It returns nil if there is none.
+func (a *administration) topUnit() (top *organisation.Unit) {
+	for i, u := range a.file.Units {
+		switch {
+		case u.Parent != "":
+		case committeeName.MatchString(i18n.Fold(u.Title.VI)):
+			return &a.file.Units[i]
+		case top == nil && slices.ContainsFunc(a.file.Units, func(below organisation.Unit) bool { return below.Parent == u.ID }):
+			top = &a.file.Units[i]
+		}
+	}
+	return top
+}
+
+// putUnder makes an officer the head of the top unit, which it adds if need be. Units that were part of no other become
+// part of that one, except the outside bodies.
+func (c *change) putUnder(chair string) {
+	top := c.topUnit()
+	if top == nil {
+		c.file.Units = append(c.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("People's Committee"), Level: communeLevel})
+		top = &c.file.Units[len(c.file.Units)-1]
+	}
+	top.Head = chair
+	for i := range c.file.Units {
+		if u := &c.file.Units[i]; u.Parent == "" && u != top && u.ID != outsideUnit {
+			u.Parent = top.ID
+		}
+	}
+}

@@ -1,0 +1,250 @@
+package webui
+
+import (
+	"cmp"
+	"errors"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// postCommand executes the form of a move, or saves it as a draft, and then redirects,
+// so that reloading repeats nothing. If the command is refused, the form is shown again
+// with the reason.
+func (req *request) postCommand() error {
+	if err := req.parseForm(); err != nil {
+		return err
+	}
+	ref, form := req.r.PathValue("case"), req.r.PostForm
+	if form.Get("draft") != "" && req.withheld == nil {
+		return req.postDraft(ref, form.Get("do"))
+	}
+	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for"), Base: form.Get("base")}
+	readFields(&cmd, form)
+	readDocuments(&cmd, form)
+	if req.withheld != nil {
+		return req.renderRefusal(ref, req.withheld)
+	}
+	if !form.Has("despite") {
+		if err := req.checkSupplement(ref, cmd); err != nil {
+			return req.renderRefusal(ref, err)
+		}
+	}
+	if form.Has("claim") {
+		cmd.Base = req.claimFor(ref, cmd)
+	}
+	if cmd.Event == engine.Remind && cmd.Base == "" {
+		return req.remindOfExternal(ref, cmd)
+	}
+	result, err := req.doOnce(ref, cmd)
+	if isRefusal(err) {
+		return req.renderRefusal(ref, err)
+	}
+	if err != nil {
+		return err
+	}
+	err = req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil)
+	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
+		return err
+	}
+	list, params := parseListURL(form.Get("from"))
+	params.Set("done", result.Number)
+	params.Set("seq", strconv.FormatInt(result.Entry.Seq, 10))
+	return req.redirect(cmp.Or(list, caseURL(result.Number)) + "?" + params.Encode())
+}
+
+// claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move. The
+// engine accepts a move without a claim, so after any error it returns the move's own base and the move reports the cause.
+func (req *request) claimFor(ref string, move engine.Command) (base string) {
+	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	if err == nil && doc.Base == move.Base { // else this may be the second half of a double click, which must repeat the first
+		option := deref(findOption(doc.Options, move.Event))
+		if !option.Possible || lacksInput(&option) {
+			return move.Base
+		}
+	}
+	claim, err := req.doOnce(ref, engine.Command{Event: engine.Claim, For: move.For, Base: move.Base})
+	if err != nil {
+		return move.Base
+	}
+	claimed, _ := req.client.AtEntry(claim.Case, claim.Entry.Seq).Case(req.ctx(), ref)
+	return cmp.Or(claimed.Base, move.Base)
+}
+
+// renderRefusal shows the form again, with the reason for the refusal or the entries
+// that others have added in the meantime.
+func (req *request) renderRefusal(ref string, cause error) error {
+	c, err := req.client.Case(req.ctx(), ref)
+	if err != nil {
+		return err
+	}
+	posted := req.r.PostForm
+	refusal := &view.RefusalDetail{Reason: strings.TrimSuffix(req.explain(cause), ".")}
+	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
+		refusal = &refused.Detail
+	}
+	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
+	form.IsIncomplete = errors.Is(cause, errIncomplete)
+	form.receivedFor = receivedFor(&c.Case)
+	if option := findOption(c.Next, form.Event); option != nil {
+		m := newMoveButton(&c.Case, option)
+		form.Reason, form.IsSigned, form.Claims = m.Reason, m.IsSigned, m.Claims
+	}
+	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
+		return err
+	}
+	notice := newCaseBanner(&c, req.explainRefusal(refusal, form))
+	if notice.Since, notice.IsError = refusal.Since, len(refusal.Since) == 0; !notice.IsError {
+		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
+	}
+	if form.Title == "" { // the case has no such move, so there is no form to show again
+		form = nil
+	}
+	_, status := web.Classify(cause)
+	page, _, _ := strings.Cut(posted.Get("from"), "?")
+	switch page {
+	case "/reception":
+		return req.renderCounterRefusal(status, notice, ref, form)
+	case "/":
+		return req.renderDesk(status, notice, form)
+	case "correct":
+		return req.renderCorrect(status, &c, notice, posted)
+	}
+	return req.renderCase(status, &c, notice, form)
+}
+
+// newCaseBanner returns a banner whose text is followed by a link to a case.
+func newCaseBanner(c *view.CaseDetail, text string) *banner {
+	return &banner{Text: text, Number: externallist.Number(c.Number), URL: caseURL(c.Number), Applicant: c.Applicant}
+}
+
+// explainRefusal returns the reason for a refusal as a sentence. Missing fields
+// are named by their labels in the form.
+func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
+	var lacks []string
+	for _, name := range r.Names {
+		if i := slices.IndexFunc(f.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
+			if strings.TrimSpace(strings.Join(f.Fields[i].Given, "")) != "" {
+				return sentence(r.Reason) // it says what is wrong with the value
+			}
+			lacks = append(lacks, view.Uncapitalise(f.Fields[i].Title))
+		}
+	}
+	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
+		return req.say("Please check: %s.", strings.Join(lacks, ", "))
+	}
+	return sentence(r.Reason)
+}
+
+// doneBanner confirms the user's entry in a case that the query of a redirect names (?done and
+// ?seq). It returns nil if the query names none.
+func (req *request) doneBanner(c *view.CaseDetail) *banner {
+	q := req.r.URL.Query()
+	seq, _ := strconv.Atoi(q.Get("seq")) // an outdated URL just shows no banner
+	if q.Get("done") != c.Number || seq < 1 || seq > len(c.Journal) || c.Journal[seq-1].Actor != req.actorIn(&c.Case) {
+		return nil
+	}
+	e := &c.Journal[seq-1]
+	text := req.say("Recorded “%s”", shortTitle(e.Brief.Action))
+	if e.Handover != nil && e.Holder != nil {
+		text += req.say(", handed to %s", e.Holder.UnitTitle)
+	}
+	notice := newCaseBanner(c, text+":")
+	issuesReceipt := func(entry view.Entry) bool { return slices.Contains(entry.Slips, procedure.Receipt) }
+	if issuesReceipt(*e) || e.Kind == casefile.Corrected && slices.ContainsFunc(c.Journal, issuesReceipt) {
+		notice.ReceiptURL = notice.URL + "/" + string(view.SlipReceipt)
+	}
+	return notice
+}
+
+// doOnce executes a command idempotently, so that a double click has one effect. If the
+// same form is sent again with other content, or after its move was taken back, it is
+// retried as a new command. The engine then refuses it, because the case has changed
+// since the form was shown, and reports those changes.
+func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error) {
+	if err := checkBase(cmd.Base); err != nil {
+		return engine.Result{}, err
+	}
+	cmd.ID = ref + "/" + cmd.Base + "/" + cmd.Event
+	result, err := req.client.Do(req.ctx(), ref, cmd)
+	return req.resendIfStale(ref, cmd, result, err)
+}
+
+// checkBase rejects a form of version 0.1.0, which has no base, or a sequence number in its place.
+func checkBase(base string) error {
+	if strings.Contains(base, "-") {
+		return nil
+	}
+	return &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
+}
+
+// resendIfStale takes the result and the error of a command, and returns them unless its id was stale. It then sends
+// the command again without an id.
+func (req *request) resendIfStale(ref string, cmd engine.Command, result engine.Result, err error) (engine.Result, error) {
+	if stale, err := req.isStaleID(&result, err); err != nil || !stale {
+		return result, err
+	}
+	cmd.ID = ""
+	return req.client.Do(req.ctx(), ref, cmd)
+}
+
+// isStaleID reports whether the id of a command was already used for different content,
+// or for a move that has been taken back. It passes any other error on.
+func (req *request) isStaleID(result *engine.Result, err error) (bool, error) {
+	var refused *engine.RefusedError
+	if errors.Is(err, engine.ErrConflict) && !errors.As(err, &refused) {
+		return true, nil
+	}
+	if err != nil || !result.Replayed {
+		return false, err
+	}
+	for e, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
+		if errors.Is(err, engine.ErrNotFound) { // the user received the case for another district, and can take nothing back
+			return false, nil
+		}
+		if err != nil || e.TakesBack == result.Entry.Seq {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// savedDraft returns the form that the user has saved for a move, or nil. An admission has none, because an auditor
+// may send it, and auditors keep no drafts.
+func (req *request) savedDraft(ref, event string) (url.Values, error) {
+	if event == engine.Admit {
+		return nil, nil
+	}
+	return req.client.Draft(req.ctx(), ref, event)
+}
+
+// postDraft saves the form of a move, and returns to it. Its files can be handed in for a day only,
+// like any upload.
+func (req *request) postDraft(ref, event string) error {
+	number, err := req.saveDraft(ref, event)
+	if isRefusal(err) {
+		return req.renderRefusal(ref, err)
+	}
+	if err != nil {
+		return err
+	}
+	return req.redirect(rowFormURL(req.r.PostFormValue("from"), number, event))
+}
+
+// saveDraft saves the posted form as a draft of the event, and returns the case's number.
+func (req *request) saveDraft(ref, event string) (number string, err error) {
+	c, err := req.client.Case(req.ctx(), ref)
+	if err != nil {
+		return "", err
+	}
+	return c.Number, req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm))
+}

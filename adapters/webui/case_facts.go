@@ -1,0 +1,156 @@
+package webui
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseFact is one of the facts at the top of a case's page.
+type caseFact struct {
+	Label, Value string
+	Tone         string // the class that colours Value
+	Warning      string // stands before Note
+	Note         string
+	HasProof     bool // the journal shows how it is calculated
+}
+
+// caseFacts returns the holder, the duty and the due date of an open case, or how a case ended.
+func (req *request) caseFacts(c *view.CaseDetail) []caseFact {
+	if c.Ended == nil {
+		return []caseFact{req.holderFact(c), req.dutyFact(c), req.dueFact(c)}
+	}
+	ended := view.LongTime(c.Calendar, *c.Ended).In(req.lang)
+	outcome := caseFact{Label: req.say("of_case::Status"), Value: view.Capitalise(c.StateTitle), Note: view.Capitalise(ended)}
+	if c.HandedOver != nil {
+		outcome.Note = req.say("Handed over at %s", ended)
+	}
+	if c.Decided == nil && c.Timeline.ResultText == "" {
+		return []caseFact{outcome}
+	}
+	return []caseFact{outcome, req.dueFact(c)}
+}
+
+func (req *request) holderFact(c *view.CaseDetail) caseFact {
+	holder := deref(c.Holder)
+	fact := caseFact{Label: req.say("Who holds it"), Value: holder.OfficerLabel(), Note: holder.UnitTitle}
+	if fact.Value == "" {
+		fact.Value = cmp.Or(holder.UnitTitle, req.say("The list names nobody"))
+		fact.Note = ""
+		if c.External == nil && c.WaitsFor == nil && !holder.IsUnnamed {
+			fact.Note = view.Capitalise(req.say("not claimed"))
+		}
+	}
+	fact.Note = joinNotes(fact.Note, req.describeCause(&c.Case))
+	return fact
+}
+
+func (req *request) dutyFact(c *view.CaseDetail) caseFact {
+	wait := view.Capitalise(deref(c.Wait))
+	switch {
+	case c.External != nil:
+		return caseFact{Label: req.say("of_case::Status"), Value: cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))}
+	case c.Suspended:
+		return caseFact{Label: req.say("of_case::Status"), Value: req.say("of_case::Suspended"), Note: wait}
+	}
+	now := c.AsOf.At
+	fact := caseFact{Label: req.dutyLabel(c), Value: view.Capitalise(deref(c.Duty)), Note: wait}
+	due := stepDeadline(c)
+	if due.IsZero() {
+		return fact
+	}
+	date := c.LongDue(c.Calendar, due, now)
+	switch {
+	case !due.Before(now):
+		fact.Note = req.say("This step: %s, until %s", view.TimeLeft(c.Calendar, due, now), date)
+		return fact
+	case c.IsStepLate():
+		fact.Warning = c.Standing(c.Calendar, now).Headline.In(req.lang)
+	case c.HasReachedDate(now):
+		fact.Note = req.say("Waiting period ended")
+		return fact
+	case c.WaitsFor != nil:
+		fact.Warning = req.say("Time is up")
+	default:
+		fact.Warning = view.Capitalise(req.say("step late"))
+	}
+	fact.Note = req.say("It was due at %s", date)
+	return fact
+}
+
+// stepDeadline returns the date that the holder works to apart from the applicant's due date, or the zero time.
+func stepDeadline(c *view.CaseDetail) time.Time {
+	due := c.DueAt(c.AsOf.At)
+	if due.Equal(deref(c.ResultDue)) {
+		return deref(c.StepDue)
+	}
+	return due
+}
+
+// dutyLabel says whether the holder must act, or for whom the case waits.
+func (req *request) dutyLabel(c *view.CaseDetail) string {
+	if c.WaitsFor == nil || c.HasReachedDate(c.AsOf.At) {
+		return req.say("What must be done")
+	}
+	switch procedure.WaitsFor(*c.WaitsFor) {
+	case procedure.WaitsForApplicant:
+		return req.say("Waiting for the applicant")
+	case procedure.WaitsForDate:
+		return req.say("Waiting for a date")
+	case procedure.WaitsForProgram:
+		return req.say("Waiting for a program")
+	}
+	return req.say("Waiting for another office")
+}
+
+func (req *request) dueFact(c *view.CaseDetail) caseFact {
+	now := c.AsOf.At
+	fact := caseFact{Label: req.say("The applicant's due date"), HasProof: len(c.Dues) > 0}
+	if c.Parent != nil {
+		fact.Label = req.say("The request's due date")
+	}
+	switch {
+	case c.Settled != nil:
+		fact.Value = view.Capitalise(cmp.Or(c.Timeline.ResultText, req.say("No due date")))
+		fact.Note = req.describeReadiness(c)
+	case c.ResultDue != nil:
+		fact.Value = view.Capitalise(view.TimeLeft(c.Calendar, *c.ResultDue, now).In(req.lang))
+		fact.Note = view.Capitalise(c.LongDue(c.Calendar, *c.ResultDue, now).In(req.lang))
+	case hasPausedClock(c):
+		fact.Value = view.Capitalise(req.say("paused"))
+	default:
+		fact.Value = req.say("No due date")
+	}
+	if standing := c.Standing(c.Calendar, now); standing.Urgency == view.Overdue {
+		fact.Value = standing.Headline.In(req.lang)
+		fact.Tone = "danger"
+	}
+	return fact
+}
+
+// describeReadiness says when the result of a settled case was ready, or returns "" if the case ended at that time.
+func (req *request) describeReadiness(c *view.CaseDetail) string {
+	at := view.LongTime(c.Calendar, *c.Settled)
+	switch {
+	case c.Settled.Equal(deref(c.Ended)):
+		return ""
+	case c.Ending.IsRefusal:
+		return req.say("The refusal was ready at %s", at)
+	}
+	return req.say("The result was ready at %s", at)
+}
+
+func hasPausedClock(c *view.CaseDetail) bool {
+	return slices.ContainsFunc(c.Clocks, func(clock view.Clock) bool { return clock.Paused })
+}
+
+// joinNotes puts two notes on one line. Either may be empty.
+func joinNotes(first, second string) string {
+	if first == "" || second == "" {
+		return first + second
+	}
+	return first + " · " + second
+}

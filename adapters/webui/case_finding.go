@@ -1,0 +1,131 @@
+package webui
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// findingLine is what was found in a case within one family.
+type findingLine struct {
+	Family      string
+	Message     string // of the latest finding that has no answer, or else of the latest
+	Others      int    // how many more findings the family has
+	AwaitedFrom string // who must still answer
+	AskedAt     string // when a leader asked one of them to explain, if that question is open
+	Answers     []view.Entry
+	Evidence    []findingEvidence
+	Step        *moveButton // what the user can do about it, or nil
+}
+
+// findingEvidence is a finding with the entries that prove it.
+type findingEvidence struct {
+	Title   string
+	Message string // "" if the line already says it
+	Rows    []journalRow
+}
+
+// findingLines returns one line for each family in which a case has findings.
+func (req *request) findingLines(c *view.CaseDetail) (lines []findingLine) {
+	for _, family := range finding.Families() {
+		found := slices.DeleteFunc(slices.Clone(c.Findings), func(f view.Finding) bool { return f.Family != family })
+		if len(found) > 0 {
+			lines = append(lines, req.newFindingLine(c, found))
+		}
+	}
+	return lines
+}
+
+// newFindingLine returns the line for the findings of one family, which come in the order in which they arose.
+func (req *request) newFindingLine(c *view.CaseDetail, found []view.Finding) findingLine {
+	lead := &found[len(found)-1]
+	var names, respondents []string
+	for i := range found {
+		if f := &found[i]; !f.IsAnswered {
+			lead = f
+			names = append(names, f.Respondents...)
+			respondents = append(respondents, f.RespondentIDs...)
+		}
+	}
+	slices.Sort(names)
+	line := findingLine{
+		Family:      lead.Family.Title().In(req.lang),
+		Message:     sentence(lead.Message),
+		Others:      len(found) - 1,
+		AwaitedFrom: strings.Join(slices.Compact(names), "; "),
+		Answers:     answersTo(found),
+		Step:        req.findingStep(c, found, respondents),
+	}
+	for _, prompt := range c.Prompts {
+		if prompt.Kind == casefile.Asked && slices.Contains(respondents, prompt.Officer) {
+			line.AskedAt = req.formatMoment(c, prompt.Seq)
+		}
+	}
+	for i := range found {
+		f := &found[i]
+		evidence := findingEvidence{Title: f.Title, Rows: req.citedRows(c, f)}
+		if f != lead {
+			evidence.Message = sentence(f.Message)
+		}
+		if evidence.Message != "" || len(evidence.Rows) > 0 {
+			line.Evidence = append(line.Evidence, evidence)
+		}
+	}
+	return line
+}
+
+// answersTo returns the answers to some findings. An answer that covers several of them appears once.
+func answersTo(found []view.Finding) (answers []view.Entry) {
+	for i := range found {
+		answers = append(answers, found[i].Answers...)
+	}
+	slices.SortFunc(answers, func(a, b view.Entry) int { return cmp.Compare(a.Seq, b.Seq) })
+	return slices.CompactFunc(answers, func(a, b view.Entry) bool { return a.Seq == b.Seq })
+}
+
+// citedRows returns the entries that prove a finding, without their documents. An external case has none.
+func (req *request) citedRows(c *view.CaseDetail, f *view.Finding) (rows []journalRow) {
+	for i := range c.Journal {
+		if e := &c.Journal[i]; slices.Contains(f.Entries, e.Seq) {
+			row := req.newJournalRow(c, e)
+			row.Documents = nil
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// findingStep returns what the user can do about the findings of one family, or nil: send the missing apology, answer,
+// or ask a respondent who has not been asked yet.
+func (req *request) findingStep(c *view.CaseDetail, found []view.Finding, respondents []string) *moveButton {
+	lacksApology := slices.ContainsFunc(found, func(f view.Finding) bool { return f.Indicator == "missing-apology" })
+	apology := slices.IndexFunc(c.Next, func(o view.Option) bool { return o.IsApology && o.Possible })
+	if lacksApology && apology >= 0 {
+		return &moveButton{Title: req.say("Write the apology"), FormURL: formURL(c.Number, c.Next[apology].Event)}
+	}
+	answer := deref(findOption(c.Next, engine.AnswerFinding))
+	if answer.Possible && slices.Contains(respondents, cmp.Or(deref(answer.For), req.user.Officer)) {
+		if isPossible(c.Next, engine.Explain) { // a leader's question comes first, and has a form of its own
+			return nil
+		}
+		return &moveButton{Title: req.say("Explain"), FormURL: formURL(c.Number, answer.Event)}
+	}
+	ask := deref(findOption(c.Next, engine.AskExplanation))
+	if !ask.Possible {
+		return nil
+	}
+	for _, officer := range ask.Fields[0].Choices {
+		isAsked := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool { return p.Kind == casefile.Asked && p.Officer == officer.Value })
+		if !isAsked && slices.Contains(respondents, officer.Value) {
+			query := url.Values{"do": {ask.Event}, "officer": {officer.Value}}
+			return &moveButton{Title: ask.Title, FormURL: buildURL(caseURL(c.Number), query) + "#do"}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,165 @@
+package webui
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseJournal is the reference material of a case: every entry, the time limits and the time of each holder.
+type caseJournal struct {
+	Rows            []journalRow // the newest first
+	Dues            []dueDetail
+	Holders         []holderTime
+	Reminders       []reminderRow
+	ControlSheetURL string
+	CanAudit        bool // the user is offered the replay
+}
+
+// journalRow is one entry in the journal table.
+type journalRow struct {
+	Seq           int64
+	Day, Clock    string
+	Actor         string
+	Title, To     string
+	Documents     []documentLink // those handed in, issued or asked for
+	Reason        string
+	Erased        bool
+	Refused, Auto bool
+}
+
+// documentLink is a document of a case. URL is "" if the user may not see it or it is not
+// stored here.
+type documentLink struct{ Title, URL string }
+
+// renderJournal renders the full journal of the case that p describes.
+func (req *request) renderJournal(p casePage, c *view.CaseDetail) error {
+	p.layout = req.newLayout(req.say("Full journal")+" "+p.Number, "")
+	p.Journal = req.newJournal(c)
+	p.Journal.ControlSheetURL = p.CaseURL + "/" + string(view.SlipControl)
+	p.Journal.CanAudit = req.can(engine.OpAudit, c.District)
+	return req.render(http.StatusOK, "case_journal.html", p)
+}
+
+func (req *request) newJournal(c *view.CaseDetail) *caseJournal {
+	journal := &caseJournal{Dues: req.dueDetails(c), Holders: req.holderTimes(c.Holders), Reminders: req.pastReminders(c)}
+	for _, e := range slices.Backward(c.Journal) {
+		journal.Rows = append(journal.Rows, req.newJournalRow(c, &e))
+	}
+	return journal
+}
+
+// maxLatestActions is how many entries the page of a case shows.
+const maxLatestActions = 4
+
+// latestActions returns the last entries that people made, the newest first.
+func (req *request) latestActions(c *view.CaseDetail) (rows []journalRow) {
+	for _, e := range slices.Backward(c.Journal) {
+		if e.By != "" && len(rows) < maxLatestActions {
+			// Attachments are among the details. What remains are the slips to print and the documents that are missing.
+			e.Brief.Documents = slices.DeleteFunc(slices.Clone(e.Brief.Documents), func(d view.EntryDocument) bool { return d.Document != "" })
+			rows = append(rows, req.newJournalRow(c, &e))
+		}
+	}
+	return rows
+}
+
+func (req *request) newJournalRow(c *view.CaseDetail, e *view.Entry) journalRow {
+	row := journalRow{
+		Seq:       e.Seq,
+		Day:       view.ShortDate(c.Calendar.DateOf(e.At)).In(req.lang),
+		Clock:     c.Calendar.Local(e.At).Format("15:04"),
+		Actor:     e.By,
+		Title:     view.Capitalise(e.Brief.Action),
+		To:        e.Brief.Destination,
+		Documents: entryLinks(c.Number, e),
+		Reason:    e.ReasonText,
+		Erased:    e.Erased,
+		Refused:   e.Kind == casefile.RefusedByPolicy,
+		Auto:      e.By == "",
+	}
+	for i := range c.Children {
+		number := c.Children[i].Number
+		row.Title = strings.Replace(row.Title, number, externallist.Number(number), 1)
+	}
+	if strings.HasPrefix(view.Capitalise(row.To), row.Title) { // "Returned, returned to the desk"
+		row.Title = view.Capitalise(row.To)
+		row.To = ""
+	}
+	if row.Auto {
+		row.Actor = req.say("automatic")
+	}
+	if e.Channel == casefile.ChannelCommandLine {
+		row.Actor += req.say(" (from the command line)")
+	}
+	if e.Service != "" {
+		row.Actor += req.say(" (via the service ") + e.Service + ")"
+	}
+	return row
+}
+
+// entryLinks returns the documents that an entry concerns.
+func entryLinks(number string, e *view.Entry) (links []documentLink) {
+	for _, attachment := range e.Brief.Documents {
+		links = append(links, documentLink{attachment.Title, attachmentURL(number, e.Seq, attachment)})
+	}
+	return links
+}
+
+// attachmentURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.
+func attachmentURL(number string, seq int64, attachment view.EntryDocument) string {
+	switch {
+	case attachment.Document != "":
+		return "/api/v1" + caseURL(number) + "/documents/" + url.PathEscape(attachment.Document)
+	case attachment.Slip != "":
+		return caseURL(number) + "/" + string(attachment.Slip) + "?entry=" + strconv.FormatInt(seq, 10)
+	}
+	return ""
+}
+
+// holderTime is the working time for which a unit held the case, broken down by officer.
+// Time spent waiting for others is listed separately.
+type holderTime struct {
+	Unit, Worked   string
+	Officers       []string
+	worked, waited time.Duration
+}
+
+// holderTimes sums the holding times by unit, in the order in which the units first held
+// the case.
+func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
+	for i := range all {
+		h := &all[i]
+		at := slices.IndexFunc(list, func(unit holderTime) bool { return unit.Unit == h.UnitTitle })
+		if at < 0 {
+			at = len(list)
+			list = append(list, holderTime{Unit: h.UnitTitle})
+		}
+		unit, who := &list[at], req.say("not claimed")
+		if h.Officer != nil {
+			who = cmp.Or(h.OfficerName, *h.Officer)
+		}
+		if micros(h.Worked) >= time.Minute {
+			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(micros(h.Worked)))
+		}
+		unit.worked += micros(h.Worked)
+		unit.waited += micros(h.Waited)
+		unit.Worked = render.FormatHours(unit.worked)
+	}
+	for i := range list {
+		if unit := &list[i]; unit.waited >= time.Minute {
+			unit.Officers = append(unit.Officers, req.say("waited %s", render.FormatHours(unit.waited)))
+		}
+	}
+	return list
+}

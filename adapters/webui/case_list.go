@@ -1,0 +1,201 @@
+package webui
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// listPage is a page of search results, or of the cases behind a figure on the overview.
+type listPage struct {
+	layout
+	Heading string // "" for search results
+	// Total is the figure, whose cases may fill several pages. Hidden is how many of them a list of
+	// one page lacks.
+	Total, Hidden int
+	Rows          []caseRow
+	NextURL       string // "" on the last page
+	// ReassignURL is set on the list of an officer whom the user leads.
+	ReassignURL string
+}
+
+// listPageSize is the most rows on a page.
+const listPageSize = 100
+
+// search finds cases by number, name or telephone number, in the district of the URL or in all
+// that the user may list. It redirects to a single match.
+func (req *request) search() error {
+	params := req.r.URL.Query()
+	text := strings.TrimSpace(params.Get("q"))
+	var page listPage
+	if text != "" {
+		district := params.Get("district")
+		found, err := req.listCases(district, engine.Query{Text: text})
+		if err != nil {
+			return err
+		}
+		// Each page is sorted by itself. The pages begin with the latest openings, so that the first one has the open cases.
+		slices.SortStableFunc(found.Cases, func(a, b view.ListedCase) int { return view.CompareUrgency(&a.Case, &b.Case, req.now) })
+		page = req.newListPage(&found)
+		for i := range page.Rows {
+			req.countDownToResult(&page.Rows[i], &found.Cases[i])
+		}
+		if len(page.Rows) == 1 && !params.Has("after") && req.missing == nil {
+			return req.redirect(page.Rows[0].URL)
+		}
+	}
+	page.layout = req.newLayout(req.say("Find a case"), "")
+	page.SearchText = text
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// redirectSearch keeps the former address of the search working.
+func (req *request) redirectSearch() error {
+	params := req.r.URL.Query()
+	params.Set("q", params.Get("q"))
+	return req.redirect(buildURL("/cases", params))
+}
+
+// showCaseList lists the results of a search, or the cases behind a figure on the overview or the desk.
+func (req *request) showCaseList() error {
+	params := req.r.URL.Query()
+	if params.Has("q") {
+		return req.search()
+	}
+	if officer := params.Get("officer"); officer != "" {
+		return req.showCasesOf(officer)
+	}
+	if namesCountedCases(params) {
+		return req.showCountedCases()
+	}
+	if params.Has("findings") {
+		return req.showFollowUps()
+	}
+	district := params.Get("district")
+	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("settled"))})
+	if err != nil {
+		return err
+	}
+	q, heading, total := req.figureOf(&doc, params)
+	found, err := req.listCases(district, q)
+	if err != nil {
+		return err
+	}
+	if district != "" && district != req.home.District {
+		heading += ", " + cmp.Or(doc.District(district).Title, district)
+	}
+	page := req.newListPage(&found)
+	page.layout = req.newLayout(heading, "/city")
+	page.Heading = heading
+	if page.Total = max(total, len(page.Rows)); found.Next == nil && !params.Has("after") {
+		page.Hidden = page.Total - len(page.Rows)
+	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// figureOf returns the query, the name and the value of the figure that a URL's parameters select.
+func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query, name string, value int) {
+	total, source := doc.Total(), ""
+	n := view.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
+	switch q.Own, q.External = params.Has("own"), params.Has("external"); {
+	case q.External:
+		n, source = total.External, req.say(", on official lists")
+	case q.Own:
+		n = total.Own()
+		source = req.say(", received here")
+	}
+	switch {
+	case params.Has("circling"):
+		return engine.Query{Circulating: true, Own: true, Order: engine.ByUrgency}, req.say("Cases in a loop"), total.Circulating
+	case params.Get("between") != "":
+		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true, Order: engine.ByUrgency}
+		if l := doc.Loop; l != nil && l.Units == q.Between {
+			return q, req.say("In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
+		}
+		return q, req.say("In a loop between two units"), 0
+	case !params.Has("settled"):
+		q.Open = true
+		q.Overdue = true
+		q.Order = engine.ByUrgency
+		return q, req.say("Late cases") + source, n.Overdue
+	}
+	q.Settled = doc.Period
+	q.SettledBy = params.Get("by")
+	q.Late = params.Has("late")
+	q.OnTime = params.Has("on-time")
+	q.Order = engine.ByChange
+	results := n.Punctuality
+	when := doc.Period.Title().In(req.lang) + source
+	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
+		results = unit.Punctuality
+		when += ", " + cmp.Or(unit.Title, q.SettledBy)
+	}
+	switch {
+	case q.Late:
+		return q, req.say("Settled late in %s", when), results.Late()
+	case q.OnTime:
+		return q, req.say("Settled on time in %s", when), results.OnTime
+	}
+	return q, req.say("Settled in %s", when), results.Settled
+}
+
+// showCasesOf lists the open cases of an officer of the user's district.
+func (req *request) showCasesOf(officer string) error {
+	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer, Order: engine.ByUrgency})
+	if err != nil {
+		return err
+	}
+	page := req.newListPage(&found)
+	page.Heading = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer))
+	page.Total = len(page.Rows)
+	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
+		page.ReassignURL = reassignURL(officer)
+	}
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come first.
+func (req *request) showFollowUps() error {
+	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: engine.ByUrgency, Applicants: true})
+	if err != nil {
+		return err
+	}
+	page := req.newListPage(&found)
+	for i := range page.Rows {
+		row := &page.Rows[i]
+		row.Findings = found.Cases[i].FollowUp
+	}
+	page.Heading = req.say("Unanswered findings in the units that you lead")
+	page.Total = len(page.Rows)
+	page.layout = req.newLayout(page.Heading, "/")
+	return req.render(http.StatusOK, "case_list.html", page)
+}
+
+// listCases returns the page of a query that the URL names, in a district or in all for "".
+func (req *request) listCases(district string, q engine.Query) (view.Cases, error) {
+	q.After = req.r.URL.Query().Get("after")
+	q.Limit = listPageSize
+	q.Applicants = true
+	found, err := req.client.Within(district).Cases(req.ctx(), q)
+	req.missing = found.AsOf.Missing
+	return found, err
+}
+
+// newListPage returns the rows of what listCases found, and the link to the next page.
+func (req *request) newListPage(found *view.Cases) (page listPage) {
+	for i := range found.Cases {
+		page.Rows = append(page.Rows, req.newCaseRow(&found.Cases[i]))
+	}
+	if found.Next != nil {
+		params := req.r.URL.Query()
+		params.Set("after", *found.Next)
+		page.NextURL = buildURL(req.r.URL.Path, params)
+	}
+	return page
+}

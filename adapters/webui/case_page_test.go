@@ -1,0 +1,116 @@
+package webui_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// section returns the part of a page from an id to the end of its section.
+func (r response) section(id string) response {
+	_, r.text, _ = strings.Cut(r.text, `id="`+id+`"`)
+	r.text, _, _ = strings.Cut(r.text, "</section>")
+	return r
+}
+
+// The step is due on Wednesday 18 November, and the result on Monday 23 November.
+func TestTheCasePageTellsALateStepFromAnOverdueCase(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign]", "starts: [examine]", 1))
+	address := "/cases/" + p.fileCase("Trần Thị Nở")
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	facts := p.get("an", address).section("do")
+	p.expect(facts, http.StatusOK, `class="warning">Chậm bước `, "17:00 thứ tư 18/11", "<b>Còn ", "17:00 thứ hai 23/11")
+	p.expectNone(facts, "Quá hạn", "danger")
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
+	p.expect(p.get("an", address).section("do"), http.StatusOK, `class="danger">Quá hạn `, "17:00 thứ hai 23/11")
+	p.expect(p.get("an", address+"?journal"), http.StatusOK, `23/11</b>, <b class="danger">quá hạn `, `18/11</b>, <b class="warning">chậm bước`)
+	p.expectNone(p.get("an", address).section("latest"), "tự động")
+}
+
+func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer(
+		"starts: [sign]", "starts: [examine]",
+		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
+		"      ask: {", "      sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}\n      ask: {",
+	).Replace(permit))
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 16)))
+	address := "/cases/" + number
+	const ask = "?do=" + engine.AskExplanation + "&officer=binh"
+
+	lines := p.get("binh", address).section("findings")
+	p.expect(lines, http.StatusOK, "Chờ giải trình của Lê Thị Bình", "?do="+engine.AnswerFinding, `?do=sorry#do">Lập phiếu xin lỗi`)
+	if n := strings.Count(lines.text, `class="tag warning"`); n != 2 {
+		t.Errorf("a delay and a missing apology take %d lines", n)
+	}
+	p.expectNone(p.get("chi", address).section("findings"), "?do=")
+	p.expect(p.get("an", address).section("findings"), http.StatusOK, ask)
+
+	form := p.get("an", address+ask)
+	p.expect(form, http.StatusOK, `value="binh" checked`)
+	lines = p.press("an", form, number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao?"}}).section("findings")
+	p.expect(lines, http.StatusOK, "Đã yêu cầu giải trình lúc 09:00 02/12.")
+	p.expectNone(lines, ask)
+}
+
+// The desk and then the leaders leave a case untouched for two weeks each.
+func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	p.move(number, "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
+	lines := p.get("an", "/cases/"+number).section("findings")
+	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Lãnh đạo (người đứng đầu: Phạm Chi); Một cửa (người đứng đầu: Nguyễn Văn An)")
+	if n := strings.Count(lines.text, `class="tag`); n != 1 {
+		t.Errorf("two delays take %d lines", n)
+	}
+}
+
+func TestTheCasePageInABrowser(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	for round := range 3 {
+		p.move(number, "an", "submit")
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3*round+4)))
+		p.move(number, "chi", "send_back")
+	}
+	b, site := p.browse(new("an"))
+	address := site + "/cases/" + number
+	for _, lang := range []string{"vi", "en"} {
+		b.Resize(1366, 768)
+		b.Open(address + "?lang=" + lang)
+		if b.Eval(`document.querySelector(".picture svg").getBoundingClientRect().top <= 400`) != "true" {
+			t.Errorf("%s: the picture starts below 400 pixels", lang)
+		}
+		if n := b.Controls(); n > 25 {
+			t.Errorf("%s: the page has %d controls", lang, n)
+		}
+		b.Eval(`document.querySelector("#findings details").open = true`)
+		b.Inspect("case-" + lang)
+		b.Open(address + "?journal")
+		b.Inspect("journal-" + lang)
+		b.Open(address + "?entry=2")
+		b.Inspect("replay-" + lang)
+	}
+
+	b.Scripts(false)
+	b.Open(address + "?entry=2")
+	for _, step := range []struct{ control, result string }{
+		{"Previous", "Entry 1 of"},
+		{"See the case as it is now", "Overdue by"},
+		{"Other actions", "Withdraw"},
+		{"Submit", "Recorded “Submit”"},
+		{"Full journal", "Time limits"},
+	} {
+		b.TabTo(step.control)
+		b.Press("Enter")
+		b.Expect(step.result)
+	}
+}

@@ -1,0 +1,35 @@
+package webui
+
+import (
+	"html/template"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// picture is the data of the template "picture", which shows where the time of a case went.
+type picture struct {
+	Heading      string // left out if empty
+	Wide, Narrow template.HTML
+	Facts        []string // what the drawings show, for screen readers
+}
+
+// newPicture draws a case for wide screens and for phones. It returns nil if there is nothing to draw.
+func (req *request) newPicture(c *view.CaseDetail) *picture {
+	return req.drawPicture(c, caseURL(c.Number)+"?entry=")
+}
+
+// drawPicture is newPicture with bars that link to entryURL and the number of their entry. If entryURL is "", they are no links.
+func (req *request) drawPicture(c *view.CaseDetail, entryURL string) *picture {
+	t := c.Timeline
+	t.EntryURL = entryURL
+	if len(t.Segments) == 0 {
+		return nil
+	}
+	return &picture{
+		Heading: t.Heading,
+		Facts:   render.TimelineFacts(&t, c.Calendar, req.lang),
+		Wide:    template.HTML(render.Timeline(&t, c.Calendar, render.WideTimeline, req.lang)), // package render escapes its text
+		Narrow:  template.HTML(render.Timeline(&t, c.Calendar, render.PhoneTimeline, req.lang)),
+	}
+}

@@ -1,0 +1,114 @@
+package webui_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// hoursOn returns the time some hours after Monday at 09:00.
+func hoursOn(n int) time.Time { return monday.Add(time.Duration(n) * time.Hour) }
+
+// moveAt makes a move some hours after Monday at 09:00.
+func (act *fixture) moveAt(hours int, number, officer, event string) {
+	act.t.Helper()
+	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
+	act.move(number, officer, event)
+}
+
+// expectPath checks the segments of a case, with times in hours after Monday at 09:00, and returns its timeline.
+func (act *fixture) expectPath(hours int, number string, want ...string) view.Timeline {
+	act.t.Helper()
+	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
+	c, err := act.Operator().Case(act.t.Context(), number)
+	act.check(err)
+	var got []string
+	for _, s := range c.Timeline.Segments {
+		text := fmt.Sprintf("%s %.0f-%.0f", c.Timeline.Lanes[s.Lane].Title, s.From.Sub(monday).Hours(), s.To.Sub(monday).Hours())
+		if s.Returned {
+			text += " returned"
+		}
+		if s.Kind == view.SegmentPaused {
+			text += " " + s.Title
+		}
+		if !s.OverAt.IsZero() {
+			text += fmt.Sprintf(" over at %v", s.OverAt.Sub(monday).Hours())
+		}
+		got = append(got, text)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		act.t.Error(diff)
+	}
+	return c.Timeline
+}
+
+// A claim begins no bar, and a wait or a suspension is charged to nobody.
+func TestPictureFollowsTheHolder(t *testing.T) {
+	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
+	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
+	number := act.fileCase("Trần Thị Nở")
+	if c, err := act.As(engine.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
+		t.Errorf("an officer whose unit never had the case reads %q, %v", c.Applicant, err)
+	}
+	act.moveAt(1, number, "an", "claim")
+	act.moveAt(2, number, "an", "submit")
+	act.moveAt(4, number, "chi", "send_back")
+	act.moveAt(5, number, "an", "ask")
+	act.moveAt(6, number, "an", "bring")
+	act.moveAt(7, number, "an", "suspend")
+	got := act.expectPath(240, number,
+		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người nộp", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
+	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Cause != nil || len(got.Loops) > 0 {
+		t.Errorf("want 4 hours at the desk, and neither a cause nor a loop: %+v", got)
+	}
+}
+
+// The leaders are allowed their longest visit's limit, from Tuesday at 09:00 to Wednesday's close: 15 hours. They used two
+// on Monday, so their time runs out on Wednesday at 15:00. In all they use 42 hours, because 24 November is a holiday.
+func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Trần Thị Nở")
+	for _, round := range [][2]int{{1, 2}, {5, 6}, {24, 216}} {
+		act.moveAt(round[0], number, "an", "submit")
+		act.moveAt(round[1], number, "chi", "send_back")
+	}
+	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
+		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
+		"<h2>Thời gian mất ở Lãnh đạo: quá 3,4 ngày</h2>", `class="timeline is-overdue"`,
+		"<li>Lãnh đạo đã giữ 5,3 ngày, được giao 1,9 ngày: quá 3,4 ngày</li>",
+		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
+
+	user := "an"
+	b, site := act.browse(&user)
+	b.Open(site + "/cases/" + number)
+	b.Inspect("picture-loop")
+}
+
+func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Trần Thị Nở")
+	act.moveAt(1, number, "binh", "submit")
+	act.moveAt(2, number, "binh", "withdraw")
+	act.check(act.Advance(t.Context(), hoursOn(26)))
+	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Values: map[string]string{"reason": "Rút nhầm"}})
+	act.check(err)
+	act.move(number, "chi", engine.Confirm)
+	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26", "Lãnh đạo 26-27")
+	if got.Cause != nil || got.Lanes[0].Used.Round(time.Second) != 9*time.Hour {
+		t.Errorf("want 9 hours at the desk, and no cause while the case is on time: %+v", got)
+	}
+	// Once it is overdue, the gap is lost time. The leaders use up their own 14 hours on Wednesday at 17:00.
+	act.expectPath(240, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-240 over at 56")
+	user := "an"
+	b, site := act.browse(&user)
+	b.Open(site + "/cases/" + number)
+	b.Inspect("picture-reopened")
+}

@@ -1,0 +1,110 @@
+package webui
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// replayNote is the banner of a case that is shown as it was after an entry or at a time.
+type replayNote struct {
+	Row                  journalRow // the last entry until then
+	Entries              int64      // how many the case has now
+	When                 string
+	PreviousURL, NextURL string       // the neighbouring entries; "" at either end
+	Audit                *auditResult // of the whole journal as it is now; nil unless the user may audit
+	Hash                 string       // of the entry; "" unless the user may audit
+}
+
+// showReplay renders a read-only view of a case in the past, with the officers and due
+// dates of that time.
+func (req *request) showReplay(c *view.CaseDetail, q url.Values) error {
+	client, err := req.clientAsOf(c, q)
+	if err != nil {
+		return err
+	}
+	past, err := client.Case(req.ctx(), c.ID)
+	if err != nil {
+		return err
+	}
+	past.Next = nil
+	p := req.newCasePage(&past)
+	p.JournalURL += "&" + url.Values{"entry": q["entry"], "at": q["at"]}.Encode()
+	p.Replay = req.newReplayNote(c, &past)
+	if q.Get("at") != "" { // a date means its last tick; show it as the end of that day
+		p.Replay.When = view.LongTime(c.Calendar, past.AsOf.At.Add(calendar.Tick)).In(req.lang)
+	}
+	if err := req.addAudit(p.Replay, c.ID); err != nil {
+		return err
+	}
+	if q.Has("journal") {
+		return req.renderJournal(p, &past)
+	}
+	p.layout = req.newLayout(p.Name+" "+p.Number, "")
+
+	// The picture runs up to the present, so that its axis is the same for every entry.
+	whole := *c
+	whole.Timeline.ViewedAt = past.AsOf.At
+	whole.Timeline.Heading = req.say("The whole case, including what happened later")
+	p.Picture = req.newPicture(&whole)
+	return req.render(http.StatusOK, "case.html", p)
+}
+
+func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {
+	note := &replayNote{
+		Row:     req.newJournalRow(past, &past.Journal[len(past.Journal)-1]),
+		Entries: max(present.Seq, past.Seq),
+		When:    view.LongTime(present.Calendar, past.At).In(req.lang),
+	}
+	if past.Seq > 1 {
+		note.PreviousURL = req.replayURL(present.Number, past.Seq-1)
+	}
+	if past.Seq < note.Entries {
+		note.NextURL = req.replayURL(present.Number, past.Seq+1)
+	}
+	return note
+}
+
+// replayURL returns the address of a case as it was after an entry. From the full journal, it leads to the full journal.
+func (req *request) replayURL(number string, seq int64) string {
+	address := caseURL(number) + "?entry=" + strconv.FormatInt(seq, 10)
+	if req.r.URL.Query().Has("journal") {
+		return address + "&journal"
+	}
+	return address
+}
+
+// clientAsOf returns a client that answers as of the instant (?at) or entry (?entry) in q.
+func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client, error) {
+	if q.Get("at") != "" {
+		at, err := view.ParseAsOf(q.Get("at"), c.Zone)
+		if err != nil {
+			return nil, badDate(q.Get("at"))
+		}
+		return req.client.At(at), nil
+	}
+	n, _ := strconv.ParseInt(q.Get("entry"), 10, 64) // an invalid number means the first entry
+	return req.client.AtEntry(c.ID, min(max(n, 1), c.Seq)), nil
+}
+
+// addAudit adds the audit of a case and the hash of the entry shown, if the user may audit.
+func (req *request) addAudit(note *replayNote, id string) error {
+	doc, err := audit.For(req.client).Audit(req.ctx(), id)
+	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) { // no audit finds a case that was received for another district
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	note.Audit = req.newAuditResult(&doc.Audit)
+	if note.Row.Seq <= int64(len(doc.Hashes)) {
+		note.Hash = doc.Hashes[note.Row.Seq-1]
+	}
+	return nil
+}

@@ -1,0 +1,148 @@
+package webui
+
+import (
+	"cmp"
+
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseRow is a case in any list. Its columns are time, case, duty, holder and action.
+type caseRow struct {
+	Anchor   string
+	Checkbox *rowCheckbox // nil if the case cannot be selected
+
+	Left string // the time that is left, or by which a limit was missed
+	Tone string // the class that colours Left, or ""
+	Due  string // the applicant's due date
+
+	URL, Number      string
+	Applicant, Title string
+	Phone, Dial      string // as it was entered, and the digits to call
+
+	Duty     string
+	Tags     []rowTag
+	Draft    []documentLink // the files to read before signing
+	Findings []view.Finding // those that the user should follow up
+	Remark   string         // what happened last, or what else the user should know
+	IsNew    bool           // somebody else has acted since the user last saw the list
+	Doubt    string
+	Refusal  string // why an action on the case was refused
+
+	Holder     string
+	HolderNote string // the holder's unit, or how they came to hold the case
+	Cause      string // where the time was lost, if not with the holder
+
+	Move, Second      *moveButton // the usual move, and what else is often done
+	ExtrasURL         string      // opens the optional inputs of Move
+	Form              *moveForm   // is shown under the row, in place of its buttons
+	System, SystemURL string      // where an external case is handled
+}
+
+// rowTag is a short label beside the duty.
+type rowTag struct{ Text, Tone string }
+
+// rowCheckbox selects a case for a bulk action.
+type rowCheckbox struct {
+	Value     string // a selectedCase
+	Offers    string // for the script: a JSON object of the case's actions, with the titles that its procedure gives them
+	IsChecked bool
+}
+
+// urgencyTones maps an urgency to the class that colours it.
+var urgencyTones = map[view.Urgency]string{view.Overdue: "danger", view.StepLate: "warning", view.DueToday: "warning"}
+
+// newCaseRow returns the row of a case, without a check box or an action. Times follow the calendar of the case's
+// own district.
+func (req *request) newCaseRow(c *view.ListedCase) caseRow {
+	cal := cmp.Or(c.Calendar, req.cal)
+	standing := c.Standing(cal, req.now)
+	row := caseRow{
+		Anchor:    c.Number,
+		Left:      standing.Headline.In(req.lang),
+		Tone:      urgencyTones[standing.Urgency],
+		Due:       standing.Due.In(req.lang),
+		URL:       caseURL(c.Number),
+		Number:    externallist.Number(c.Number),
+		Applicant: c.Applicant,
+		Title:     c.Heading(),
+		Duty:      cmp.Or(deref(c.Duty), c.StateTitle),
+		Doubt:     c.Doubt,
+	}
+	if c.Outcome != nil {
+		row.Left = view.Capitalise(req.say("ended"))
+	}
+	if c.Settled != nil && c.ResultDue == nil {
+		row.Due = req.say("Settled on %s", cal.Zone().Format(*c.Settled, "{date}"))
+	}
+	if c.AskingOffice != "" {
+		row.Tags = append(row.Tags, rowTag{Text: req.say("Asked by %s", c.AskingOffice)})
+	}
+	if c.EarlierObjection != "" {
+		row.Tags = append(row.Tags, rowTag{req.say("Agreeing lifts the earlier objection"), "warning"})
+	}
+	if n := deref(c.Latest.Handover).Return; n > 0 {
+		row.Tags = append(row.Tags, rowTag{req.say("Sent back %d {time|times}", n), "warning"})
+	}
+	row.Holder, row.HolderNote = req.describeRowHolder(&c.Case)
+	row.Cause = req.describeCause(&c.Case)
+	if external := c.External; external != nil {
+		row.System = external.System
+		row.SystemURL = req.Systems[external.System]
+		row.Applicant = external.Applicant
+		row.Duty = c.StateTitle
+		row.Cause = view.Capitalise(external.Origin)
+	}
+	if req.isElsewhere(c.District) {
+		row.Title += " (" + c.DistrictTitle + ")"
+	}
+	return row
+}
+
+// countDownToResult replaces the time that is left for a step with the time until the applicant's due date, which is what
+// a clerk who searches for a case has been asked. A row that reports a missed limit or a suspension stays as it is.
+func (req *request) countDownToResult(row *caseRow, c *view.ListedCase) {
+	deadline := c.Deadline(req.now)
+	if c.Overdue || c.Suspended || deadline.Before(req.now) || !deadline.Before(deref(c.ResultDue)) {
+		return
+	}
+	cal := cmp.Or(c.Calendar, req.cal)
+	row.Left = view.Capitalise(view.TimeLeft(cal, *c.ResultDue, req.now).In(req.lang))
+	if cal.DueDate(*c.ResultDue) != cal.DateOf(req.now) {
+		row.Tone = ""
+	}
+}
+
+// describeRowHolder returns the two lines of the holder column.
+func (req *request) describeRowHolder(c *view.Case) (holder, note string) {
+	h := c.Holder
+	if h == nil {
+		return "", ""
+	}
+	unit := cmp.Or(h.UnitTitle, h.Unit)
+	isUser := deref(h.Officer) == req.user.Officer && !req.isElsewhere(c.District)
+	switch {
+	case isUser && h.Returned:
+		return req.say("Me"), req.say("returned to me")
+	case isUser:
+		return req.say("Me"), ""
+	case h.Returned:
+		return h.OfficerLabel(), req.say("%s, returned to them", unit)
+	case h.OfficerLabel() != "":
+		return h.OfficerLabel(), unit
+	case h.IsUnnamed || c.WaitsFor != nil:
+		return unit, ""
+	}
+	return unit, req.say("not claimed")
+}
+
+// describeCause names the unit that lost the time, if a case was already late when its holder got it. Otherwise it returns "".
+func (req *request) describeCause(c *view.Case) string {
+	switch {
+	case c.Inherited == nil:
+		return ""
+	case c.Inherited.Unit == deref(c.Holder).Unit:
+		return req.say("Time lost earlier, at %s", c.Inherited.UnitTitle)
+	}
+	return req.say("Time lost at %s", c.Inherited.UnitTitle)
+}

@@ -1,0 +1,389 @@
+package webui
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// cityHead is what the overview and its full tables share: the headline and the menus. All figures count own and
+// external cases together.
+type cityHead struct {
+	layout
+	Doc      *view.City
+	Dateline string
+	Results  string // the first sentence of the headline
+	IsEmpty  bool
+	Total    figureRow
+	Period   string
+	Periods  []periodOption
+	Lists    listsPart
+	Doubts   []string // about the lists
+
+	OverviewURL, DetailsURL, ExcelURL string
+}
+
+// cityPage is the overview of one district or of several: what was found in a period, whom to follow up, whom to
+// praise, and where the time was lost.
+type cityPage struct {
+	cityHead
+	Tiles []tile // nil if the overview is empty
+	// Late are the most urgent of AllLate in a single district. For several districts, FollowUp takes their place.
+	Late     []caseRow
+	AllLate  figure
+	FollowUp []figureRow
+	Praise   []figureRow
+	Lost     []lostRow
+}
+
+// tile is the figure of one family of findings.
+type tile struct {
+	figure
+	Title, Note, Tone string
+}
+
+// lostRow is a unit or a district that lost time.
+type lostRow struct {
+	Title, URL, Amount string
+	Percent            int // of the time that the first row lost
+}
+
+type periodOption struct {
+	Value      view.Period
+	Title, URL string
+}
+
+// figure is a number of cases with the link to their list.
+type figure struct {
+	N         int
+	Text, URL string
+}
+
+// figureRow has the figures of a ward or a unit, or of all.
+type figureRow struct {
+	Title, URL, Slowest                      string
+	Settled, OnTime, Late, Overdue, StepLate figure
+}
+
+// maxLateRows is the most cases to follow up that the overview shows.
+const maxLateRows = 5
+
+// overview returns the overview of a district, or of all that the user may see for "".
+func (req *request) overview(district string, q report.OverviewQuery) (view.City, error) {
+	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
+	req.missing = doc.Missing
+	return doc, err
+}
+
+func (req *request) showCity() error {
+	_, err := req.r.Cookie(applicantsCookie)
+	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), listsPart{KeepsApplicants: err == nil})
+}
+
+// renderCity renders the overview of a district, or of all for "". A user who may only load lists gets just that form.
+func (req *request) renderCity(status int, district string, lists listsPart) error {
+	params := req.r.URL.Query()
+	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
+	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: showsDetails, Findings: !showsDetails}
+	doc, err := req.overview(district, query)
+	mayLoad := req.can(engine.OpCaseExternal, req.user.District)
+	onlyLoads := errors.Is(err, engine.ErrDenied) && mayLoad && cmp.Or(district, req.user.District) == req.user.District
+	if err != nil && !onlyLoads {
+		return err
+	}
+	head := cityHead{layout: req.newLayout(req.say("Overview"), "/city"), Lists: lists}
+	if len(doc.Districts) == 1 {
+		err = req.completeLists(&head.Lists, doc.Districts[0].District)
+	} else if mayLoad {
+		err = req.completeLists(&head.Lists, req.user.District)
+	}
+	if err != nil {
+		return err
+	}
+	if onlyLoads {
+		return req.render(status, "list.html", head)
+	}
+	b := cityBuilder{request: req, doc: &doc, district: district, showsDetails: showsDetails}
+	b.completeHead(&head)
+	if showsDetails {
+		return req.render(status, "city_details.html", b.detailsPage(head))
+	}
+	page, err := b.overviewPage(head)
+	if err != nil {
+		return err
+	}
+	return req.render(status, "city.html", page)
+}
+
+func (req *request) downloadCity() error {
+	params := req.r.URL.Query()
+	doc, err := req.overview(params.Get("district"), report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true})
+	if err != nil {
+		return err
+	}
+	var file bytes.Buffer
+	if err := render.Workbook(&file, doc, req.lang); err != nil {
+		return err
+	}
+	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.say("overview-")+string(doc.Period)+`.xlsx"`)
+	_, _ = req.w.Write(file.Bytes()) // a failed write means that the client has gone
+	return nil
+}
+
+// cityBuilder turns an overview into the parts of its page.
+type cityBuilder struct {
+	*request
+	doc          *view.City
+	district     string // as the URL names it
+	showsDetails bool
+}
+
+// figure returns a number with the link to a list of a district's cases. filters are the names and
+// values of the parameters of showCaseList.
+func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
+	q := url.Values{}
+	if b.doc.OmitsExternal {
+		q.Set("own", "")
+	}
+	if district != "" {
+		q.Set("district", district)
+	}
+	for pair := range slices.Chunk(filters, 2) {
+		q.Set(pair[0], pair[1])
+	}
+	return figure{N: n, Text: groupDigits(n, b.lang), URL: buildURL("/cases", q)}
+}
+
+// groupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.
+func groupDigits(n int, lang i18n.Lang) string {
+	digits := strconv.Itoa(n)
+	for at := len(digits) - 3; at > 0; at -= 3 {
+		digits = digits[:at] + i18n.T("thousands::,").In(lang) + digits[at:]
+	}
+	return digits
+}
+
+// resultRow returns the results of the period in a district, narrowed by filters.
+func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...string) figureRow {
+	filters = slices.Clip(append(filters, "settled", string(b.doc.Period)))
+	return figureRow{
+		Settled: b.figure(p.Settled, district, filters...),
+		OnTime:  b.figure(p.OnTime, district, append(filters, "on-time", "")...),
+		Late:    b.figure(p.Late(), district, append(filters, "late", "")...),
+	}
+}
+
+func (b *cityBuilder) districtRow(district string, n *view.DistrictCount) figureRow {
+	row := b.resultRow(n.Punctuality, district)
+	row.Title, row.Slowest = n.Title, n.Slowest
+	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
+	row.Overdue = b.figure(n.ResultOverdue, district, "overdue", "")
+	row.StepLate = b.figure(n.StepLate, district, "step-late", "")
+	return row
+}
+
+func (b *cityBuilder) unitRow(u view.UnitCount) figureRow {
+	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
+	row.Title = u.Label().In(b.lang)
+	row.URL = row.Settled.URL
+	return row
+}
+
+// link returns the URL of a page about the same districts, for a period.
+func (b *cityBuilder) link(path string, period view.Period, withDetails bool) string {
+	q := url.Values{"period": {string(period)}}
+	if b.district != "" {
+		q.Set("district", b.district)
+	}
+	if withDetails {
+		q.Set("details", "")
+	}
+	return buildURL(path, q)
+}
+
+// completeHead adds the headline and the menus.
+func (b *cityBuilder) completeHead(head *cityHead) {
+	doc := b.doc
+	total := doc.Total()
+	head.Doc = doc
+	head.Total = b.districtRow(b.district, &total)
+	head.Period = view.Capitalise(doc.Period.Title().In(b.lang))
+	head.Periods = b.periods()
+	head.OverviewURL = b.link("/city", doc.Period, false)
+	head.DetailsURL = b.link("/city", doc.Period, true)
+	head.ExcelURL = b.link("/city/excel", doc.Period, false)
+	for _, s := range doc.Systems {
+		head.Doubts = append(head.Doubts, s.Doubts...)
+	}
+
+	scope := b.say("%d {district|districts}", len(b.districtRows()))
+	if len(doc.Districts) == 1 {
+		scope = doc.Districts[0].Title
+	}
+	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
+	hasFindings := slices.ContainsFunc(doc.Families, func(f view.FamilyCount) bool { return f.Count() > 0 })
+	head.IsEmpty = !hasFindings && total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) == 0
+	switch {
+	case head.IsEmpty:
+		head.Results = b.say("There are no cases to report on yet.")
+	case total.Settled == 0:
+		head.Results = b.say("In %s, no case was settled.", doc.Period.Title().In(b.lang))
+	default:
+		head.Results = b.say("%s of %s settled on time.", head.Total.OnTime.Text, b.say("%s {case|cases}", head.Total.Settled.Text))
+	}
+}
+
+func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
+	page := cityPage{cityHead: head}
+	if head.IsEmpty {
+		return page, nil
+	}
+	for i := range b.doc.Families {
+		page.Tiles = append(page.Tiles, b.tile(&b.doc.Families[i]))
+	}
+	for _, lost := range b.doc.MostLost() {
+		page.Lost = append(page.Lost, lostRow{
+			Title: lost.Title, Amount: lost.Amount().In(b.lang), Percent: int(100 * lost.Time.Hours() / b.doc.Lost[0].Time.Hours()),
+			URL: b.figure(len(lost.Cases), b.district, "lost", lost.ID, "period", string(b.doc.Period)).URL,
+		})
+	}
+	late := slices.Concat(b.doc.ResultOverdue, b.doc.StepLate)
+	page.AllLate = b.figure(len(late), b.district, "overdue", "", "step-late", "")
+	if len(b.doc.Districts) != 1 {
+		for _, id := range b.doc.FollowUp {
+			page.FollowUp = append(page.FollowUp, b.districtRow(id, new(b.doc.District(id))))
+		}
+		for _, id := range b.doc.Praised {
+			page.Praise = append(page.Praise, b.districtRow(id, new(b.doc.District(id))))
+		}
+		return page, nil
+	}
+	for _, id := range b.doc.Praised {
+		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
+	}
+	found, err := b.readCases(late[:min(len(late), maxLateRows)], engine.Query{Applicants: true, Details: true})
+	for i := range found.Cases {
+		page.Late = append(page.Late, b.followUpRow(&found.Cases[i]))
+	}
+	return page, err
+}
+
+// maxTileIndicators is the most indicators that a tile names.
+const maxTileIndicators = 2
+
+func (b *cityBuilder) tile(f *view.FamilyCount) tile {
+	t := tile{
+		figure: b.figure(f.Count(), b.district, "family", string(f.Family), "period", string(b.doc.Period)),
+		Title:  f.Family.Title().In(b.lang), Tone: "warning",
+	}
+	total := b.doc.Total()
+	overdue := 0
+	if b.doc.IsCurrent() {
+		overdue = total.ResultOverdue
+	}
+	switch {
+	case f.IsOmitted:
+		t.figure = figure{Text: "–", URL: b.link("/city", b.doc.Period, true)}
+		t.Tone = "muted"
+		t.Note = b.say("Could not be checked")
+		if len(b.doc.Districts) > 1 {
+			t.Note = b.say("See each district")
+		}
+	case t.N == 0:
+		t.Tone = "success"
+		t.Note = b.say("Nothing found")
+	case f.Family == finding.Delay && overdue+total.Late() > 0:
+		t.Tone = "danger"
+		t.Note = b.delayNote(overdue, total.Late(), t.N)
+	case len(f.Indicators) > maxTileIndicators:
+		t.Note = strings.Join(f.Indicators[:maxTileIndicators], " · ") + "…"
+	default:
+		t.Note = strings.Join(f.Indicators, " · ")
+	}
+	return t
+}
+
+// delayNote divides the delayed cases. The rest lay idle or were late requests, or are late results of another period.
+func (b *cityBuilder) delayNote(overdue, settledLate, all int) string {
+	var parts []string
+	if overdue > 0 {
+		parts = append(parts, b.say("tile::%d overdue", overdue))
+	}
+	if settledLate > 0 {
+		parts = append(parts, b.say("tile::%d settled late", settledLate))
+	}
+	if rest := all - overdue - settledLate; rest > 0 {
+		parts = append(parts, b.say("tile::%d other", rest))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// followUpRow returns the row of a late case, which says who has already sent a reminder.
+func (b *cityBuilder) followUpRow(c *view.ListedCase) caseRow {
+	row := b.newCaseRow(c)
+	row.Duty = "" // a leader needs the holder and the cause, and the card is narrow
+	row.Move = b.followUpMove(c)
+	if row.Move != nil && row.System != "" { // the button takes the place in which a row names its system
+		row.Tags = append(row.Tags, rowTag{Text: row.System})
+	}
+	for _, p := range c.Prompts {
+		if p.Kind == casefile.Reminded {
+			row.Remark = view.Capitalise(p.Message)
+		}
+	}
+	return row
+}
+
+// followUpMove returns what the user can do about a late case, or nil. A holder is reminded at most once a day.
+func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
+	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
+		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+	})
+	switch {
+	case isPossible(c.Next, engine.AcceptAnswer):
+		return &moveButton{Title: b.say("Read the answer"), FormURL: caseURL(c.Number)}
+	case deref(c.Holder).Officer == nil && isPossible(c.Next, engine.Assign):
+		return &moveButton{Title: b.say("Assign"), FormURL: formURL(c.Number, engine.Assign)}
+	case isRemindedToday || !isPossible(c.Next, engine.Remind):
+		return nil
+	case c.External != nil: // it takes no words, so it needs no form
+		return &moveButton{Title: b.say("Remind"), Case: c.Number, Event: engine.Remind, From: "city"}
+	}
+	return &moveButton{Title: b.say("Remind"), FormURL: formURL(c.Number, engine.Remind)}
+}
+
+// periods returns the last twelve months, four quarters and two years, and the period shown.
+func (b *cityBuilder) periods() (options []periodOption) {
+	add := func(p view.Period) {
+		if !slices.ContainsFunc(options, func(o periodOption) bool { return o.Value == p }) {
+			options = append(options, periodOption{p, view.Capitalise(p.Title().In(b.lang)), b.link("/city", p, b.showsDetails)})
+		}
+	}
+	year, month, _ := b.doc.Zone.DateOf(b.doc.Until).Civil()
+	for back := range time.Month(12) {
+		add(view.MonthOf(calendar.DateOf(year, month-back, 1)))
+	}
+	for back := range time.Month(4) {
+		add(view.QuarterOf(calendar.DateOf(year, month-3*back, 1)))
+	}
+	add(view.Period(strconv.Itoa(year)))
+	add(view.Period(strconv.Itoa(year - 1)))
+	add(b.doc.Period)
+	return options
+}

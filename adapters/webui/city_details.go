@@ -1,0 +1,110 @@
+package webui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// cityDetailsPage has the full tables of an overview, its trend and the message for the group.
+type cityDetailsPage struct {
+	cityHead
+	// Sources divide the total between own and external cases.
+	Sources []figureRow
+	// Circling are the cases in any loop, and InLoop those in the worst.
+	Circling, InLoop figure
+	Trend            []trendBar
+	Definitions      []string
+
+	// For several districts.
+	Districts []figureRow
+	// For one district.
+	Units    []figureRow
+	Unplaced int    // the results that count for no unit
+	Message  string // for the group chat
+}
+
+// trendBar is a month of the trend. The coordinates are those of the drawing in city_details.html.
+type trendBar struct {
+	figure
+	Month, Label  string
+	X, Y, Height  int
+	HasAnyResults bool
+}
+
+func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
+	total := b.doc.Total()
+	page := cityDetailsPage{
+		cityHead: head, Sources: b.sources(&total), Trend: b.trend(),
+		Circling: b.figure(total.Circulating, b.district, "circling", ""),
+	}
+	if l := b.doc.Loop; l != nil {
+		page.InLoop = b.figure(l.Cases, l.District, "between", l.Units[0], "and", l.Units[1])
+	}
+	for _, text := range b.doc.Definitions() {
+		page.Definitions = append(page.Definitions, text.In(b.lang))
+	}
+	if len(b.doc.Districts) != 1 {
+		page.Districts = b.districtRows()
+		return page
+	}
+	page.Message = render.OverviewMessage(*b.doc, b.lang)
+	page.Unplaced = total.Settled
+	for _, u := range b.doc.Units {
+		page.Units = append(page.Units, b.unitRow(u))
+		page.Unplaced -= u.Settled
+	}
+	return page
+}
+
+// sources returns the figures of the own cases and, if there are lists, those of the external cases and the total.
+func (b *cityBuilder) sources(total *view.DistrictCount) []figureRow {
+	sum := b.districtRow(b.district, total)
+	sum.Title = b.say("Total")
+	own := b.resultRow(total.Own().Punctuality, b.district, "own", "")
+	own.Title = b.say("Received here")
+	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, "overdue", "", "own", "")
+	own.StepLate = sum.StepLate
+	if len(b.doc.Systems) == 0 && total.External == (view.SourceCount{}) {
+		return []figureRow{own}
+	}
+	external := b.resultRow(total.External.Punctuality, b.district, "external", "")
+	external.Title = b.doc.ListsTitle().In(b.lang)
+	external.Overdue = b.figure(total.External.Overdue, b.district, "overdue", "", "external", "")
+	return []figureRow{own, external, sum}
+}
+
+// districtRows returns the rows of the districts that have cases, by name.
+func (b *cityBuilder) districtRows() (rows []figureRow) {
+	for i := range b.doc.Districts {
+		if d := &b.doc.Districts[i]; d.Cases+d.Children+d.Settled+d.Overdue > 0 {
+			rows = append(rows, b.districtRow(d.District, d))
+		}
+	}
+	slices.SortStableFunc(rows, func(x, y figureRow) int { return compareTitles(x.Title, y.Title) })
+	return rows
+}
+
+// trend returns the bars of the late results, or nil if no month has results.
+func (b *cityBuilder) trend() (bars []trendBar) {
+	const base, tallest, pitch = 150, 116, 70
+	if !slices.ContainsFunc(b.doc.Trend, func(m view.MonthCount) bool { return m.Settled > 0 }) {
+		return nil
+	}
+	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y view.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
+	for i, m := range b.doc.Trend {
+		first, _, _ := m.Month.Dates()
+		year, month, _ := first.Civil()
+		height := max(2, tallest*m.Late()/most)
+		bars = append(bars, trendBar{
+			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
+			Month:  fmt.Sprintf("%d/%d", month, year),
+			Label:  b.say("%d late {result|results}, %s", m.Late(), m.Month.Title().In(b.lang)),
+			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
+		})
+	}
+	return bars
+}

@@ -1,0 +1,312 @@
+package webui_test
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+)
+
+var (
+	figureLink = regexp.MustCompile(`(?s)<a href="(/cases(?:\?[^"]*)?)"[^>]*>(.*?)</a>`)
+	markup     = regexp.MustCompile(`<[^>]*>`)
+	listedCase = regexp.MustCompile(`<p class="row-time">`)
+	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
+)
+
+// followFigures opens every figure of an overview, and fails unless the heading and the rows of its
+// list have as many cases. It wants at least so many figures.
+func (act *fixture) followFigures(officer, address string, least int) {
+	act.t.Helper()
+	links := figureLink.FindAllStringSubmatch(act.get(officer, address).Body.String(), -1)
+	if len(links) < least {
+		act.t.Errorf("%s has only %d figures", address, len(links))
+	}
+	for _, link := range links {
+		words := markup.ReplaceAllString(link[2], "")
+		if !strings.ContainsAny(words, "0123456789") || strings.Contains(link[1], "office-habits") { // no count of cases
+			continue
+		}
+		figure, rows := regexp.MustCompile(`\d+`).FindString(words), 0
+		for next := link; next != nil; {
+			list := act.get(officer, html.UnescapeString(next[1]))
+			act.expect(list, http.StatusOK, "<b>"+figure+" hồ sơ</b>")
+			rows, next = rows+len(listedCase.FindAllString(list.text, -1)), nextPage.FindStringSubmatch(list.text)
+		}
+		if fmt.Sprint(rows) != figure {
+			act.t.Errorf("%q opens %d cases at %s", words, rows, link[1])
+		}
+	}
+}
+
+// newBusyWard has, on 4 December, a late and a timely result of November, two timely ones of
+// December, an overdue case and one that goes round.
+func newBusyWard(t *testing.T) (p *fixture, overdue string) {
+	p = newFixture(t)
+	settle := func(signAfterDays int) {
+		number := p.fileCase("Lê Văn Tám")
+		p.move(number, "an", "submit")
+		now, err := p.Now(t.Context())
+		p.check(err)
+		p.check(p.Advance(t.Context(), now.AddDate(0, 0, signAfterDays)))
+		p.move(number, "chi", "sign")
+	}
+	settle(0)
+	overdue = p.fileCase("Trần Thị Nở")
+	p.move(overdue, "an", "submit") // which starts its clock
+	settle(10)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
+	settle(0)
+	settle(0)
+	round := p.fileCase("Vũ Nam")
+	for range 4 {
+		p.move(round, "an", "submit")
+		p.move(round, "chi", "send_back")
+	}
+	p.check(p.RunOnce(t.Context()))
+	return p, overdue
+}
+
+func TestAWardsOverviewAnswers(t *testing.T) {
+	empty := newFixture(t).get("an", "/city")
+	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "family=") {
+		t.Errorf("without cases:\n%s", empty.text)
+	}
+	p, overdue := newBusyWard(t)
+	p.expect(p.get("chi", "/city"), 200, "2 trong 2 hồ sơ xong đúng hạn", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("an", "/city?details"), 200, "Một cửa và Lãnh đạo", "chuyển sang 4 lượt", "trả lại 4 lượt", "1 hồ sơ quá hạn, tháng 11/2026")
+	p.expect(p.get("an", "/cases?family=buck-passing"), 200, "<b>1 hồ sơ</b>", "Vũ Nam")
+	p.expect(p.get("an", "/cases?family=buck-passing&period=2026-11"), 200, "<b>0 hồ sơ</b>")
+	p.expect(p.get("an", "/cases?family=office-habits"), 200, "<b>0 đơn vị</b>")
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "3 trong 4 hồ sơ xong đúng hạn", "1 đang quá hạn, 1 xong quá hạn")
+	p.expectNone(p.get("an", "/city"), "2/2 đúng hạn")
+	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026"} {
+		p.followFigures("an", address, 6)
+		p.followFigures("an", address+"&details", 8)
+	}
+	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
+		t.Error("somebody who leads nobody is offered to remind")
+	}
+	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?settled=2026-Q5"} {
+		if page := p.get("an", address); page.Code/100 != 4 || !strings.Contains(page.text, "Không đọc được kỳ") {
+			t.Errorf("%s: %d", address, page.Code)
+		}
+	}
+}
+
+func TestTheOverviewOpensInExcel(t *testing.T) {
+	p, _ := newBusyWard(t)
+	p.load(strings.Replace(wardFile, "title: Lãnh đạo |", "title: =Lãnh <đạo> & |", 1))
+	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-11").Body)
+	p.check(err)
+	defer book.Close()
+	for name, want := range map[string][]string{
+		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1", "0"}, "Theo đơn vị": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+	} {
+		rows, err := book.GetRows(name)
+		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
+			t.Errorf("%s lacks %q: %q, %v", name, want, rows, err)
+		}
+	}
+
+	// The quarter has not ended, so its workbook has the new title alone.
+	quarter, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-Q4").Body)
+	p.check(err)
+	defer quarter.Close()
+	title, err := quarter.GetCellValue("Theo đơn vị", "A2")
+	p.check(err)
+	if formula, err := quarter.GetCellFormula("Theo đơn vị", "A2"); title != "=Lãnh <đạo> &" || formula != "" || err != nil {
+		t.Errorf("the name %q became the formula %q: %v", title, formula, err)
+	}
+}
+
+// listBeside loads two lists into a busy ward. They have a timely and two late results of December, a withdrawal, a
+// dossier that has left them, and an overdue one.
+func (act *fixture) listBeside() {
+	day := func(n int) externallist.Moment {
+		return externallist.Moment{Date: calendar.DateOf(2026, time.December, n)}
+	}
+	row := func(n int, title, status string, received, due int, ended externallist.Moment) externallist.Case {
+		return externallist.Case{
+			Code: fmt.Sprintf("H9.1-261101-%04d", n), Procedure: title, Field: map[string]string{"Cấp giấy phép": "Xây dựng", "Khai sinh": "Hộ tịch"}[title],
+			Unit: "Một cửa", Status: status, Condition: externallist.ConditionOf(status, ended), Received: day(received), Due: day(due), Ended: ended,
+		}
+	}
+	var none externallist.Moment
+	const working, returned = "Đang xử lý", "Đã trả kết quả"
+	act.check(act.watch("xa-a", "iGate", []externallist.List{{Day: day(2).Date, File: "a", Cases: []externallist.Case{
+		row(1, "Cấp giấy phép", working, -5, 2, none), row(2, "Khai sinh", working, 1, 1, none), row(3, "Khai sinh", working, 1, 9, none), row(4, "Khai sinh", working, 1, 9, none),
+	}}, {Day: day(4).Date, File: "a", Cases: []externallist.Case{
+		row(1, "Cấp giấy phép", returned, -5, 2, day(3)), row(2, "Khai sinh", returned, 1, 1, none), row(3, "Khai sinh", "Rút hồ sơ", 1, 9, day(3)),
+		row(5, "Khai sinh", returned, 3, 3, day(3)), row(6, "Khai sinh", working, 3, 3, none),
+	}}}))
+}
+
+func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
+	p, overdue := newBusyWard(t)
+	p.listBeside()
+	p.expect(p.get("an", "/city?details"), 200, "3 trong 5 hồ sơ xong đúng hạn", "Hôm nay 2 hồ sơ quá hạn", "Danh sách chính thức (iGate, ngày 04/12)",
+		"2 đã xong nhưng quá hạn", "\n2 hồ sơ quá hạn", overdue+" (", "H9.1-261101-0006 (")
+	p.followFigures("an", "/city?details", 14)
+	p.expect(p.get("an", "/city"), 200, "2 đang quá hạn, 2 xong quá hạn")
+	p.expect(p.get("an", "/cases?family=delay"), 200, "<b>4 hồ sơ</b>", "Xong quá hạn")
+	p.followFigures("an", "/city", 6)
+
+	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
+	p.check(err)
+	defer book.Close()
+	for name, want := range map[string][]string{
+		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1|0", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1|0", "Tổng cộng|5|3|2|2|0"},
+		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2|0", "Hộ tịch||0|5|2|1|1|2|1|1|0", "|Cấp giấy phép|2|3|3|2|1|0|2|1|0"},
+		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép|Một cửa|Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
+	} {
+		rows, err := book.GetRows(name)
+		for _, line := range want {
+			if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return strings.TrimRight(strings.Join(row, "|"), "|") == line }) {
+				t.Errorf("%s lacks %q: %q, %v", name, line, rows, err)
+			}
+		}
+	}
+}
+
+// newTown has seven more wards, which dung audits. Each has as many overdue cases as overdue says.
+func newTown(t *testing.T, overdue map[string]int) *fixture {
+	p := newFixture(t)
+	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n",
+		"roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
+	for _, name := range townWards {
+		p.load(strings.NewReplacer("xa-a", name, "Xã A | Ward A", "Xã "+name+" | Ward "+name, "roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`).Replace(wardFile))
+		for range overdue[name] {
+			p.workIn(name)
+		}
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.check(p.RunOnce(t.Context()))
+	return p
+}
+
+var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
+
+// workIn opens a case in a district and makes moves in it.
+func (act *fixture) workIn(district string, events ...string) {
+	act.t.Helper()
+	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
+		Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"owner": "Lê Văn Tám"}},
+	})
+	act.check(err)
+	for _, event := range events {
+		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: map[string]string{"submit": "an", "sign": "chi"}[event]})
+		act.check(err)
+	}
+}
+
+// The figures of many wards follow their lists, although not every ward is counted at every request.
+func TestCityOfManyDistricts(t *testing.T) {
+	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
+	const notCounted = "không tính hồ sơ của hệ thống chính thức"
+	page := p.get("dung", "/city")
+	p.expect(page, 200, "10 hồ sơ chậm bước", notCounted, "6 địa phương")
+	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
+		t.Errorf("the districts to follow up are %q", worst)
+	}
+	if strings.Contains(p.get("an", "/city").text, notCounted) {
+		t.Error("the overview of one district claims to leave out watched dossiers")
+	}
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước", "Cần đôn đốc hôm nay")
+	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?settled=2026&", "/cases?own&"} {
+		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
+	}
+
+	for _, day := range []int{4, 21} { // in November, then in December
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, day).Add(time.Hour)))
+		for _, name := range townWards {
+			p.workIn(name, "submit", "sign")
+		}
+		p.check(p.RunOnce(t.Context()))
+		p.expect(p.get("dung", "/city"), 200, "7 trong 7 hồ sơ xong đúng hạn")
+	}
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, "7 trong 7 hồ sơ xong đúng hạn")
+	p.followFigures("dung", "/city?period=2026", 10)
+	p.followFigures("dung", "/city?period=2026&details", 17)
+	p.expectNone(p.get("dung", "/city?period=2026"), "2/2 đúng hạn")
+	for range 8 {
+		p.workIn("xa-h", "submit", "sign")
+	}
+	p.expect(p.get("dung", "/city?period=2026"), 200, "Biểu dương", "10/10 đúng hạn")
+}
+
+func TestAFigureOpensAllItsCases(t *testing.T) {
+	p := newFixture(t)
+	for range 120 {
+		p.fileCase("Lê Văn Tám")
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	today := calendar.DateOf(2026, time.November, 20)
+	p.check(p.watch("xa-a", "iGate", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{
+		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: externallist.Moment{Date: today - 9}},
+	}}}))
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay 1 hồ sơ quá hạn", "120 hồ sơ chậm bước", "iGate", "Tất cả (121)")
+	p.followFigures("chi", "/city", 1)
+}
+
+func TestTheOverviewInABrowser(t *testing.T) {
+	ward, _ := newBusyWard(t)
+	ward.listBeside()
+	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
+	town.workIn("xa-d", "submit", "sign")
+	serve := func(p *fixture, officer string) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, officer)))
+		}))
+		t.Cleanup(server.Close)
+		return server.URL + "/city"
+	}
+	b := browsertest.Start(t)
+	b.Scripts(false)
+	address := serve(ward, "an")
+	for _, lang := range []string{"vi", "en"} {
+		b.Open(address + "?details&lang=" + lang)
+		b.Inspect("overview-details-" + lang)
+		b.Open(address)
+		b.Inspect("overview-" + lang)
+		b.Resize(1366, 768)
+		if n := b.Controls(); n > 40 || b.Eval("String(document.documentElement.scrollHeight <= 1000)") != "true" {
+			t.Errorf("%s: the overview has %d controls, or is higher than 1,000 pixels", lang, n)
+		}
+	}
+	b.TabTo("Reports")
+	b.Press("Enter")
+	b.TabTo("Full tables")
+	b.Press("Enter")
+	b.Expect("By source")
+	b.Open(serve(town, "dung") + "?lang=en")
+	b.Inspect("overview-city")
+	b.Submit("Ward xa-c")
+	b.Expect("2 with a late step")
+}
+
+func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Mai Thị Hoa")
+	p.move(number, "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước", `href="/cases/`+number, "23/11")
+	p.expect(p.get("chi", "/city?details"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n")
+	p.expectNone(p.get("chi", "/cases?overdue"), number)
+}

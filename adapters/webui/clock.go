@@ -1,0 +1,56 @@
+package webui
+
+import (
+	"net/http"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// clockPage asks an administrator for the date and time while the engine doubts the clock.
+type clockPage struct {
+	layout
+	Typed  string
+	Notice *banner
+}
+
+func (req *request) showClock() error {
+	if err := req.client.Within("").Can(req.ctx(), engine.OpClockConfirm, ""); err != nil {
+		return err
+	}
+	if req.hold == nil {
+		return req.redirect("/")
+	}
+	return req.renderClock(http.StatusOK, nil)
+}
+
+func (req *request) renderClock(status int, notice *banner) error {
+	p := clockPage{req.newLayout(req.say("Confirm the date and time"), ""), req.r.PostForm.Get("now"), notice}
+	p.MayConfirmClock = false // this is the page
+	return req.render(status, "clock.html", p)
+}
+
+func (req *request) confirmClock() error {
+	if err := req.parseForm(); err != nil {
+		return err
+	}
+	err := req.confirmPostedTime()
+	if err == nil {
+		return req.redirect("/")
+	}
+	if code, _ := web.Classify(err); code == web.CodeInvalid {
+		return req.renderClock(req.rejection(err))
+	}
+	return err
+}
+
+func (req *request) confirmPostedTime() error {
+	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Zone())
+	if err != nil {
+		return err
+	}
+	_, err = admin.For(req.client).ConfirmClock(req.ctx(), stated, req.BackUp)
+	return err
+}

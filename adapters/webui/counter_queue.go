@@ -1,0 +1,185 @@
+package webui
+
+import (
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// counterQueue is the tabs of the counter, and one page of the open tab.
+type counterQueue struct {
+	URL                  string // of this page of the open tab
+	Tabs                 []navTab
+	Rows                 []caseRow
+	PreviousURL, NextURL string
+	Remaining            int // the number of cases after this page
+}
+
+// queueTabs lists the tabs in their order. The first is the one in which the office's own time runs.
+var queueTabs = []struct {
+	queue view.Queue
+	title i18n.Text
+}{
+	{view.QueueApplications, i18n.T("queue::To accept")},
+	{view.QueueResults, i18n.T("queue::To hand over")},
+	{view.QueueSupplements, i18n.T("queue::Supplements")},
+}
+
+// newCounterQueue returns the tabs that have cases. The open one is the one that the URL names, or else the first.
+func (req *request) newCounterQueue() (q counterQueue, err error) {
+	work, err := req.counterCases(engine.Query{Mine: req.user.Officer})
+	if err != nil {
+		return q, err
+	}
+	queues := map[string][]*view.ListedCase{}
+	for _, c := range work {
+		if c.Queue != "" {
+			queues[string(c.Queue)] = append(queues[string(c.Queue)], c)
+		}
+	}
+	params := req.listPosition()
+	open := ""
+	skip := 0
+	if name := params.Get("tab"); queues[name] != nil {
+		open = name
+		skip, _ = strconv.Atoi(params.Get("from")) // an invalid number means the first page
+	}
+	for _, tab := range queueTabs {
+		name := string(tab.queue)
+		if queues[name] == nil {
+			continue
+		}
+		if open == "" {
+			open = name
+		}
+		title := tab.title.In(req.lang) + " " + strconv.Itoa(len(queues[name]))
+		q.Tabs = append(q.Tabs, navTab{URL: tabURL("/reception", name, 0), Title: title, Current: name == open})
+	}
+	cases := queues[open]
+	skip = max(0, min(skip, len(cases)-1))
+	until := min(skip+counterRows, len(cases))
+	q.Remaining = len(cases) - until
+	if skip > 0 {
+		q.PreviousURL = tabURL("/reception", open, skip-counterRows)
+	}
+	if q.Remaining > 0 {
+		q.NextURL = tabURL("/reception", open, until)
+	}
+	q.URL = tabURL("/reception", open, skip)
+	q.Rows, err = req.newCounterRows(cases[skip:until], q.URL)
+	for i := range q.Rows {
+		row := &q.Rows[i]
+		row.Anchor = "queued-" + row.Anchor                                               // the main card may have the same case
+		if c := cases[skip+i]; c.Settled != nil && c.ResultDue == nil && row.Tone == "" { // the duty has the date that matters
+			row.Left, row.Due = "", ""
+		}
+	}
+	return q, err
+}
+
+// counterCases lists cases of the user's district. There are none for a post that does not handle cases.
+func (req *request) counterCases(q engine.Query) ([]*view.ListedCase, error) {
+	found, err := req.client.Cases(req.ctx(), q)
+	if errors.Is(err, engine.ErrDenied) {
+		return nil, nil
+	}
+	cases := make([]*view.ListedCase, len(found.Cases))
+	for i := range cases {
+		cases[i] = &found.Cases[i]
+	}
+	return cases, err
+}
+
+// newCounterRows adds their details to the cases, and returns their rows. Their moves lead back to the address from.
+func (req *request) newCounterRows(cases []*view.ListedCase, from string) ([]caseRow, error) {
+	if err := req.complete(cases, true); err != nil {
+		return nil, err
+	}
+	rows := make([]caseRow, len(cases))
+	for i, c := range cases {
+		rows[i] = req.newCaseRow(c)
+		if c.Queue != "" {
+			req.describeWait(&rows[i], c)
+			req.addCounterMoves(&rows[i], c, from)
+		}
+	}
+	return rows, nil
+}
+
+// phoneNumber matches a telephone number in a text that may also have an e-mail address.
+var phoneNumber = regexp.MustCompile(`\+?\d[\d .-]{6,}\d`)
+
+// describeWait says in a row what the case waits for at the counter, and how to reach its applicant.
+func (req *request) describeWait(row *caseRow, c *view.ListedCase) {
+	row.Phone = c.Phone
+	row.Dial = strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
+	day := func(t time.Time) string { return view.ShortDate(req.cal.DateOf(t)).In(req.lang) }
+	switch {
+	case c.Queue == view.QueueApplications && c.Latest.Actor == engine.Applicant:
+		row.Duty = req.say("Filed online on %s", day(c.Opened))
+	case len(c.Lacks) > 0:
+		row.Duty = req.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
+	case c.Settled != nil && c.Ending.IsRefusal:
+		row.Duty = req.say("The refusal has been ready since %s", day(*c.Settled))
+	case c.Settled != nil:
+		row.Duty = req.say("The result has been ready since %s", day(*c.Settled))
+	}
+	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {
+		row.Remark = day(c.Latest.At) + ", " + c.Latest.By + ": " + c.Latest.ReasonText
+	}
+}
+
+// addCounterMoves gives a row its usual move and, if the applicant is awaited, the button that records a call to them.
+func (req *request) addCounterMoves(row *caseRow, c *view.ListedCase, from string) {
+	button := func(option *view.Option) *moveButton {
+		m := newMoveButton(&c.Case, option)
+		m.From = from
+		return &m
+	}
+	if option := onwardMove(&c.Case, c.Next); option != nil {
+		row.Move = button(option)
+		if needsInput(option) {
+			row.Move.FormURL = rowFormURL(from, c.Number, option.Event)
+		} else if len(option.Fields) > 0 {
+			row.ExtrasURL = rowFormURL(from, c.Number, option.Event)
+		}
+	}
+	note := findOption(c.Next, engine.Note)
+	if c.Queue != view.QueueApplications && deref(note).Possible {
+		row.Second = button(note)
+		row.Second.Title = req.say("Called")
+		row.Second.Reason = req.say("Called the applicant")
+	}
+}
+
+// checkSupplement returns an error if a move leaves out a document that the applicant was asked for. It reports nothing
+// if the move will be refused anyway.
+func (req *request) checkSupplement(ref string, move engine.Command) error {
+	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	option := deref(findOption(doc.Options, move.Event))
+	if err != nil || doc.Base != move.Base || !option.Possible {
+		return nil
+	}
+	if lacksInput(&option) {
+		return nil
+	}
+	var missing []string
+	for _, f := range option.Fields {
+		if f.IsAwaited && !f.Given {
+			missing = append(missing, f.Title)
+		}
+	}
+	if missing == nil {
+		return nil
+	}
+	return badRequest(errIncomplete, "nothing was recorded yet. Neither ticked nor attached: %s", strings.Join(missing, "; "))
+}
+
+// errIncomplete is the cause of the error of checkSupplement.
+var errIncomplete = errors.New("the supplement is incomplete")

@@ -1,0 +1,48 @@
+package webui_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+func TestPagesShowCounterHours(t *testing.T) {
+	p := newFixtureWith(t, permitWithReceipt)
+	number := p.fileCase("Đỗ Minh")
+	p.move(number, "an", "submit")
+	lookup := "/lookup?" + url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode()
+	if text := p.get("", lookup).text + p.get("an", "/cases/"+number).text; strings.Contains(text, "trực") {
+		t.Errorf("a ward without counter hours shows some:\n%s", text)
+	}
+
+	p.load(wardFile + "\nsessions: [{days: sat, hours: [\"07:30-11:30\"]}]\n")
+	p.expect(p.get("", lookup), http.StatusOK, "trực thứ bảy, trừ dịp nghỉ lễ, Tết: 07:30–11:30")
+	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
+}
+
+func TestTheSetUpOffersCounterHours(t *testing.T) {
+	act, address := newSetup(t)
+	page := act.get("", address)
+	act.expect(page, http.StatusOK, "Giờ trực một cửa thứ bảy", "không tính vào thời hạn")
+	for _, wrong := range []string{"buổi sáng", "12:00-08:00", "08:00-12:00, 11:00-13:00"} {
+		page = act.post("", address, filledIn(page, url.Values{"ward": {"Xã A"}, "pasted": {wardStaff}, "saturday": {wrong}}))
+		act.expect(page, http.StatusOK, "Hãy ghi giờ như 08:00-12:00")
+	}
+	page = act.post("", address, filledIn(page, url.Values{
+		"saturday": {"07:30 – 11:30"}, "procedures": {"certified-copy"}, "administrator": {"khoatv"},
+	}))
+	if done := act.post("", address, filledIn(page, url.Values{"finish": {"1"}})); done.Code != http.StatusSeeOther {
+		t.Fatalf("status %d:\n%.3000s", done.Code, done.text)
+	}
+
+	cal, err := act.in("xa-a").Calendar(t.Context(), "")
+	act.check(err)
+	friday := calendar.DateOf(2026, 11, 20)
+	counter := cal.CounterHours(friday + 1)
+	if len(cal.Hours(friday)) != 2 || cal.Hours(friday+1) != nil || len(counter) != 1 || counter[0].String() != "07:30-11:30" {
+		t.Errorf("the sessions are %v, and the counter hours %v", cal.Data().Sessions, cal.Data().Counter)
+	}
+}

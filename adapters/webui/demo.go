@@ -1,0 +1,86 @@
+package webui
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// demoPage is the model of the first screen of a demo.
+type demoPage struct {
+	layout
+	Story   *view.Story
+	Facts   []view.StoryFact
+	Picture *picture
+	Holder  demoRole
+	Roles   []demoRole
+}
+
+// demoRole is a button that signs the visitor in as an officer, and opens the page Next.
+type demoRole struct {
+	District, Officer, Next string
+	Title, Summary          string
+}
+
+// showDemo shows one case to a visitor, who need not be signed in.
+func (req *request) showDemo() error {
+	operator := req.engine.Operator().In(req.lang)
+	story, err := req.DemoStory(req.ctx(), operator)
+	if err != nil {
+		return err
+	}
+	if story == nil {
+		return req.redirect("/sign-in")
+	}
+	district, err := operator.Within(story.District).District(req.ctx())
+	if err != nil {
+		return err
+	}
+	chair, head := headsAbove(&district, story.Holder.Unit)
+	holder := cmp.Or(deref(story.Holder.Officer), head, chair)
+	roles := []demoRole{
+		{story.District, chair, "/city", req.say("View as the chair"), req.say("What is overdue, and which units do well")},
+		{story.District, head, "/", req.say("View as the head of a unit"), req.say("Today’s work, the most urgent first")},
+		{story.District, counterClerk(&district), "/reception", req.say("View as a clerk at the counter"), req.say("Receive an application and print its receipt")},
+	}
+	page := demoPage{
+		layout:  req.newPublicLayout(req.say("A sample city")),
+		Story:   story,
+		Facts:   story.Facts(req.lang),
+		Picture: req.drawPicture(&story.CaseDetail, ""),
+		Holder:  demoRole{District: story.District, Officer: holder, Next: caseURL(story.Number)},
+		Roles:   slices.DeleteFunc(roles, func(r demoRole) bool { return r.Officer == "" }),
+	}
+	if page.Picture != nil {
+		page.Picture.Heading = "" // the facts say where the time was lost
+	}
+	return req.render(http.StatusOK, "demo.html", page)
+}
+
+// headsAbove returns the chair of a sample district and the head of one of its units. Either may be "".
+func headsAbove(d *view.District, unit string) (chair, head string) {
+	for _, u := range d.Units {
+		if u.Parent == nil && deref(u.Level) == "commune" {
+			chair = cmp.Or(chair, deref(u.Head))
+		}
+		if u.ID == unit {
+			head = deref(u.Head)
+		}
+	}
+	return chair, head
+}
+
+// counterClerk returns an officer of a sample district's counter who is not its head, or "".
+func counterClerk(d *view.District) string {
+	for _, u := range d.Units {
+		for _, officer := range slices.Sorted(maps.Keys(u.Officers)) {
+			if officer != deref(u.Head) && slices.Contains(u.Officers[officer], "one_stop") {
+				return officer
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,356 @@
+package webui
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// deskRows is the most rows on a page of the work list.
+const deskRows = 20
+
+// deskPage is the user's work list, the most urgent case first.
+type deskPage struct {
+	layout
+	Notice    *banner
+	HasNoWork bool // the user's post has no work list
+	Headline  string
+	Counts    []rowTag // how many of the cases are urgent
+	FollowUp  int      // cases with an unanswered finding that goes to the user, as a head
+	AtCounter int      // the cases that the counter lists instead
+	Since     string   // what happened after this instant is new
+
+	ListTabs             []navTab
+	Rows                 []caseRow
+	PreviousURL, NextURL string
+	Remaining            int    // the number of cases after this page
+	SelectAll            string // the value of the check box that selects all rows; "" if no row has one
+	Bulk                 bulkForm
+	Team                 []colleague // the officers of the units that the user heads, in the tab unitTab
+}
+
+// The tabs of the work list, as the parameter "tab" names them.
+const (
+	toDoTab    = "to-do"
+	unitTab    = "unit"
+	waitingTab = "waiting"
+	explainTab = "explain"
+)
+
+// deskTab is a tab of the work list with all its cases.
+type deskTab struct {
+	name, title string
+	cases       []*view.ListedCase
+}
+
+func (req *request) showDesk() error {
+	notice, err := req.deskBanner()
+	if err != nil {
+		return err
+	}
+	return req.renderDesk(http.StatusOK, notice, nil)
+}
+
+// deskBanner confirms the action that the query of a redirect describes, with the button that
+// undoes it. It returns nil if there is none.
+func (req *request) deskBanner() (*banner, error) {
+	q := req.r.URL.Query()
+	if n, err := strconv.Atoi(q.Get("recorded")); err == nil {
+		return &banner{Text: req.say("Recorded for %d {case|cases}.", n)}, nil
+	}
+	if q.Get("done") == "" {
+		return nil, nil
+	}
+	c, err := req.client.Case(req.ctx(), q.Get("done"))
+	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) {
+		return nil, nil // an outdated URL just shows no banner
+	}
+	notice := req.doneBanner(&c)
+	if notice == nil {
+		return nil, err
+	}
+	if c.Doubt != "" {
+		notice.Lines = []string{c.Doubt + "."}
+	}
+	seq, _ := strconv.ParseInt(q.Get("seq"), 10, 64) // doneBanner has checked it
+	undo := findOption(c.Next, engine.TakeBack)
+	if c.Journal[seq-1].Event == engine.Claim {
+		undo = findOption(c.Next, engine.Release)
+	} else if seq != c.Seq { // it would take back a later move
+		undo = nil
+	}
+	if undo != nil && undo.Possible {
+		notice.Undo = new(newMoveButton(&c.Case, undo))
+		notice.Undo.From = buildURL(req.r.URL.Path, req.listPosition())
+		notice.Undo.Title = req.say("Undo")
+	} else if seq == c.Seq {
+		notice.Undo = req.undoHandOver(&c)
+	}
+	return notice, nil
+}
+
+// renderDesk renders the desk. If open is not nil, that form is shown instead of the one
+// that the URL names.
+func (req *request) renderDesk(status int, notice *banner, open *moveForm) error {
+	b := &deskBuilder{request: req, open: open}
+	return b.renderPage(status, notice)
+}
+
+// deskBuilder builds a deskPage.
+type deskBuilder struct {
+	*request
+	open      *moveForm
+	selected  map[string]string // the numbers of the cases that stay selected, each with the reason for its refusal or ""
+	lastVisit time.Time
+}
+
+func (b *deskBuilder) renderPage(status int, notice *banner) error {
+	work, err := b.client.Cases(b.ctx(), engine.Query{Mine: b.user.Officer})
+	hasNoWork := errors.Is(err, engine.ErrDenied) // their post, such as an administrator's, has no work list
+	if err != nil && !hasNoWork {
+		return err
+	}
+	followUp, err := b.client.Within(b.home.District).Cases(b.ctx(), engine.Query{FollowUp: true})
+	if err != nil && !errors.Is(err, engine.ErrDenied) {
+		return err
+	}
+	team, err := b.teamWorkload()
+	if err != nil {
+		return err
+	}
+	b.lastVisit = b.noteVisit()
+	page := deskPage{
+		layout:    b.newLayout(b.say("My work"), "/"),
+		Notice:    notice,
+		HasNoWork: hasNoWork,
+		FollowUp:  len(followUp.Cases),
+		Since:     b.lastVisit.UTC().Format(time.RFC3339Nano),
+	}
+	byTab := b.sortWork(work.Cases)
+	page.AtCounter = len(byTab[""])
+	b.addHeadline(&page, byTab[toDoTab], len(byTab[explainTab]))
+	tabs := slices.DeleteFunc([]deskTab{
+		{toDoTab, b.say("tab::To do"), byTab[toDoTab]},
+		{unitTab, b.say("tab::My unit"), byTab[unitTab]},
+		{waitingTab, b.say("tab::Waiting elsewhere"), byTab[waitingTab]},
+		{explainTab, b.say("tab::To explain"), byTab[explainTab]},
+	}, func(tab deskTab) bool { return len(tab.cases) == 0 && (tab.name != unitTab || team == nil) })
+	if len(tabs) > 0 {
+		if err := b.addList(&page, tabs, team); err != nil {
+			return err
+		}
+	}
+	return b.render(status, "desk.html", page)
+}
+
+// sortWork returns the cases of each tab, by urgency and then by number.
+func (req *request) sortWork(work []view.ListedCase) map[string][]*view.ListedCase {
+	byTab := map[string][]*view.ListedCase{}
+	for i := range work {
+		tab := req.tabOf(&work[i])
+		byTab[tab] = append(byTab[tab], &work[i])
+	}
+	for _, cases := range byTab {
+		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
+			return cmp.Or(view.CompareUrgency(&a.Case, &b.Case, req.now), cmp.Compare(a.Number, b.Number))
+		})
+	}
+	return byTab
+}
+
+// tabOf returns the tab that lists a case of the user's work, or "" if the counter lists it.
+func (req *request) tabOf(c *view.ListedCase) string {
+	switch why := *c.Why; {
+	case c.Confirms:
+		return toDoTab
+	case needsOnlyAnswer(c):
+		return explainTab
+	case why == view.WhyReturned:
+		return unitTab
+	case why == view.WhyWaiting && c.Queue != "" && req.canReceive():
+		return ""
+	case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
+		return waitingTab
+	}
+	return toDoTab
+}
+
+// needsOnlyAnswer reports whether the user must answer a finding or a leader, and has no other work on the case.
+func needsOnlyAnswer(c *view.ListedCase) bool {
+	return *c.Why == view.WhyAsked || c.Asked && (*c.Why == view.WhyWaiting || *c.Why == view.WhyReturned)
+}
+
+// addHeadline says how much work there is and how urgent it is, and puts the total into the page's title.
+func (b *deskBuilder) addHeadline(p *deskPage, toDo []*view.ListedCase, toExplain int) {
+	switch {
+	case p.HasNoWork:
+		p.Headline = b.say("Your post does not handle cases")
+	case len(toDo) > 0:
+		p.Headline = b.say("%d {case|cases} to work on", len(toDo))
+	case toExplain > 0:
+		p.Headline = b.say("%d {case|cases} to explain", toExplain)
+	default:
+		p.Headline = b.say("There is nothing to do")
+	}
+	counts := map[view.Urgency]int{}
+	for _, c := range toDo {
+		counts[c.Standing(cmp.Or(c.Calendar, b.cal), b.now).Urgency]++
+	}
+	if n := counts[view.Overdue]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{b.say("%d overdue", n), "danger"})
+	}
+	if n := counts[view.StepLate]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{b.say("%d step late", n), "warning"})
+	}
+	if n := counts[view.DueToday]; n > 0 {
+		p.Counts = append(p.Counts, rowTag{Text: b.say("worklist::%d due today", n)})
+	}
+	if total := len(toDo) + toExplain; total > 0 {
+		p.Title = "(" + strconv.Itoa(total) + ") " + p.Title
+	}
+}
+
+// addList adds the links to the tabs, and one page of the current tab.
+func (b *deskBuilder) addList(p *deskPage, tabs []deskTab, team []colleague) error {
+	current, from := b.locate(tabs)
+	for _, tab := range tabs {
+		link := navTab{URL: tabURL("/", tab.name, 0), Title: tab.title, Current: tab.name == current.name}
+		if len(tab.cases) > 0 {
+			link.Title += " " + strconv.Itoa(len(tab.cases))
+		}
+		p.ListTabs = append(p.ListTabs, link)
+	}
+	if current.name == unitTab {
+		p.Team = team
+	}
+	shown := firstN(current.cases[from:], deskRows)
+	p.Remaining = len(current.cases) - from - len(shown)
+	if from > 0 {
+		p.PreviousURL = tabURL("/", current.name, from-deskRows)
+	}
+	if p.Remaining > 0 {
+		p.NextURL = tabURL("/", current.name, from+deskRows)
+	}
+	if err := b.complete(shown, true); err != nil {
+		return err
+	}
+	p.Bulk = b.newBulkForm(anyOffer(shown), team)
+	return b.addRows(p, shown)
+}
+
+// locate returns the tab to show and the index of its first row. The page of a case with an open form prevails over
+// the position in the URL. An unknown tab means the first one.
+func (b *deskBuilder) locate(tabs []deskTab) (current deskTab, from int) {
+	position := b.listPosition()
+	number := cmp.Or(deref(b.open).Case, b.r.URL.Query().Get("case"))
+	current = tabs[0]
+	for _, tab := range tabs {
+		if i := slices.IndexFunc(tab.cases, func(c *view.ListedCase) bool { return c.Number == number }); i >= 0 {
+			return tab, i - i%deskRows
+		}
+		if tab.name == position.Get("tab") {
+			current = tab
+		}
+	}
+	from, _ = strconv.Atoi(position.Get("from")) // an invalid offset means the first page
+	from = max(0, min(from, len(current.cases)-1))
+	return current, from - from%deskRows
+}
+
+// visitCookie holds when the desk was last shown in this browser, and to whom.
+const visitCookie = "visited"
+
+// noteVisit records this visit to the desk. It returns the time of the user's previous one, or
+// now if that is unknown. A desk that updates itself is no visit, and says when the previous one was.
+func (req *request) noteVisit() time.Time {
+	if since, err := time.Parse(time.RFC3339Nano, req.r.Header.Get(web.UnattendedHeader)); err == nil {
+		return since
+	}
+	user := url.QueryEscape(req.user.Officer) + "@"
+	setCookie(req.w, visitCookie, user+req.now.UTC().Format(time.RFC3339Nano), "/", aboutAYear)
+	if c, err := req.r.Cookie(visitCookie); err == nil {
+		if at, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(c.Value, user)); err == nil {
+			return at
+		}
+	}
+	return req.now
+}
+
+// complete adds the applicants to the cases that the desk shows and, with details, their moves
+// and latest entries. The work list leaves these out, because each costs a read.
+func (req *request) complete(cases []*view.ListedCase, details bool) error {
+	if len(cases) == 0 {
+		return nil
+	}
+	q := engine.Query{Applicants: true, Details: details}
+	for _, c := range cases {
+		q.IDs = append(q.IDs, c.ID)
+	}
+	doc, err := req.client.Cases(req.ctx(), q)
+	for _, full := range doc.Cases {
+		c := cases[slices.Index(q.IDs, full.ID)]
+		full.Why = c.Why
+		full.Asked = c.Asked
+		full.Confirms = c.Confirms
+		full.For = c.For
+		full.ForName = c.ForName
+		*c = full
+	}
+	return err
+}
+
+// colleague is the workload of an officer in a unit that the user heads.
+type colleague struct {
+	ID, Name string
+	Unit     string // set only if the user heads several units
+	Cases    int
+	Away     string // says until when they are on leave
+	// Overdue and StepLate omit the cases whose time was lost before the officer got them.
+	Overdue, StepLate int
+}
+
+// teamWorkload returns the officers of the units that the user heads, the least loaded first.
+// Waiting cases do not count as load.
+func (req *request) teamWorkload() (team []colleague, err error) {
+	today := req.cal.DateOf(req.now)
+	for _, u := range req.home.Units {
+		if deref(u.Head) != req.user.Officer {
+			continue
+		}
+		for _, id := range slices.Sorted(maps.Keys(u.Officers)) {
+			member := colleague{ID: id, Name: req.home.OfficerName(id), Unit: u.Title}
+			if l := req.home.LeaveOn(id, today); l != nil {
+				member.Away = req.say("away until %s", view.ShortDate(l.To).In(req.lang))
+			}
+			held, err := req.client.Cases(req.ctx(), engine.Query{Unit: u.ID, Officer: id, Open: true})
+			if err != nil {
+				return nil, err
+			}
+			for i := range held.Cases {
+				if c := &held.Cases[i]; c.WaitsFor == nil {
+					member.Cases++
+					member.Overdue += btoi(c.IsHolderLate() && c.ResultOverdue)
+					member.StepLate += btoi(c.IsHolderLate() && c.IsStepLate())
+				}
+			}
+			team = append(team, member)
+		}
+	}
+	if !slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit }) {
+		for i := range team {
+			team[i].Unit = ""
+		}
+	}
+	slices.SortStableFunc(team, func(a, b colleague) int { return a.Cases - b.Cases })
+	return team, nil
+}

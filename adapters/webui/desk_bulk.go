@@ -1,0 +1,247 @@
+package webui
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// selectedCase is a case that the user has ticked.
+type selectedCase struct {
+	number    string
+	base      string // as it was listed, so that nobody acts on a case that has changed since
+	principal string // the officer for whom the user stands in, or ""
+}
+
+// String returns the value of the case's check box.
+func (s selectedCase) String() string {
+	return strings.TrimSpace(s.number + " " + s.base + " " + s.principal)
+}
+
+// readSelection returns the cases that a form selects, each once. The check box "all" has the values of all rows,
+// separated by commas, so that it works without a script.
+func readSelection(form url.Values) (selection []selectedCase) {
+	seen := map[string]bool{}
+	for _, value := range slices.Concat(strings.Split(form.Get("all"), ","), form["case"]) {
+		number, rest, _ := strings.Cut(value, " ")
+		base, principal, _ := strings.Cut(rest, " ")
+		if number != "" && !seen[number] {
+			seen[number] = true
+			selection = append(selection, selectedCase{number, base, principal})
+		}
+	}
+	return selection
+}
+
+// bulkForm is the form that applies one action to several cases.
+type bulkForm struct {
+	bulkOffer
+	URL                   string
+	Officer, Unit, Reason string // the input of a form that is shown again
+}
+
+// newBulkForm returns the form for an offer. The officers of the user's team come first, with their load.
+func (req *request) newBulkForm(offer bulkOffer, team []colleague) bulkForm {
+	var members []view.Choice
+	for _, member := range team {
+		if hasChoice(offer.Officers, member.ID) && !hasChoice(members, member.ID) {
+			members = append(members, view.Choice{Value: member.ID, Title: req.say("%s, holds %d", member.Name, member.Cases)})
+		}
+	}
+	offer.Officers = uniteChoices(members, offer.Officers)
+	given := req.r.PostForm
+	return bulkForm{
+		bulkOffer: offer,
+		URL:       buildURL("/many", req.listPosition()),
+		Officer:   given.Get("officer"),
+		Unit:      given.Get("unit"),
+		Reason:    given.Get(valuePrefix + engine.Reason),
+	}
+}
+
+// postBulk handles a selection. Claims and assignments are recorded at once, and anything else after a confirmation.
+func (req *request) postBulk() error {
+	if err := req.parseForm(); err != nil {
+		return err
+	}
+	form := req.r.PostForm
+	selection := readSelection(form)
+	event := form.Get("do")
+	switch {
+	case req.withheld != nil:
+		status, notice := req.rejection(req.withheld)
+		b := &deskBuilder{request: req, selected: map[string]string{}}
+		for _, s := range selection {
+			b.selected[s.number] = ""
+		}
+		return b.renderPage(status, notice)
+	case len(selection) == 0:
+		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("No case is selected."), IsError: true}, nil)
+	case event == engine.Claim, event == engine.Assign, event != "" && form.Has("confirmed"):
+		return req.recordBulk(selection)
+	}
+	return req.confirmBulk(selection, event)
+}
+
+// bulkPage lists the selected cases with their drafts, and asks for a confirmation. Its form sends only the cases that
+// it lists: one that has left the work list may still have its base, so the engine would not refuse it.
+type bulkPage struct {
+	layout
+	Notice  *banner
+	Rows    []caseRow
+	Bulk    bulkForm
+	BackURL string
+}
+
+// confirmBulk asks to confirm an event. If event is "", it offers everything that the selected cases have in common.
+func (req *request) confirmBulk(selection []selectedCase, event string) error {
+	cases, changed, err := req.loadSelection(selection)
+	if err != nil {
+		return err
+	}
+	team, err := req.teamWorkload()
+	if err != nil {
+		return err
+	}
+	offer := commonOffer(cases)
+	title := req.say("%d selected {case|cases}", len(cases))
+	if event != "" {
+		offer = offer.only(event)
+		if len(offer.Events) > 0 {
+			title = offer.Events[0].Title + ": " + title
+		}
+	}
+	page := bulkPage{
+		layout:  req.newLayout(title, "/"),
+		Bulk:    req.newBulkForm(offer, team),
+		BackURL: buildURL("/", req.listPosition()),
+	}
+	for _, c := range cases {
+		row := req.newCaseRow(c)
+		row.Checkbox = newRowCheckbox(c, true)
+		row.Draft = req.draftLinks(c)
+		row.Remark = quoteReason(&c.Latest)
+		page.Rows = append(page.Rows, row)
+	}
+	if len(changed) > 0 {
+		page.Notice = &banner{Text: req.say("These cases have changed since they were listed, so nothing will be recorded for them:"), IsError: true}
+		for _, s := range changed {
+			page.Notice.Lines = append(page.Notice.Lines, externallist.Number(s.number))
+		}
+	}
+	return req.render(http.StatusOK, "desk_bulk.html", page)
+}
+
+// loadSelection returns the selected cases that are still on the user's work list as they were listed, and the rest.
+func (req *request) loadSelection(selection []selectedCase) (cases []*view.ListedCase, changed []selectedCase, err error) {
+	work, err := req.client.Cases(req.ctx(), engine.Query{Mine: req.user.Officer})
+	if err != nil {
+		return nil, nil, err
+	}
+	var listed []*view.ListedCase
+	for i := range work.Cases {
+		c := &work.Cases[i]
+		if slices.ContainsFunc(selection, func(s selectedCase) bool { return s.number == c.Number }) {
+			listed = append(listed, c)
+		}
+	}
+	if err := req.complete(listed, true); err != nil {
+		return nil, nil, err
+	}
+	for _, s := range selection {
+		i := slices.IndexFunc(listed, func(c *view.ListedCase) bool { return c.Number == s.number && c.Base == s.base })
+		if i < 0 {
+			changed = append(changed, s)
+			continue
+		}
+		cases = append(cases, listed[i])
+	}
+	return cases, changed, nil
+}
+
+// recordBulk applies the posted action to each case separately. Refused cases stay selected, with their reasons, and do
+// not undo the rest. The status is that of the last refusal.
+func (req *request) recordBulk(selection []selectedCase) error {
+	status := 0
+	notice := &banner{IsError: true}
+	refused := map[string]string{}
+	for _, batch := range newBatches(req.r.PostForm, selection) {
+		results, failure := req.doEachOnce(batch)
+		for i, c := range batch.Cases {
+			err := failure // of the cases that the batch has not reached
+			if i < len(results) {
+				err = results[i].Err
+			}
+			if err == nil {
+				continue
+			}
+			if !isRefusal(err) {
+				return err
+			}
+			_, status = web.Classify(err)
+			refused[c.Ref] = req.explain(err)
+			notice.Lines = append(notice.Lines, externallist.Number(c.Ref)+": "+view.Uncapitalise(refused[c.Ref]))
+		}
+	}
+	if len(refused) == 0 {
+		q := req.listPosition()
+		q.Set("recorded", strconv.Itoa(len(selection)))
+		return req.redirect(buildURL("/", q))
+	}
+	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", len(selection)-len(refused), len(refused))
+	b := &deskBuilder{request: req, selected: refused}
+	return b.renderPage(status, notice)
+}
+
+// newBatches returns the batches that a form asks for: one for each officer for whom the user acts. The same form always
+// gets the same id.
+func newBatches(form url.Values, selection []selectedCase) (batches []engine.Batch) {
+	cmd := engine.Command{Event: form.Get("do")}
+	cmd.ID = fmt.Sprintf("%x/%s", sha256.Sum256(fmt.Append(nil, selection)), cmd.Event)
+	for _, s := range selection {
+		switch cmd.Event {
+		case engine.Assign:
+			cmd.Officer = form.Get("officer")
+		case engine.Forward:
+			cmd.Unit = form.Get("unit")
+			if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
+				cmd.Values = map[string]string{engine.Reason: reason}
+			}
+		default:
+			cmd.For = s.principal
+		}
+		i := slices.IndexFunc(batches, func(b engine.Batch) bool { return b.Command.For == cmd.For })
+		if i < 0 {
+			i = len(batches)
+			batches = append(batches, engine.Batch{Command: cmd})
+		}
+		batches[i].Cases = append(batches[i].Cases, engine.BatchCase{Ref: s.number, Base: s.base})
+	}
+	return batches
+}
+
+// doEachOnce is doOnce for a batch.
+func (req *request) doEachOnce(batch engine.Batch) ([]engine.BatchResult, error) {
+	for _, one := range batch.Cases {
+		if err := checkBase(one.Base); err != nil {
+			return nil, err
+		}
+	}
+	results, err := req.client.DoEach(req.ctx(), batch)
+	for i := range results {
+		r := &results[i]
+		cmd := batch.Command
+		cmd.Base = batch.Cases[i].Base
+		r.Result, r.Err = req.resendIfStale(batch.Cases[i].Ref, cmd, r.Result, r.Err)
+	}
+	return results, err
+}

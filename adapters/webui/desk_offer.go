@@ -1,0 +1,124 @@
+package webui
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// bulkOffer is what can be done to one or more cases as part of a selection.
+type bulkOffer struct {
+	Events   []view.Choice // those that need no further input
+	Officers []view.Choice // to whom the cases can be assigned
+	Units    []view.Choice // to which they can be forwarded
+}
+
+// offerOf returns what the user can do to a case as part of a selection, and for whom they would send its Events.
+func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
+	for i := range c.Next {
+		option := &c.Next[i]
+		switch {
+		case !option.Possible:
+		case option.Event == engine.Assign:
+			offer.Officers = choicesOf(option, casefile.OfficerField)
+		case option.Event == engine.Forward:
+			offer.Units = choicesOf(option, casefile.UnitField)
+		case isBulkEvent(&c.Case, option) && (offer.Events == nil || deref(option.For) == principal):
+			principal = deref(option.For)
+			offer.Events = append(offer.Events, view.Choice{Value: option.Event, Title: shortTitle(option.Title)})
+		}
+	}
+	return offer, principal
+}
+
+// isBulkEvent reports whether an option can be sent to several cases as it is. A move that carries the case's own
+// reason cannot, and an ending without a result must be considered case by case.
+func isBulkEvent(c *view.Case, option *view.Option) bool {
+	if needsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
+		return false
+	}
+	return isHoldersMove(c, option) || option.Event == engine.Claim || option.Event == engine.Release
+}
+
+// choicesOf returns the choices of an option's field of one kind.
+func choicesOf(option *view.Option, kind casefile.FieldKind) []view.Choice {
+	for _, field := range option.Fields {
+		if field.Kind == kind {
+			return field.Choices
+		}
+	}
+	return nil
+}
+
+// anyOffer returns what at least one of the cases allows.
+func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
+	for _, c := range cases {
+		offer, _ := offerOf(c)
+		all.Events = uniteChoices(all.Events, offer.Events)
+		all.Officers = uniteChoices(all.Officers, offer.Officers)
+		all.Units = uniteChoices(all.Units, offer.Units)
+	}
+	isBuiltin := func(event view.Choice) int { return btoi(!casefile.BuiltinTitle(event.Value).IsZero()) }
+	slices.SortStableFunc(all.Events, func(a, b view.Choice) int { return isBuiltin(a) - isBuiltin(b) })
+	return all
+}
+
+// commonOffer returns what every one of the cases allows.
+func commonOffer(cases []*view.ListedCase) bulkOffer {
+	common := anyOffer(cases)
+	for _, c := range cases {
+		offer, _ := offerOf(c)
+		common.Events = intersectChoices(common.Events, offer.Events)
+		common.Officers = intersectChoices(common.Officers, offer.Officers)
+		common.Units = intersectChoices(common.Units, offer.Units)
+	}
+	return common
+}
+
+// only returns the part of an offer that concerns one event.
+func (o bulkOffer) only(event string) bulkOffer {
+	if event == engine.Forward {
+		return bulkOffer{Units: o.Units}
+	}
+	return bulkOffer{Events: intersectChoices(o.Events, []view.Choice{{Value: event}})}
+}
+
+// hasChoice reports whether one of the choices has a value.
+func hasChoice(choices []view.Choice, value string) bool {
+	return slices.ContainsFunc(choices, func(c view.Choice) bool { return c.Value == value })
+}
+
+// uniteChoices appends the choices of b whose values a lacks.
+func uniteChoices(a, b []view.Choice) []view.Choice {
+	for _, c := range b {
+		if !hasChoice(a, c.Value) {
+			a = append(a, c)
+		}
+	}
+	return a
+}
+
+// intersectChoices returns the choices of a whose values b has too.
+func intersectChoices(a, b []view.Choice) []view.Choice {
+	return slices.DeleteFunc(slices.Clone(a), func(c view.Choice) bool { return !hasChoice(b, c.Value) })
+}
+
+// newRowCheckbox returns the check box of a case.
+func newRowCheckbox(c *view.ListedCase, isChecked bool) *rowCheckbox {
+	offer, principal := offerOf(c)
+	titles := map[string]string{}
+	for _, event := range offer.Events {
+		titles[event.Value] = event.Title
+	}
+	for _, officer := range offer.Officers {
+		titles[engine.Assign+":"+officer.Value] = ""
+	}
+	if len(offer.Units) > 0 {
+		titles[engine.Forward] = ""
+	}
+	offers, _ := json.Marshal(titles) // a map of strings cannot fail
+	return &rowCheckbox{Value: selectedCase{c.Number, c.Base, principal}.String(), Offers: string(offers), IsChecked: isChecked}
+}

@@ -1,0 +1,20 @@
+// Package webui renders motcua's pages for browsers. Their content comes from the engine and from
+// package view.
+//
+//	h, err := New(eng, Config{Access: people, Caller: httpapi.Caller})
+//	err = RenderDailyReport(file, m, i18n.VI)
+//
+// [New] returns the pages for signed-in officers: their work list, a case with its history and printable slips, the
+// counter, the overview of districts, the audit, and procedures with an editor and trial runs. It also serves
+// the public look-up of a receipt, the set-up of the first district, the ward's guide and the documentation.
+// [RenderDailyReport] writes the daily report as one self-contained file that names no citizen.
+//
+// Pages work without JavaScript and load nothing from other hosts, which their
+// Content-Security-Policy enforces.
+//
+// A page has a Go file and a template of the same name. Its handler is a method of
+// request that fills a page model (a struct whose name ends in Page) and renders it.
+// Templates refer to the fields of these models by name, so the compiler does not check
+// them. All pages share one style sheet: a base that the sign-in uses too, followed by the files
+// of the folder style.
+package webui

@@ -1,0 +1,163 @@
+package webui_test
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+)
+
+// treeAnnex is pasted from Word. The times of its table add up to 4 days, not to its total.
+const treeAnnex = "1. Thủ tục cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)\n" +
+	"TT\tNội dung công việc\tTrách nhiệm\tThời gian\n" +
+	"B1\tTiếp nhận, kiểm tra hồ sơ, chuyển phòng chuyên môn\tCông chức Trung tâm Phục vụ hành chính công\t0,5 ngày\n" +
+	"B2\tThẩm định hồ sơ, kiểm tra thực địa, dự thảo giấy phép\tChuyên viên Phòng Kinh tế\t2 ngày\n" +
+	"B3\tCho ý kiến về cây cần bảo tồn\tHội đồng tư vấn\t1 ngày\n" +
+	"B4\tKý duyệt\tChủ tịch UBND xã\t04 giờ\n" +
+	"B5\tTrả kết quả\tBộ phận Một cửa\tGiờ hành chính\n" +
+	"Tổng thời gian\t\t\t05 ngày làm việc\n"
+
+// untimedTable cannot become a procedure.
+const untimedTable = "\n2. Thủ tục xét tuyển\nTT\tNội dung công việc\tTrách nhiệm\tThời gian\nB1\tNhận\tMột cửa\tKhông quy định\n"
+
+// sent returns what a browser would send of the form that has a field, without any button.
+func sent(on response, field string) url.Values {
+	for form := range parsePage(on).Descendants() {
+		values := url.Values{}
+		if form.Data != "form" {
+			continue
+		}
+		for e := range form.Descendants() {
+			has := func(e *html.Node, key string) bool {
+				return slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return a.Key == key })
+			}
+			switch name := attribute(e, "name"); {
+			case e.Data == "textarea" && e.FirstChild != nil:
+				values.Add(name, strings.ReplaceAll(e.FirstChild.Data, "\n", "\r\n"))
+			case e.Data == "textarea", e.Data == "input" && (!slices.Contains([]string{"checkbox", "radio"}, attribute(e, "type")) || has(e, "checked")):
+				values.Add(name, attribute(e, "value"))
+			case e.Data == "option" && has(e, "selected") && !has(e.Parent, "form"):
+				values.Add(attribute(e.Parent, "name"), attribute(e, "value"))
+			}
+		}
+		if values.Has(field) {
+			return values
+		}
+	}
+	return nil
+}
+
+// The table and the file are two views of one draft. Neither loses a mistake, or what the other shows.
+func TestProcedureIsMendedAsATable(t *testing.T) {
+	p := newFixture(t)
+	page := p.submit("an", "/editor/annex", url.Values{"pasted": {treeAnnex}})
+	press := func(button, value string, edit func(url.Values), words ...string) {
+		t.Helper()
+		form := sent(page, "text")
+		if form.Set(button, value); edit != nil {
+			edit(form)
+		}
+		page = p.submit("an", "/editor", form)
+		p.expect(page, 200, words...)
+	}
+	p.expect(page, 200, `cộng lại <b class="danger">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
+	before := sent(page, "text").Get("text")
+	if press("", "", nil); sent(page, "text").Get("text") != before {
+		t.Errorf("an untouched table has changed the file:\n%s", page.text)
+	}
+	press("", "", func(f url.Values) { f["cell.steps.within"][1] = `ba "ngay": #` },
+		"1 lỗi phải sửa", `<a href="#c-within2">Thời gian, bước 2</a>`, `value="ba "ngay": #"`, `bước 2" aria-invalid="true"`)
+	press("add", "2", func(f url.Values) { f["cell.steps.within"][1] = "2,5 ngày" }, "Người làm, bước mới")
+	press("cell.up", "3", func(f url.Values) {
+		f["cell.steps.owner"][2], f["cell.steps.within"][2], f["cell.steps.duty"][2] = "Trưởng phòng Kinh tế", "1/2 ngày", "Xem xét"
+		f["cell.documents.title"][0], f["cell.data.title"][0] = "Ảnh chụp cây", "Số cây"
+		f["cell.data.type"][0], f["cell.data.personal"], f["cell.documents.optional"] = "integer", nil, []string{"0"}
+		f.Set("cell.fee", "50000")
+	}, "<b>6 bước</b> cộng lại <b>5 ngày làm việc</b>, khớp")
+	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[tiep_nhan_kiem_tra tham_dinh_ho_so cho_y_kien_ve xem_xet ky_duyet collect]" {
+		t.Errorf("the steps are %s", got)
+	}
+	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000", `needs: ["anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
+	press("show", "table", func(f url.Values) { f.Set("text", f.Get("text")+"warn_at: never\n") }, "Tệp YAML, dòng ")
+	press("cell.remove", "2", nil, "warn_at: never")
+	if strings.Contains(page.text, "hoi_dong") || strings.Contains(page.text, "cho_y_kien") {
+		t.Errorf("the step is still there:\n%s", page.text)
+	}
+	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
+}
+
+// committeeFile is decided by its fourth step, but its template takes the second for the decision.
+const committeeFile = `language: 1
+procedure: ben-khach
+version: 1
+title: Mở bến khách | Opening a landing
+legal: {basis: [Luật]}
+follows: one-stop-2
+within: 8 ngày làm việc
+steps:
+  examine: {owner: officer@so, written: Chuyên viên Sở, within: 4 ngày, duty: Thẩm định | Examine}
+  submit: {owner: signer@so, written: Lãnh đạo Sở, within: 1 ngày, duty: Ký tờ trình | Sign the submission}
+  send: {owner: clerk@so, written: Văn thư Sở, within: 1 ngày, duty: Gửi hồ sơ | Send the case}
+  approve: {owner: officer@tinh, written: UBND tỉnh, within: 2 ngày, duty: Phê duyệt | Approve}
+  collect: {owner: one_stop, duty: Trả kết quả | Hand over}
+`
+
+func TestTheDecidingStepIsChosenInTheTable(t *testing.T) {
+	p := newFixture(t)
+	page := p.submit("an", "/editor", url.Values{"text": {committeeFile}})
+	press := func(more url.Values, checked string, words ...string) {
+		t.Helper()
+		form := sent(page, "text")
+		maps.Copy(form, more)
+		page = p.submit("an", "/editor", form)
+		p.expect(page, 200, words...)
+		if got := strings.Join(sent(page, "text")["cell.steps.decides"], " "); got != checked {
+			t.Errorf("after %v, the checked row is %q, want %q", more, got, checked)
+		}
+	}
+	press(nil, "1", "Bước 2 quyết định hồ sơ: Lãnh đạo Sở.", "follows: one-stop-2")
+	press(url.Values{"cell.steps.decides": {"3"}}, "3", "Bước 4 quyết định hồ sơ: UBND tỉnh.", "follows: one-stop-3", "UBND tỉnh. Quyết định hồ sơ")
+	press(url.Values{"add": {"1"}}, "4", "Bước 4 quyết định")
+	press(url.Values{"cell.up": {"4"}}, "2", "Bước 3 quyết định hồ sơ: UBND tỉnh.")
+	press(url.Values{"cell.remove": {"1"}}, "1", "Bước 2 quyết định hồ sơ: UBND tỉnh.")
+	press(url.Values{"cell.remove": {"1"}}, "", "1 lỗi phải sửa", "Hãy chọn một bước quyết định hồ sơ.")
+	press(url.Values{"cell.steps.decides": {"0"}}, "0", "Bước 1 quyết định hồ sơ: Chuyên viên Sở.")
+
+	oldest := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
+	page = p.submit("an", "/editor", url.Values{"text": {oldest}})
+	press(url.Values{"cell.steps.decides": {"0"}}, "", "không có bước quyết định", "follows: one-stop-1")
+}
+
+func TestTheDecidingStepIsChosenWithoutScripts(t *testing.T) {
+	p := newFixture(t)
+	user := "an"
+	b, site := p.browse(&user)
+	b.Scripts(false)
+	draft := p.post(user, "/editor", url.Values{"text": {committeeFile}}).Header().Get("Location")
+	b.Open(site + draft + "&lang=en")
+	b.Click("Decides, step 4")
+	b.Submit("Check")
+	b.Expect("Step 4 decides the case: UBND tỉnh.")
+	b.Inspect("deciding-step-en")
+	b.Open(b.Eval("location.href") + "&lang=vi")
+	b.Expect("Bước 4 quyết định hồ sơ: UBND tỉnh.")
+	b.Inspect("deciding-step-vi")
+}
+
+// Every table of an annex is accounted for, and a refused annex keeps its text.
+func TestAnnexAccountsForEveryTable(t *testing.T) {
+	p := newFixture(t)
+	post := func(annex string) response { return p.post("an", "/editor/annex", url.Values{"pasted": {annex}}) }
+	page := post(strings.Repeat(treeAnnex, 12) + untimedTable + strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1))
+	p.expect(page, 200, "<b>12 thủ tục mới</b>, <b>1 sửa đổi</b>", "bỏ qua 1 phần", "Dòng 98", "không bước nào có thời hạn", "các bước cộng lại là 4 ngày",
+		"procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n", "procedure: permit\nversion: 2\n", "phiên bản 1 đã công bố", "<p>Người quyết định: «")
+	p.expect(post("%PDF-1.7 Quyết định"), http.StatusUnprocessableEntity, "hãy lưu thành .docx", "%PDF-1.7 Quyết định</textarea>")
+	p.expect(post(" "), http.StatusUnprocessableEntity, "Hãy dán bảng")
+	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục mới</b>", "không thấy bảng nào", "Kính gửi</textarea>")
+	p.expect(p.get("an", p.sendSignedOut(p.upload("/editor/annex", url.Values{"pasted": {untimedTable}}, scan()), p.cookiesOf("an")...)), 200, "xét tuyển")
+}

@@ -1,0 +1,363 @@
+package webui
+
+import (
+	"encoding/base64"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// moveButton is the button for a move.
+type moveButton struct {
+	Case         string
+	Base         string // of the case when the page was rendered
+	Event, Title string
+	For          string
+	Answer       int64  // the entry that the move reviews, or 0
+	Reason       string // is sent with a move that has no form, or begins the text of an explanation
+	From         string // the page that it is on: the address of a list, "correct", "city", or "" for the case page
+	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
+	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
+	Claims       bool   // nobody has the case, so the user claims it by making the move
+	Primary      bool   // the first move that leads towards the result
+	receivedFor  string // see the function of that name
+}
+
+func newMoveButton(c *view.Case, option *view.Option) moveButton {
+	return moveButton{
+		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
+		Reason: option.Reason, IsSigned: option.Reason != "" && deref(c.Holder).Role == procedure.RankClerk,
+		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil, receivedFor: receivedFor(c),
+	}
+}
+
+// isHoldersMove reports whether an option is a move of the procedure that the holder of the case may make.
+func isHoldersMove(c *view.Case, option *view.Option) bool {
+	return c.Holder != nil && casefile.BuiltinTitle(option.Event).IsZero() &&
+		(slices.Contains(option.By, procedure.ByHolder) || slices.Contains(option.By, c.Holder.Role))
+}
+
+// needsInput reports whether a move cannot be made by its button alone.
+func needsInput(option *view.Option) bool {
+	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool {
+		return f.IsAwaited || f.Need != casefile.Optional && (f.Kind != casefile.ReasonField || option.Reason == "")
+	})
+}
+
+// formURL returns the address of a case's page with the form of a move open.
+func formURL(number, event string) string {
+	return caseURL(number) + "?do=" + url.QueryEscape(event) + "#do"
+}
+
+// moveForm collects the input for a move.
+type moveForm struct {
+	moveButton
+	version    int  // of the procedure
+	HasNoDraft bool // a desk keeps no drafts in another district
+	Fields     []formField
+	Warning    string        // a consequence to consider before confirming
+	Refusal    string        // why the move is impossible, whatever the input
+	Preview    *view.Preview // what declining a correction would do
+	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
+	MayRepeat bool
+	// IsIncomplete is set if a supplement was sent without an awaited document, so the user may say that they mean it.
+	IsIncomplete bool
+	resultDue    *time.Time // of an opening; see [view.Options]
+}
+
+// Awaited returns the fields of the documents that the applicant was asked for.
+func (f *moveForm) Awaited() []formField {
+	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsAwaited })
+}
+
+// Extras returns the fields that a supplement can do without, and that are still empty. They are folded away.
+func (f *moveForm) Extras() []formField {
+	return slices.DeleteFunc(slices.Clone(f.Fields), func(field formField) bool { return !field.IsExtra() })
+}
+
+// formField is one input of a form. Name determines the part of the command that it
+// fills.
+type formField struct {
+	Name, Title string
+	Hint        string
+	Input       string // text, long, number, date, instant, file, one, many, or signed for a reason that is only shown
+	Unit        string // of a number, or ""
+	Optional    bool
+	IsYesOrNo   bool // the reception shows it as one check box, and folds it away if it is optional
+	Given       []string
+	Choices     []view.Choice
+	Min, Max    string
+	OnPaper     string // for a file: the name of its check box "received on paper", or ""
+	IsOnPaper   bool
+	IsAwaited   bool // for a file: the applicant was asked for it
+	HasFocus    bool
+	KeptName    string        // for a file: the name of the check boxes of Kept
+	Kept        []view.Choice // for a file: the ids and names of those that were sent before
+}
+
+// Has reports whether a choice is selected.
+func (f *formField) Has(value string) bool { return slices.Contains(f.Given, value) }
+
+// IsExtra reports whether the field is optional and empty.
+func (f *formField) IsExtra() bool {
+	return f.Optional && !f.IsOnPaper && len(f.Kept) == 0 && strings.Join(f.Given, "") == ""
+}
+
+// Prefixes of field names, which say where in the command a value goes.
+const (
+	valuePrefix    = "value."
+	numberPrefix   = "number." // a value that is a number
+	amountPrefix   = "amount."
+	childPrefix    = "child."
+	documentPrefix = "document."
+	keptPrefix     = "kept."  // the id of a file that is stored, and not handed in yet
+	onPaperPrefix  = "paper." // the check box of a document that was received on paper
+)
+
+// itemsField holds the papers that a supplement request names in free words.
+const itemsField = "lacks.items"
+
+// loadForm fills f with the fields of its move, which can depend on the given values. For an
+// empty ref it is the form that opens a case of a procedure.
+func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Values) error {
+	o := engine.Opening{Procedure: procedure, Received: given.Get("received"), Command: engine.Command{Event: f.Event, Actor: req.user.Officer, For: f.For}}
+	readFields(&o.Command, given)
+	doc, err := req.client.Options(req.ctx(), ref, o)
+	if option := findOption(doc.Options, f.Event); option != nil {
+		f.version = doc.Version
+		f.resultDue = doc.ResultDue
+		req.addFields(f, option, given)
+	}
+	return err
+}
+
+// newRowForm returns the form of a move for the row of a case, with the user's draft, or nil if they cannot make that
+// move. from names the page, as in [moveButton].
+func (req *request) newRowForm(c *view.ListedCase, event, from string) (*moveForm, error) {
+	option := findOption(c.Next, event)
+	if option == nil || !option.Possible {
+		return nil, nil
+	}
+	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
+	form.From = from
+	draft, err := req.savedDraft(c.ID, event)
+	if err != nil {
+		return nil, err
+	}
+	return form, req.loadForm(form, c.ID, "", draft)
+}
+
+// isPossible reports whether the user can send an event, given the options of a case.
+func isPossible(options []view.Option, event string) bool {
+	return deref(findOption(options, event)).Possible
+}
+
+// lacksInput reports whether a required field of an option was not given.
+func lacksInput(option *view.Option) bool {
+	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given })
+}
+
+// findOption returns the option for an event, or nil.
+func findOption(options []view.Option, event string) *view.Option {
+	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Event == event }); i >= 0 {
+		return &options[i]
+	}
+	return nil
+}
+
+// warning returns the warning for a move that ends the case, or asks the applicant for
+// papers a second time, or else "".
+func (req *request) warning(option *view.Option) string {
+	var ends []string
+	for _, title := range option.Ends {
+		ends = append(ends, view.Uncapitalise(title))
+	}
+	switch {
+	case len(ends) > 0:
+		return req.say(
+			"This ends the case (%s). Reopening it needs a head's confirmation.", strings.Join(ends, req.say(" or ")))
+	case option.AskedBefore > 0:
+		return req.say(
+			"Documents were already requested once (entry %d). The national portal counts a second request as late.", option.AskedBefore)
+	}
+	return ""
+}
+
+// addFields fills f from an option and the values given so far.
+func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
+	f.HasNoDraft = req.isElsewhere(f.receivedFor)
+	f.Title, f.Warning = option.Title, req.warning(option)
+	if option.Event == engine.Decline {
+		f.Preview = option.Preview
+	}
+	if option.Refusal != nil {
+		f.Refusal = sentence(option.Refusal.Reason)
+	}
+	for i := range option.Fields {
+		field := req.newField(&option.Fields[i])
+		field.Given = given[field.Name]
+		field.IsOnPaper = given.Has(field.OnPaper)
+		if option.Fields[i].Kind == casefile.OfficerField && casefile.BuiltinTitle(option.Event).IsZero() {
+			req.offerNoOfficer(&field)
+		}
+		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
+			if field.Given = []string{f.Reason}; f.IsSigned {
+				field.Input = "signed"
+			}
+		}
+		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
+			field.KeptName = keptPrefix + name
+			field.Kept = keptFiles(given[keptPrefix+name])
+		}
+		if option.Fields[i].Kind != casefile.LacksField || option.Event == engine.Erase || option.Event == engine.HandBack {
+			f.Fields = append(f.Fields, field)
+			continue
+		}
+		if len(field.Choices) > 0 {
+			f.Fields = append(f.Fields, field)
+		}
+		f.Fields = append(f.Fields, formField{
+			Name: itemsField, Title: req.say("Other documents, one on each line"),
+			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
+		})
+	}
+}
+
+// offerNoOfficer adds the default to a move's choice of the next officer, because a radio button cannot be cleared.
+func (req *request) offerNoOfficer(f *formField) {
+	none := view.Choice{Title: req.say("Nobody in particular: whoever had it last, or else the unit")}
+	f.Choices = append([]view.Choice{none}, f.Choices...)
+	if f.Given == nil {
+		f.Given = []string{none.Value}
+	}
+}
+
+func (req *request) newField(f *view.FormField) formField {
+	field := formField{Name: valuePrefix + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
+	field.Min, field.Max = deref(f.Min), deref(f.Max)
+	switch f.Kind {
+	case casefile.ReasonField:
+		field.Input = "long"
+	case casefile.DocumentField:
+		field.Name = documentPrefix + f.Name
+		field.Input = "file"
+		field.OnPaper = onPaperPrefix + f.Name
+		field.IsAwaited = f.IsAwaited
+		field.Optional = field.Optional && !f.IsAwaited
+		if field.Optional && (f.Name == procedure.Draft || f.Name == procedure.Signed) { // the office writes these, and receives nothing
+			field.OnPaper = ""
+		}
+	case casefile.LacksField:
+		field.Name, field.Input = "lacks", "many"
+	case casefile.AmountField:
+		field.Name = amountPrefix + f.Name
+	case casefile.UnitField:
+		field.Name = "unit"
+	case casefile.ChildUnitField:
+		field.Name = childPrefix + f.Name
+	case casefile.OfficerField:
+		field.Name = "officer"
+	case casefile.AnswerField:
+		field.Name = "answer"
+	case casefile.ValueField:
+		switch procedure.Type(*f.Type) {
+		case procedure.Integer, procedure.Money, procedure.Decimal:
+			field.Name, field.Input = numberPrefix+f.Name, "number"
+			if unit := req.say("VND"); procedure.Type(*f.Type) == procedure.Money && req.cal.Zone().IsVietnam() && !strings.Contains(f.Title, "("+unit+")") {
+				field.Unit = unit
+			}
+		case procedure.Date:
+			field.Input = "date"
+		case procedure.Instant:
+			field.Input = "instant"
+			field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
+			field.Max = req.localMinute(field.Max, 0)
+		case procedure.Boolean:
+			field.IsYesOrNo = true
+			field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
+		}
+	}
+	if len(field.Choices) > 0 && field.Input != "many" {
+		field.Input = "one"
+	}
+	return field
+}
+
+// localMinute writes a bound in RFC 3339 as a datetime-local input needs it: in local time, and rounded down to a
+// minute after adding shift. It returns "" if there is no bound.
+func (req *request) localMinute(bound string, shift time.Duration) string {
+	at, err := time.Parse(time.RFC3339Nano, bound)
+	if err != nil {
+		return ""
+	}
+	return req.cal.Local(at.Add(shift)).Format(dateTimeLocal)
+}
+
+// readFields copies the fields of a form into a command. It omits empty values, as the
+// engine expects.
+func readFields(cmd *engine.Command, form url.Values) {
+	cmd.Typed = true
+	cmd.Values = map[string]string{}
+	cmd.Amounts = map[string]string{}
+	cmd.ChildUnits = map[string]string{}
+	for name := range form {
+		value := strings.TrimSpace(form.Get(name))
+		if value == "" {
+			continue
+		}
+		for _, in := range []struct {
+			prefix string
+			values map[string]string
+		}{{valuePrefix, cmd.Values}, {numberPrefix, cmd.Values}, {amountPrefix, cmd.Amounts}, {childPrefix, cmd.ChildUnits}} {
+			if field, ok := strings.CutPrefix(name, in.prefix); ok {
+				in.values[field] = value
+			}
+		}
+	}
+	cmd.Unit = form.Get("unit")
+	cmd.Officer = form.Get("officer")
+	cmd.Lacks = form["lacks"]
+	cmd.Answer, _ = strconv.ParseInt(form.Get("answer"), 10, 64) // 0 names none
+	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
+}
+
+// readDocuments copies the papers of a form into a command.
+func readDocuments(cmd *engine.Command, form url.Values) {
+	cmd.Documents = map[string]string{}
+	for name, ids := range form {
+		if field, ok := strings.CutPrefix(name, keptPrefix); ok {
+			cmd.Documents[field] = strings.Join(ids, ",")
+		} else if field, ok := strings.CutPrefix(name, onPaperPrefix); ok && !form.Has(keptPrefix+field) {
+			cmd.Documents[field] = engine.OnPaper
+		}
+	}
+}
+
+// keptFiles returns the ids of files with the names that they carry.
+func keptFiles(ids []string) (files []view.Choice) {
+	for _, id := range ids {
+		_, encoded, _ := strings.Cut(id, ".")
+		name, _ := base64.RawURLEncoding.DecodeString(encoded) // the engine refuses a malformed id
+		files = append(files, view.Choice{Value: id, Title: string(name)})
+	}
+	return files
+}
+
+// commandFields returns the fields of a form that belong to the command itself.
+func commandFields(form url.Values) url.Values {
+	fields := url.Values{}
+	for name, values := range form {
+		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "answer" {
+			fields[name] = values
+		}
+	}
+	return fields
+}

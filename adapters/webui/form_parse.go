@@ -1,0 +1,139 @@
+package webui
+
+import (
+	"errors"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/listfile"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Limits on a posted form. Only its text is held in memory. The form may be far larger than one
+// file, so that it can be read to its end and shown again without the file that is too large.
+const (
+	maxTextBytes = 1 << 20
+	maxFormParts = 2000
+	maxFileBytes = 64 << 20
+	maxFormBytes = 1 << 30
+)
+
+// parseForm parses a posted form, unless that is done. It stores the files of documents as they
+// arrive and puts their ids into the form, after those of an earlier attempt, so they stay attached
+// however often the form is shown again. A file that cannot be stored withholds the form.
+func (req *request) parseForm() error {
+	r := req.r
+	if r.PostForm != nil {
+		return nil
+	}
+	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
+		r.Body = http.MaxBytesReader(req.w, r.Body, maxTextBytes)
+		if err := r.ParseForm(); err != nil {
+			return unreadableForm(err)
+		}
+		return nil
+	}
+	r.Body = http.MaxBytesReader(req.w, r.Body, maxFormBytes)
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return unreadableForm(err)
+	}
+	r.PostForm, err = req.readParts(parts)
+	r.Form = r.PostForm
+	return err
+}
+
+// maxUploadBytes limits a form with lists or an annex.
+const maxUploadBytes = max(listfile.MaxFile, annex.MaxFile) + maxTextBytes
+
+// parseUpload is parseForm for such a form. Its files stay in memory, because lists name citizens.
+func (req *request) parseUpload() error {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
+	if err := parseAnyForm(req.r); err != nil {
+		return badRequest(err, "the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
+	}
+	return nil
+}
+
+// parseAnyForm parses a form that is either URL-encoded or multipart.
+func parseAnyForm(r *http.Request) error {
+	if err := r.ParseForm(); err != nil {
+		return err
+	}
+	if err := r.ParseMultipartForm(maxUploadBytes); !errors.Is(err, http.ErrNotMultipart) {
+		return err
+	}
+	return nil
+}
+
+func unreadableForm(cause error) error {
+	return badRequest(cause, "the submitted form is unreadable or too large")
+}
+
+// readParts returns the fields of a multipart form, with the ids of its files.
+func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
+	form := url.Values{}
+	files := url.Values{}
+	room := maxTextBytes
+	for range maxFormParts {
+		part, err := parts.NextPart()
+		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
+			for name, ids := range files {
+				form[name] = append(form[name], ids...)
+			}
+			return form, nil
+		}
+		if err != nil {
+			return nil, unreadableForm(err)
+		}
+		name := part.FormName()
+		if room -= len(name); room < 0 {
+			break
+		}
+		if field, isDocument := strings.CutPrefix(name, documentPrefix); isDocument && part.FileName() != "" {
+			if id := req.storeFile(part); id != "" {
+				files.Add(keptPrefix+field, id)
+			}
+			continue
+		}
+		value, err := io.ReadAll(io.LimitReader(part, int64(room)+1))
+		if room -= len(value); err != nil || room < 0 {
+			return nil, unreadableForm(err)
+		}
+		form.Add(name, string(value))
+	}
+	return nil, unreadableForm(nil)
+}
+
+// storeFile stores an uploaded file and returns its id. If it cannot, it withholds the form and
+// returns "".
+func (req *request) storeFile(part *multipart.Part) string {
+	name := part.FileName()
+	attachment, err := req.client.Upload(req.ctx(), http.MaxBytesReader(nil, part, maxFileBytes))
+	switch {
+	case err == nil:
+		return attachment.Named(name).ID
+	case errors.As(err, new(*http.MaxBytesError)):
+		err = badRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
+	case errors.Is(err, engine.ErrInvalid):
+		why := i18n.T("nothing was recorded: «%s»: %v", name, err)
+		err = badRequest(nil, "%s", why)
+	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
+		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
+		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name)}
+	}
+	req.withheld = err
+	return ""
+}
+
+// isRefusal reports whether an error refuses a form that can be shown again with its input.
+func isRefusal(err error) bool {
+	return errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict) ||
+		errors.Is(err, engine.ErrQuota) || web.IsHold(err)
+}

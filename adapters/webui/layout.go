@@ -1,0 +1,148 @@
+package webui
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// layout is the model of the header. Every signed-in page model embeds it.
+type layout struct {
+	Title           string
+	District        string
+	User, Unit      string
+	Tabs            []navTab // the main bar
+	SubTabs         []navTab // the pages of Procedures, on one of them
+	Menu            []navTab // the user's menu
+	HasSearch       bool     // false at the counter, which has its own
+	Day, Clock      string
+	SearchText      string // the content of the search box
+	OtherLanguages  []languageLink
+	Hold            string // says that the clock is in doubt
+	MayConfirmClock bool
+	Epoch           string    // says that work was lost lately, or that the district has moved away
+	AwaitsApproval  bool      // the user's district sends nothing until an administrator approves it
+	Missing         string    // names the districts that the page lacks
+	ClockBar        *clockBar // nil outside a demo
+}
+
+// navTab is a link in the navigation bar.
+type navTab struct {
+	URL, Title string
+	Current    bool
+}
+
+// addNavigation fills in the main bar, the tabs below it and the user's menu. current is the
+// address of the entry to mark.
+func (req *request) addNavigation(l *layout, current string) {
+	link := func(address, title string) navTab {
+		return navTab{URL: address, Title: title, Current: address == current}
+	}
+	procedures := link("/procedures", req.say("Procedures"))
+	subTabs := []navTab{
+		link("/procedures", req.say("Catalogue")),
+		link("/coverage", req.say("By district")),
+		link("/editor/annex", req.say("Import an annex")),
+		link("/editor", req.say("Editor")),
+	}
+	if slices.ContainsFunc(subTabs, func(t navTab) bool { return t.Current }) {
+		procedures.Current = true
+		l.SubTabs = subTabs
+	}
+	if req.canReceive() {
+		l.Tabs = append(l.Tabs, link("/reception", req.say("Counter")))
+	}
+	l.Tabs = append(l.Tabs, link("/", req.say("My work")), link("/city", req.say("Overview")), procedures)
+
+	district := req.user.District
+	audit := link("/audit", req.say("Audit"))
+	switch {
+	case req.can(engine.OpDistrictLoad, district):
+		l.Tabs = append(l.Tabs, link("/admin", req.say("Admin")))
+	case req.can(engine.OpAuditExport, district):
+		l.Tabs = append(l.Tabs, audit)
+	}
+
+	if len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, district) {
+		l.Menu = append(l.Menu, link("/register", req.say("Case register")))
+	}
+	if req.can(engine.OpAudit, district) && !slices.Contains(l.Tabs, audit) {
+		l.Menu = append(l.Menu, audit)
+	}
+	l.Menu = append(l.Menu, link("/history", req.say("History of changes")))
+	if !req.Demo { // the users of a demo have no addresses and no passwords
+		l.Menu = append(l.Menu, link("/notifications", req.say("Notifications")), link("/password", req.say("Change your password")))
+	}
+	l.Menu = append(l.Menu, link("/guide", req.say("Guide")))
+}
+
+// newLayout returns the layout of a page. tab is the address of its entry in the navigation, or "".
+func (req *request) newLayout(title, tab string) layout {
+	l := layout{
+		Title: title, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
+		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
+	}
+	if req.hold != nil {
+		l.Hold = render.Text(*req.hold, req.lang)
+		l.MayConfirmClock = req.can(engine.OpClockConfirm, "")
+	}
+	l.Epoch = req.epochNotice()
+	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
+	if req.cal != nil { // else this is the error page of load
+		l.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
+		l.Clock = req.cal.Local(req.now).Format("15:04")
+	}
+	for _, u := range slices.Backward(req.home.Units) { // the first, but nobody belongs to the outside bodies
+		if u.Officers[req.user.Officer] != nil && (u.ID != outsideUnit || l.Unit == "") {
+			l.Unit = u.Title
+		}
+	}
+	req.addNavigation(&l, tab)
+	l.HasSearch = tab != "/reception"
+	if req.r.Method != http.MethodPost { // the link would lose what was posted
+		l.OtherLanguages = req.otherLanguages()
+	}
+	return l
+}
+
+// newPublicLayout returns the layout of a page that needs no sign-in.
+func (req *request) newPublicLayout(title string) layout {
+	return layout{Title: title, OtherLanguages: req.otherLanguages()}
+}
+
+// epochNoticeLife is how long every page names the lost hours. The audit page always does.
+const epochNoticeLife = 7 * 24 * time.Hour
+
+// epochNotice returns what the user must know of the latest epoch of their district, or "".
+func (req *request) epochNotice() string {
+	if len(req.home.Epochs) == 0 {
+		return ""
+	}
+	switch e := req.home.Epochs[len(req.home.Epochs)-1]; {
+	case e.HasLeft():
+		return req.say("Note: ") + e.Message().In(req.lang) + "."
+	case e.IsLoss() && req.now.Sub(e.At) < epochNoticeLife:
+		return req.say("Note: ") + e.Message().In(req.lang) + req.say(
+			". Repeat only the work that is missing. If you cannot find a case, receive it again, with the time of receipt that is on its slip.")
+	}
+	return ""
+}
+
+// banner reports the outcome of an action at the top of a page.
+type banner struct {
+	Text      string
+	IsError   bool
+	Number    string
+	URL       string
+	Applicant string
+	Since     []view.Entry // the entries that others have added in the meantime
+	Lines     []string     // the refusals of a bulk action
+	Undo      *moveButton
+	// ReceiptURL is set if the action has issued a receipt, or corrected a case that has one.
+	ReceiptURL string
+}

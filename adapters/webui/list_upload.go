@@ -1,0 +1,67 @@
+package webui
+
+import (
+	"io"
+	"mime/multipart"
+
+	"github.com/motcua/motcua/adapters/listfile"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Limits on the lists of one form.
+const (
+	maxUploadFiles = 100
+	maxUploadRows  = 200_000
+)
+
+// upload is what the files of a form contain.
+type upload struct {
+	Lists []externallist.List // never empty; sorted by day
+	Notes []i18n.Text         // the rows that could not be read
+}
+
+// readUpload parses a posted form and reads the files of its input "lists". A list without a date is
+// one of today. The error is ErrInvalid if any file is no list. It needs no user and stores nothing.
+func (req *request) readUpload(today calendar.Date) (up upload, err error) {
+	if err := req.parseUpload(); err != nil {
+		return up, err
+	}
+	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
+		return up, badRequest(nil, "choose the file of a list, in Excel or CSV format")
+	}
+	var corrections listfile.Corrections
+	if req.r.PostFormValue("applicants") != "" {
+		corrections = listfile.KeepApplicants()
+	}
+	folder := &listfile.Folder{}
+	for i, file := range req.r.MultipartForm.File["lists"] {
+		content, err := readUploaded(file)
+		if err != nil {
+			return up, err
+		}
+		folder.Add(file.Filename, content, today, corrections)
+		if len(folder.Skipped) > 0 {
+			return up, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("cannot read the file %s", folder.Skipped[0].Text())}
+		}
+		rows := 0
+		for _, l := range folder.Lists {
+			rows += len(l.Cases)
+		}
+		if i >= maxUploadFiles || rows > maxUploadRows {
+			return up, badRequest(nil, "the limit is 100 files and 200,000 rows; send fewer at a time")
+		}
+	}
+	return upload{folder.ExternalLists(), folder.Notes(nil)}, nil
+}
+
+func readUploaded(file *multipart.FileHeader) ([]byte, error) {
+	f, err := file.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(f)
+}

@@ -1,0 +1,300 @@
+package webui_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// jurist administers all wards of newProvince, and may read their reports.
+const jurist = "tinh:van"
+
+// newProvince has a number of wards, the first of which is xa-a. They run the permit, and khoa administers each.
+func newProvince(t *testing.T, wards int) *fixture {
+	p := newFixture(t)
+	p.load("language: 1\ndistrict: tinh\ntitle: Tỉnh Sông An\ncalendar: vietnam\n" +
+		"units: {so: {title: Sở Tư pháp, officers: {van: {name: Trịnh Thu Vân, roles: [administrator, auditor]}}}}\nroles: {administrator: so, auditor: so}\n")
+	file := strings.NewReplacer("officers: {chi:", "officers: {khoa: [administrator], chi:",
+		"signer: [lanh-dao]", `signer: [lanh-dao], administrator: [lanh-dao, "tinh:so"], auditor: ["tinh:so"]`).Replace(wardFile)
+	p.load(file)
+	for i := 2; i <= wards; i++ {
+		p.load(strings.NewReplacer("xa-a", fmt.Sprint("xa-", i), "Xã A | Ward A", fmt.Sprint("Xã ", i)).Replace(file))
+	}
+	return p
+}
+
+// newProvinceWithBodies has wards that have named their divisions. In each, kt is the officer of the economy.
+func newProvinceWithBodies(t *testing.T, wards int) *fixture {
+	p := newProvince(t, 1)
+	for i := 1; i <= wards; i++ {
+		id := fmt.Sprint("xa-", i)
+		if i == 1 {
+			id = "xa-a" // the fixture has it already
+		}
+		p.load(fmt.Sprintf(`language: 1
+district: %s
+title: Xã %d
+calendar: vietnam
+units:
+  mot-cua: {title: Trung tâm, officers: {an: [one_stop]}}
+  lanh-dao: {title: Ủy ban, officers: {chi: [signer], em: [clerk]}}
+  kt: {title: Phòng Kinh tế, officers: {kt: [officer], tp: [head]}}
+  vh: {title: Phòng Văn hóa - Xã hội, officers: {vh: [officer], tv: [head]}}
+roles: {one_stop: mot-cua, signer: lanh-dao, clerk: lanh-dao, kinh_te: kt, van_hoa_xa_hoi: vh, administrator: ["tinh:so"], auditor: ["tinh:so"]}
+`, id, i))
+	}
+	return p
+}
+
+// decisionAnnex has n tables of two divisions. Together they have seven wordings.
+func decisionAnnex(n int) (annex string) {
+	for i := 1; i <= n; i++ {
+		annex += fmt.Sprintf("%[1]d. Cấp phép loại %[1]d (Mã TTHC: 1.9000%02[1]d)\nTT;Nội dung công việc;Trách nhiệm;Thời gian\n"+
+			"B1;Tiếp nhận;Bộ phận Một cửa;0,5 ngày\nB2;Phân công;Trưởng phòng;0,5 ngày\nB3;Thẩm định;Chuyên viên Phòng %[2]s;2 ngày\n"+
+			"B4;Xác minh;Công an xã;1 ngày\nB5;Ký duyệt;Chủ tịch UBND xã;0,5 ngày\nB6;Đóng dấu;Văn thư;0,5 ngày\nTổng thời gian;;;05 ngày làm việc\n\n",
+			i, []string{"Văn hóa - Xã hội", "Kinh tế"}[i%2])
+	}
+	return annex
+}
+
+// A decision takes five actions and one for each new wording, without YAML, shell or scripts.
+func TestADecisionIsOneAct(t *testing.T) {
+	tables, wards := 4, 3
+	if os.Getenv("MOTCUA_PROVINCE") != "" {
+		tables, wards = 50, 120
+	}
+	b, p := browsertest.Start(t), newProvinceWithBodies(t, wards)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		who := jurist
+		if strings.HasPrefix(r.URL.Path, "/reception") || strings.HasPrefix(r.URL.Path, "/cases") {
+			who = "xa-2:an"
+		}
+		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, who)))
+	}))
+	defer s.Close()
+	const first, recorded = "cap-phep-loai-1-1-900001", "Đã ghi cho %d địa phương"
+	expectInForce := func(want map[int]int) { // pairs of a procedure and a ward, by version
+		t.Helper()
+		all, err := p.Operator().Procedures(t.Context())
+		p.check(err)
+		got := map[int]int{}
+		for _, v := range all.Procedures {
+			if v.Decision != "" && len(v.Districts) > 0 {
+				got[v.Version] += len(v.Districts)
+			}
+		}
+		if !maps.Equal(got, want) {
+			t.Fatalf("in force: %v, want %v", got, want)
+		}
+	}
+	b.Scripts(false)
+	b.Open(s.URL + "/editor/annex")
+	b.Upload("Hoặc chọn tệp", writePage(t, "phu-luc.txt", decisionAnnex(tables)+strings.ReplaceAll(untimedTable, "\t", ";")))
+	b.Type("Quyết định", "15/QĐ-UBND ngày 10/11/2026")
+	b.Type("Có hiệu lực từ", "2026-11-18")
+	b.Submit("Đọc bảng")
+	b.Expect(fmt.Sprintf("%d thủ tục mới; bỏ qua 1 phần", tables), "Có hiệu lực từ 18/11/2026")
+	b.Inspect("annex")
+	for _, wording := range []string{
+		"Bộ phận Một cửa", "Trưởng phòng", "Chuyên viên Phòng Kinh tế", "Chuyên viên Phòng Văn hóa - Xã hội", "Công an xã", "Chủ tịch UBND xã", "Văn thư",
+	} {
+		b.Click("Đúng: " + wording)
+	}
+	b.Submit("Công bố và áp dụng")
+	b.Expect(fmt.Sprintf(recorded, wards))
+	expectInForce(map[int]int{})
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	expectInForce(map[int]int{1: tables * wards})
+
+	// The amendment repeats all tables, and moves half a day of the first from one row to another.
+	b.Open(s.URL + "/editor/annex?lang=en")
+	amended := strings.Replace(strings.Replace(decisionAnnex(tables), "Kinh tế;2 ngày", "Kinh tế;1,5 ngày", 1), "xã;0,5 ngày", "xã;1 ngày", 1)
+	b.Upload("Or choose a file", writePage(t, "sua-doi.txt", amended))
+	b.Type("Decision", "16/QĐ-UBND")
+	b.Submit("Read the tables")
+	b.Expect(fmt.Sprintf("0 new procedures, 1 amended, %d unchanged", tables-1))
+	b.Inspect("amendment")
+	b.Submit("Publish and put in force")
+	expectInForce(map[int]int{1: (tables - 1) * wards, 2: wards})
+	b.Open(s.URL + "/reception?lang=vi&procedure=" + first)
+	b.Type("Họ tên người nộp", "Trần Thị Nở")
+	b.Submit("Tiếp nhận, in")
+	b.Expect("Trần Thị Nở", "Cấp phép loại 1")
+	p.check(p.RunOnce(t.Context()))
+
+	// It is withdrawn as one, and its open case goes back to the version before.
+	b.Open(s.URL + "/coverage")
+	b.Submit("16/QĐ-UBND")
+	b.Inspect("adopt")
+	b.Submit("Thu hồi quyết định này")
+	b.Submit("Xác nhận")
+	expectInForce(map[int]int{1: tables * wards})
+	b.Open(s.URL + "/coverage")
+	b.Inspect("decisions")
+	b.Submit("Chuyển hồ sơ của phiên bản 2 sang phiên bản 1")
+	b.Type("Lý do", "Quyết định đã thu hồi")
+	b.Inspect("migrate")
+	b.Submit("Chuyển hồ sơ")
+	b.Expect("Đã chuyển 1 hồ sơ")
+
+	// With scripts, the table of the next version is checked while it is typed.
+	b.Scripts(true)
+	b.Open(s.URL + "/editor?lang=en&from=" + first)
+	b.Expect("draft of version 3", "Nothing has changed yet")
+	b.Type("Time, step 3", "4 days")
+	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .danger") ? done() : setTimeout(look, 20); look() })`)
+	b.Expect("6 steps with a sum of 7 ngày làm việc, more than", "Compared with version 1")
+	b.Submit("How many recent cases")
+	b.Expect("0 of 1 case would have been late")
+	b.Inspect("next-version")
+}
+
+var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
+
+// Nothing is recorded but what was previewed, and only by an administrator of the wards.
+func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
+	const page = "/procedures/permit/adopt?version=2"
+	p := newProvince(t, 3)
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))})
+	p.check(err)
+	expectVersions := func(want string) {
+		t.Helper()
+		got := ""
+		for _, ward := range []string{"xa-a", "xa-2", "xa-3"} {
+			var d view.District
+			d, err = p.in(ward).District(t.Context())
+			p.check(err)
+			got += fmt.Sprint(d.Runs("permit").Version)
+		}
+		if got != want {
+			t.Fatalf("the versions are %s, want %s", got, want)
+		}
+	}
+	confirm := func(who, address string, form url.Values) url.Values {
+		t.Helper()
+		preview := p.post(who, address, form)
+		p.expect(preview, 200, "chưa ghi gì")
+		form.Set("sure", confirmation.FindStringSubmatch(preview.text)[1])
+		return form
+	}
+	all := confirm(jurist, page, url.Values{})
+	for who, status := range map[string]int{"": 303, "an": 403, "chi": 403, "nobody": 403, "khoa": 403} { // it is only published
+		p.expect(p.get(who, page), status)
+		p.expect(p.post(who, page, all), status)
+	}
+	for who, status := range map[string]int{"": 303, "nobody": 403, "an": 200} {
+		p.expect(p.get(who, "/editor/annex"), status)
+		p.expect(p.post(who, "/editor/annex", url.Values{"pasted": {untimedTable}}), status)
+	}
+	all.Set("district", "xa-2")
+	p.expect(p.post(jurist, page, all), 200, "khác lúc xem trước")
+	p.expect(p.post(jurist, page, url.Values{"on": {"2026-01-01"}}), http.StatusUnprocessableEntity, "đã qua", `value="2026-01-01"`)
+	expectVersions("111")
+
+	p.post(jurist, page, confirm(jurist, page, url.Values{"district": {"xa-2", "xa-3"}}))
+	p.expect(p.post("khoa", page, confirm("khoa", page, url.Values{"district": {"xa-2"}})), 200, "Đã ghi cho <b>1 địa phương")
+	expectVersions("222")
+	p.expect(p.post(jurist, page, confirm(jurist, page, url.Values{})), 200, "Đã ghi cho <b>3 địa phương")
+	p.expect(p.get("khoa", page+"&undo=withdraw"), http.StatusForbidden)
+	p.post(jurist, page+"&undo=withdraw", confirm(jurist, page+"&undo=withdraw", url.Values{"district": {"xa-3"}}))
+	expectVersions("221")
+}
+
+func TestEditorLooksBack(t *testing.T) {
+	p := newProvince(t, 1)
+	p.move(p.fileCase("Lê Văn Tám"), "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	draft := url.Values{"look": {"1"}, "text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
+	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", `<b class="danger">1 trên 1 hồ sơ sẽ quá hạn, so với 0 thực tế`)
+	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
+}
+
+// Nothing is published before each wording is confirmed, and a table in which something was guessed needs a tick.
+func TestAnAnnexNeedsItsConfirmations(t *testing.T) {
+	p := newProvince(t, 1)
+	page := p.post(jurist, "/editor/annex", url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
+	p.expect(page, 200, "1 trên 1 địa phương chưa sẵn sàng", "1 bảng chưa đánh dấu", `value="officer@kinh_te"`)
+	form := sent(page, "content")
+	form.Set("publish", "1")
+	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "xác nhận từng cách ghi mới")
+	for name := range form {
+		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
+			form.Set("right."+key, "on")
+			form.Set(name, strings.Replace(form.Get(name), "kinh_te", "dia_chinh", 1))
+		}
+	}
+	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "Hãy điền vào đây")
+	form.Set("decision", "12/QĐ-UBND")
+	p.expect(p.post("an", "/editor/annex", form), 200)
+	if page := p.get(jurist, "/coverage"); strings.Contains(page.text, "12/QĐ-UBND") {
+		t.Error("it was published too early")
+	}
+	p.expect(p.submit(jurist, "/editor/annex", form), 200, "Quyết định 12/QĐ-UBND", "2 thủ tục", "chưa sẵn sàng")
+	p.expect(p.get(jurist, "/editor?from=cap-phep-loai-1-1-900001"), 200, "owner: head@dia_chinh")
+}
+
+func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
+	p := newProvinceWithBodies(t, 1)
+	ofProvince := strings.NewReplacer("loại 1", "của sở", "1.900001", "1.900009", "Chủ tịch UBND xã", "Giám đốc Sở Y tế").Replace(decisionAnnex(1))
+	annex := url.Values{"pasted": {decisionAnnex(1) + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
+	page := p.post(jurist, "/editor/annex", annex)
+	form := sent(page, "content")
+	for name := range form {
+		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
+			form.Set("right."+key, "on")
+		}
+	}
+	form.Set("sure", confirmation.FindStringSubmatch(page.text)[1])
+	p.expect(p.post(jurist, "/editor/annex", form), 200, "Đã ghi cho", "1 trên 2 thủ tục đã công bố nhưng chưa đưa đến địa phương nào")
+	annex.Set("from", "2027-01-04")
+	p.expect(p.post(jurist, "/editor/annex", annex), 200, "vẫn giữ ngày hiệu lực đã công bố")
+}
+
+func TestAmendedCasesCanBeMigrated(t *testing.T) {
+	p := newProvince(t, 1)
+	p.fileCase("Lê Văn Tám")
+	next := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{next}})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expect(p.get(jurist, "/coverage"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
+}
+
+// Drafts and links start from the version in force, not from a later one that is only published.
+func TestPagesBuildOnTheVersionInForce(t *testing.T) {
+	p := newProvince(t, 1)
+	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(later)})
+	p.check(err)
+	p.expect(p.get(jurist, "/editor?from=permit"), 200, "version: 7", "within: 5 working days", "So với phiên bản 1")
+	annex := strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1) + untimedTable
+	p.expect(p.post(jurist, "/editor/annex", url.Values{"pasted": {annex}}), 200, "procedure: permit\nversion: 7\n", "phiên bản 1 đã công bố")
+	if page := p.get(jurist, "/procedures/permit"); page.Code != 200 || strings.Contains(page.text, "60 ngày") {
+		t.Error(page.text)
+	}
+}
+
+func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
+	const page = "/procedures/permit/adopt?version=2"
+	p := newProvince(t, 1)
+	for _, version := range []string{"version: 2", "version: 3"} {
+		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))})
+		p.check(err)
+	}
+	form := url.Values{"sure": {confirmation.FindStringSubmatch(p.post(jurist, page, url.Values{}).text)[1]}}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Version: 3})
+	p.check(err)
+	p.expect(p.post(jurist, page, form), http.StatusOK, "khác lúc xem trước, nên chưa ghi gì")
+}

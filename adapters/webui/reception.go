@@ -1,0 +1,418 @@
+package webui
+
+import (
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// reception is the part of the counter that opens a case: the choice of a procedure, and then its form.
+type reception struct {
+	Districts    []view.Choice // the user's own, then the others for which they receive; nil if there are none
+	Elsewhere    view.Choice   // the competent district, unless that is the user's own
+	Procedures   []view.Choice
+	Matches      []view.Choice // the procedures that match what the user typed
+	Chosen       view.Choice
+	IsNotInForce bool // the district does not run the chosen procedure now, so the time of receipt comes first
+
+	Form *moveForm
+	// These are the fields of Form in the order of the page: what is typed, what is chosen, what is handed in, and the
+	// optional questions that are folded away.
+	Inputs, Questions, Documents, Circumstances []formField
+
+	Due              string // the date that the receipt will show, or "" if it is not known
+	IssuesReceipt    bool   // the receipt follows immediately if nothing is missing
+	MayCheckLater    bool   // the receipt is issued by a move of its own, which may wait
+	Fee              string
+	Received, Reason string // when the case was received on paper, and why it is entered only now
+	HasReason        bool   // the opening asks for a reason itself
+	CommandID        string // makes a double submission open only one case
+}
+
+// ProcedureURL returns the address of the form of a procedure or, for "", of the list of procedures.
+func (p *reception) ProcedureURL(name string) string {
+	params := url.Values{"procedure": {name}}
+	if p.Elsewhere.Value != "" {
+		params.Set("district", p.Elsewhere.Value)
+	}
+	return buildURL("/reception", params)
+}
+
+// IsUnusual reports whether the user has filled in something that is folded away at first.
+func (p *reception) IsUnusual() bool {
+	return p.Received != "" || slices.ContainsFunc(p.Circumstances, func(f formField) bool { return f.Has("true") })
+}
+
+// procedureCookie remembers the last procedure used.
+const procedureCookie = "procedure"
+
+// competent returns the request as it concerns the district that will decide the new case.
+func (req *request) competent() *request {
+	district := req.r.FormValue("district")
+	if !req.isElsewhere(district) {
+		return req
+	}
+	elsewhere := *req
+	elsewhere.client = req.client.Within(district)
+	return &elsewhere
+}
+
+// addDistricts adds the districts among which the user chooses the competent one.
+func (req *request) addDistricts(p *reception) error {
+	if req.home.Province != "" && req.canReceive() {
+		own, err := req.client.Within(req.home.District).Districts(req.ctx())
+		if err != nil {
+			return err
+		}
+		p.Districts = own.Districts[0].ReceivesFor
+	}
+	chosen := req.r.FormValue("district")
+	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
+		p.Elsewhere = p.Districts[i]
+	} else if req.isElsewhere(chosen) {
+		return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
+	}
+	if len(p.Districts) > 0 {
+		slices.SortFunc(p.Districts, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+		p.Districts = slices.Insert(p.Districts, 0, view.Choice{Title: req.home.Title})
+	}
+	return nil
+}
+
+// addProcedures adds the procedures that the user can receive or, for another district, those that it runs.
+func (req *request) addProcedures(p *reception) error {
+	if p.Elsewhere.Value == "" {
+		for _, r := range req.home.Procedures {
+			if r.MayOpen {
+				p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
+			}
+		}
+	} else {
+		all, err := req.competent().client.Procedures(req.ctx())
+		if err != nil {
+			return err
+		}
+		for _, v := range all.Procedures {
+			if len(v.Districts) > 0 {
+				p.Procedures = append(p.Procedures, view.Choice{Value: v.Procedure, Title: v.Title})
+			}
+		}
+	}
+	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+	return nil
+}
+
+// renderReception shows the counter with the form of an opening that was posted. open may be nil.
+func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
+	p, err := req.newCounterPage(notice)
+	if err != nil {
+		return err
+	}
+	if err := req.chooseProcedure(p, req.r.FormValue("procedure")); err != nil {
+		return err
+	}
+	if err := req.addOpening(p, open); err != nil {
+		return err
+	}
+	return req.render(status, "counter.html", p)
+}
+
+// chooseProcedure finds what the user typed among the procedures that they receive, or else among those not in force.
+func (req *request) chooseProcedure(p *counterPage, input string) error {
+	p.choose(input, p.Procedures)
+	if len(p.Matches) > 0 || input == "" || p.Elsewhere.Value != "" {
+		return nil
+	}
+	others, err := req.proceduresNotInForce()
+	p.choose(input, others)
+	p.IsNotInForce = p.Chosen.Value != ""
+	return err
+}
+
+// addOpening adds the form of the chosen procedure, if there is one. If form is nil, it adds an empty one.
+func (req *request) addOpening(p *counterPage, form *moveForm) (err error) {
+	if p.Chosen.Value == "" || p.IsNotInForce && form == nil {
+		return nil
+	}
+	if form == nil {
+		form, err = req.emptyOpeningForm(p.Chosen.Value)
+	}
+	if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
+		_, p.Notice = req.rejection(err)
+		p.choose("", p.Procedures)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	doc, err := req.competent().client.Procedure(req.ctx(), p.Chosen.Value, form.version)
+	if err != nil {
+		return err
+	}
+	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); p.Notice == nil && !warning.IsZero() {
+		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
+	}
+	if !doc.Machine.IsReceivedAnywhere() {
+		p.Districts = nil
+	}
+	if form.resultDue != nil {
+		p.Due = view.LongDue(req.cal, *form.resultDue, req.now).In(req.lang)
+	}
+	p.Fee = deref(doc.Fee).In(req.lang)
+	p.IssuesReceipt = doc.ReceiptEvent() != ""
+	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
+	p.Received = req.r.PostFormValue("received")
+	p.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
+	req.competent().explainContact(form)
+	p.arrange(form)
+	if !p.IsReady && len(p.Inputs) > 0 {
+		p.Inputs[0].HasFocus = true
+	}
+	p.CommandID, err = req.engine.NewID(req.ctx())
+	return err
+}
+
+// arrange sorts the fields of a form into the parts of the page. In each, the required fields come first.
+func (p *reception) arrange(form *moveForm) {
+	p.Form = form
+	slices.SortStableFunc(form.Fields, func(a, b formField) int { return btoi(a.Optional) - btoi(b.Optional) })
+	for _, f := range form.Fields {
+		switch {
+		case f.Input == "file":
+			p.Documents = append(p.Documents, f)
+		case f.Optional && (f.IsYesOrNo || f.Name == "officer"):
+			p.Circumstances = append(p.Circumstances, f)
+		case len(f.Choices) > 0:
+			for i := range f.Choices {
+				f.Choices[i].Title = view.Capitalise(f.Choices[i].Title)
+			}
+			p.Questions = append(p.Questions, f)
+		default:
+			p.Inputs = append(p.Inputs, f)
+		}
+		p.HasReason = p.HasReason || f.Name == valuePrefix+engine.Reason
+	}
+}
+
+// emptyOpeningForm returns the form that opens a case, with its defaults: the result is collected at the counter, and
+// a box that is not ticked means "no". The due date may depend on them.
+func (req *request) emptyOpeningForm(name string) (*moveForm, error) {
+	form, err := req.openingForm(name, nil)
+	if err != nil {
+		return nil, err
+	}
+	const atDesk = "desk"
+	defaults := url.Values{}
+	for _, f := range form.Fields {
+		switch {
+		case f.IsYesOrNo && !f.Optional:
+			defaults.Set(f.Name, "false")
+		case f.Name == valuePrefix+procedure.ResultBy && hasChoice(f.Choices, atDesk):
+			defaults.Set(f.Name, atDesk)
+		}
+	}
+	filled, err := req.openingForm(name, defaults)
+	if err != nil {
+		return nil, err
+	}
+	for i := range form.Fields { // not those of filled, which lacks the fields that another answer would need
+		form.Fields[i].Given = defaults[form.Fields[i].Name]
+	}
+	form.resultDue = filled.resultDue
+	return form, nil
+}
+
+// proceduresNotInForce returns the published procedures that the user's district does not run now.
+func (req *request) proceduresNotInForce() (list []view.Choice, err error) {
+	all, err := req.client.Within(req.home.District).Procedures(req.ctx())
+	for _, v := range slices.Backward(all.Procedures) {
+		if req.home.Runs(v.Procedure).Version == 0 && (len(list) == 0 || list[len(list)-1].Value != v.Procedure) {
+			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
+		}
+	}
+	return list, err
+}
+
+// explainContact says in the form of an opening what the applicant's address is for, if they will be told.
+func (req *request) explainContact(form *moveForm) {
+	i := slices.IndexFunc(form.Fields, func(f formField) bool { return f.Name == valuePrefix+procedure.Phone })
+	switch s, _ := notification.For(req.client).Settings(req.ctx(), ""); { // the form does without
+	case i < 0:
+	case s.HasGateway:
+		form.Fields[i].Hint = req.say("to be told of missing documents, a new date and the result")
+	case s.HasMail:
+		form.Fields[i].Hint = req.say("with an e-mail address they are told of missing documents, a new date and the result")
+	}
+}
+
+// openingForm returns the form that opens a case of a procedure, with the values given so far. The time
+// of receipt may have chosen another version than the one for which they were typed, so those that the
+// form lacks are dropped.
+func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
+	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
+	err := req.competent().loadForm(form, "", name, given)
+	kept := maps.Clone(given)
+	maps.DeleteFunc(kept, func(key string, _ []string) bool {
+		isValue := strings.HasPrefix(key, valuePrefix) || strings.HasPrefix(key, numberPrefix)
+		isUnreadable := key == "received" && errors.Is(err, engine.ErrInvalid)
+		return isUnreadable || isValue && !slices.ContainsFunc(form.Fields, func(f formField) bool { return f.Name == key })
+	})
+	if len(kept) < len(given) {
+		return req.openingForm(name, kept)
+	}
+	return form, err
+}
+
+// choose finds procedures by their name, by a part of their title or, failing that, by words of the title in any
+// order. It selects a single match.
+func (p *reception) choose(input string, among []view.Choice) {
+	folded := i18n.Fold(input)
+	var byPart, byWords []view.Choice
+	for _, c := range among {
+		title := i18n.Fold(c.Title)
+		if c.Value == input || title == folded {
+			byPart = []view.Choice{c}
+			break
+		}
+		if strings.Contains(title, folded) {
+			byPart = append(byPart, c)
+		} else if hasWords(c.Title, input) {
+			byWords = append(byWords, c)
+		}
+	}
+	p.Matches = byPart
+	if byPart == nil {
+		p.Matches = byWords
+	}
+	p.Chosen = view.Choice{}
+	if len(p.Matches) == 1 && folded != "" {
+		p.Chosen = p.Matches[0]
+	}
+}
+
+// hasWords reports whether a title has each of the words, which are separated by spaces.
+func hasWords(title, words string) bool {
+	inTitle := map[string]bool{}
+	for word := range strings.FieldsSeq(title) {
+		inTitle[i18n.Fold(word)] = true
+	}
+	return !slices.ContainsFunc(strings.Fields(words), func(word string) bool { return !inTitle[i18n.Fold(word)] })
+}
+
+// postReception opens a case and, unless the user chose to check it later, also makes
+// the move that issues the receipt. At the counter these are one act, so the case need
+// not be claimed first.
+func (req *request) postReception() error {
+	if err := req.parseForm(); err != nil {
+		return err
+	}
+	form := req.r.PostForm
+	competent := req.competent()
+	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
+	readFields(&o.Command, form)
+	readDocuments(&o.Command, form)
+	if req.withheld != nil {
+		return req.renderRefusedOpening(o.Procedure, req.withheld)
+	}
+	if form.Has("reload") {
+		open, err := req.openingForm(o.Procedure, form)
+		if errors.Is(err, engine.ErrNotFound) {
+			_, status := web.Classify(err)
+			return req.renderReception(status, &banner{IsError: true, Text: req.say(
+				"This procedure was not in force here at that time.")}, nil)
+		}
+		if err != nil {
+			return err
+		}
+		return req.renderReception(http.StatusOK, nil, open)
+	}
+	if form.Get("despite") == "" {
+		// An opening that cannot be examined fails below, with its reason.
+		if numbers, err := competent.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
+			return req.renderDuplicate(o.Procedure, numbers)
+		}
+	}
+	opened, err := competent.client.OpenCase(req.ctx(), o)
+	if isRefusal(err) || competent != req && (errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrDenied)) {
+		return req.renderRefusedOpening(o.Procedure, err)
+	}
+	if err != nil {
+		return err
+	}
+	setCookie(req.w, procedureCookie, o.Procedure, "/reception", aboutTwelveDays)
+	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
+	if !hasReceipt && form.Get("later") == "" {
+		if hasReceipt, err = competent.issueReceipt(opened.Entry.Opening); err != nil {
+			return err
+		}
+	}
+	if hasReceipt && o.Received == "" { // else the date on the receipt waits for the head
+		return req.redirect(caseURL(opened.Number) + "/" + string(view.SlipReceipt))
+	}
+	return req.redirect(caseURL(opened.Number))
+}
+
+// renderDuplicate shows the form again with the open cases that it seems to repeat, and asks first.
+func (req *request) renderDuplicate(name string, numbers []string) error {
+	form, err := req.openingForm(name, req.r.PostForm)
+	if err != nil {
+		return err
+	}
+	form.MayRepeat = true
+	last := len(numbers) - 1
+	return req.renderReception(web.Status(web.CodeConflict), &banner{
+		IsError: true, Number: numbers[last], URL: caseURL(numbers[last]), Lines: numbers[:last],
+		Text: req.say("Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
+	}, form)
+}
+
+// renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
+func (req *request) renderRefusedOpening(name string, cause error) error {
+	form, err := req.openingForm(name, req.r.PostForm)
+	if err != nil && req.isElsewhere(req.r.FormValue("district")) { // the other district has no such form, so keep the input in ours
+		req.r.Form.Del("district")
+		form, err = req.openingForm(name, req.r.PostForm)
+	}
+	if err != nil {
+		return err
+	}
+	notice := &banner{IsError: true, Text: req.say(
+		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
+	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
+		notice.Text = req.explainRefusal(&refused.Detail, form)
+	} else if !errors.Is(cause, engine.ErrConflict) {
+		notice.Text = req.explain(cause)
+	}
+	_, status := web.Classify(cause)
+	return req.renderReception(status, notice, form)
+}
+
+// issueReceipt makes the move that issues the receipt of a new case, and reports whether it
+// succeeded. If the move is refused, for example because it needs input, it is left for the
+// case page.
+func (req *request) issueReceipt(o *casefile.Opening) (bool, error) {
+	doc, err := req.client.Procedure(req.ctx(), o.Procedure, o.Version)
+	if err != nil {
+		return false, err
+	}
+	event := doc.ReceiptEvent()
+	if event == "" || event == procedure.OpenEvent {
+		return false, nil
+	}
+	_, err = req.client.Do(req.ctx(), o.Case, engine.Command{ID: o.Case + "/" + event, Event: event})
+	if errors.Is(err, engine.ErrRefused) {
+		return false, nil
+	}
+	return err == nil, err
+}

@@ -1,0 +1,195 @@
+package webui
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// request is one request for a page. The handlers are its methods. On the public look-up
+// page, user, client, now, hold, home and cal are not set.
+type request struct {
+	*server
+	w    http.ResponseWriter
+	r    *http.Request
+	lang i18n.Lang
+	user engine.Identity
+	// client asks as the user, in their language. In a trial run it is the trial's operator.
+	client  *engine.Client
+	now     time.Time
+	hold    *view.ClockHold    // nil unless the clock is in doubt
+	home    view.District      // the user's district
+	cal     *calendar.Calendar // of home
+	missing view.Missing       // the districts that the page lacks
+	// withheld, if not nil, is why the posted form is shown again instead of being executed.
+	withheld error
+}
+
+func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	return &request{server: s, w: w, r: r.WithContext(engine.WithRegisterCache(r.Context())), lang: web.PageLanguage(r)}
+}
+
+// load reads what every signed-in page needs.
+func (req *request) load() (err error) {
+	req.client = req.engine.As(req.user).In(req.lang)
+	if req.now, err = req.engine.Now(req.ctx()); err != nil {
+		return err
+	}
+	if req.hold, err = admin.Hold(req.ctx(), req.engine); err != nil {
+		return err
+	}
+	if req.home, err = req.client.District(req.ctx()); err != nil {
+		return err
+	}
+	req.cal, err = req.client.Calendar(req.ctx(), "")
+	return err
+}
+
+// ward returns the district whose cases concern the user first: their own or, for someone
+// of a city's offices, which run no procedures, the first one in their care.
+func (req *request) ward() (view.District, error) {
+	if len(req.home.Procedures) > 0 {
+		return req.home, nil
+	}
+	all, err := req.client.Within("").Districts(req.ctx())
+	if i := slices.IndexFunc(all.Districts, func(d view.District) bool { return len(d.Procedures) > 0 }); i >= 0 {
+		return all.Districts[i], err
+	}
+	return req.home, err
+}
+
+func (req *request) ctx() context.Context { return req.r.Context() }
+
+func (req *request) say(msg i18n.Msg, args ...any) string { return say(req.lang, msg, args...) }
+
+// can reports whether to offer the user a link to an operation in a district, or in all for "".
+func (req *request) can(op engine.Operation, district string) bool {
+	return req.client.Within(district).Can(req.ctx(), op, "") == nil
+}
+
+// canReceive reports whether the user may open cases of some procedure.
+func (req *request) canReceive() bool {
+	return slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen })
+}
+
+// receivedFor returns the district of a case if another district's desk took it in, and otherwise "".
+func receivedFor(c *view.Case) string {
+	if c.TakenInBy == "" {
+		return ""
+	}
+	return c.District
+}
+
+// isElsewhere reports whether a district, unless it is "", is outside the user's lineage.
+func (req *request) isElsewhere(district string) bool {
+	return !slices.Contains([]string{"", req.home.District, req.home.ContinuedBy}, district) && !slices.Contains(req.home.Continues, district)
+}
+
+// actorIn returns the user as the journal of a case names them.
+func (req *request) actorIn(c *view.Case) string {
+	if req.isElsewhere(receivedFor(c)) {
+		return req.user.District + ":" + req.user.Officer
+	}
+	return req.user.Officer
+}
+
+func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
+
+// pageBuffers holds the buffers of render.
+var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// render writes a page. It buffers the output, so that nothing is sent if the template
+// fails.
+func (req *request) render(status int, name string, model any) error {
+	b := pageBuffers.Get().(*bytes.Buffer)
+	defer pageBuffers.Put(b)
+	b.Reset()
+	if err := execute(b, name, req.lang, model); err != nil {
+		return err
+	}
+	h := req.w.Header()
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
+	req.w.WriteHeader(status)
+	_, _ = req.w.Write(web.RequestOf(req.ctx()).Rebase(b.Bytes())) // a failed write means that the client has gone
+	return nil
+}
+
+// redirect sends the browser to another page. It returns nil, so that a handler can end with it.
+func (req *request) redirect(to string) error {
+	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
+	return nil
+}
+
+func buildURL(path string, q url.Values) string {
+	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
+}
+
+// withQuery returns the address of a request with another query. An escaped slash stays escaped.
+func withQuery(r *http.Request, q url.Values) string {
+	return (&url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: q.Encode()}).String()
+}
+
+// Cookie lifetimes in seconds.
+const (
+	aboutAYear      = 1 << 25
+	aboutTwelveDays = 1 << 20
+)
+
+// setCookie sets a cookie that scripts cannot read. maxAge is as in [http.Cookie].
+func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
+	http.SetCookie(w, &http.Cookie{Name: name, Value: value, Path: path, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+}
+
+// switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
+// same page. It reports whether it has responded.
+func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
+	q := r.URL.Query()
+	if !q.Has("lang") {
+		return false
+	}
+	setCookie(w, web.LanguageCookie, string(i18n.Lang(q.Get("lang")).Known()), "/", aboutAYear)
+	q.Del("lang")
+	http.Redirect(w, r, withQuery(r, q), http.StatusSeeOther)
+	return true
+}
+
+// languageLink leads to the current page in another language.
+type languageLink struct {
+	Lang      i18n.Lang
+	Name, URL string
+}
+
+// otherLanguages returns a link for each language but the current one.
+func (req *request) otherLanguages() []languageLink {
+	q := req.r.URL.Query()
+	var links []languageLink
+	for _, l := range i18n.Languages() {
+		if l == req.lang {
+			continue
+		}
+		q.Set("lang", string(l))
+		links = append(links, languageLink{Lang: l, Name: languageName(l), URL: withQuery(req.r, q)})
+	}
+	return links
+}
+
+// languageName returns what a language calls itself, or its code if its catalogue does not say.
+func languageName(l i18n.Lang) string {
+	name := say(l, "name_of_this_language::English")
+	if l != i18n.EN && name == "English" {
+		return string(l)
+	}
+	return name
+}

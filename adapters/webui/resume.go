@@ -1,0 +1,170 @@
+package webui
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
+const (
+	heldFormLife     = time.Hour
+	maxHeldBytes     = 4 * maxOwnHeldBytes
+	maxOwnHeldBytes  = maxFileBytes + maxTextBytes
+	maxOwnHeldForms  = 16
+	heldFormReadTime = time.Minute
+)
+
+// resumers show a withheld form again, by the route to which it was sent. Other forms are not held.
+var resumers = map[string]func(*request) error{
+	"POST /reception":            (*request).postReception,
+	"POST /cases/{case}":         (*request).postCommand,
+	"POST /cases/{case}/correct": (*request).postCorrect,
+	"POST /admin/{change}":       administer((*administration).change),
+	"POST /many":                 (*request).postBulk,
+	"/editor":                    (*request).checkFile,
+	"/editor/annex":              (*request).showAnnex,
+	"/editor/walk":               (*request).checkFile,
+	"POST /editor/publish":       (*request).checkFile,
+	"POST /editor/file":          (*request).checkFile,
+}
+
+// heldForm is a form that was sent after its session had ended.
+type heldForm struct {
+	owner, contentType string
+	route, path, query string
+	ref                string // the case, if the route has one
+	size               int64
+	body               []byte // nil while it is being read
+	at                 time.Time
+}
+
+// heldForms keeps such forms, in this process's memory only, under tokens that cannot be guessed.
+// It takes a form only from a browser in which an officer has been signed in, and returns it to
+// nobody else.
+type heldForms struct {
+	key     []byte // signs ownerCookie
+	mu      sync.Mutex
+	byToken map[string]*heldForm
+}
+
+func newHeldForms() *heldForms {
+	return &heldForms{key: []byte(rand.Text()), byToken: map[string]*heldForm{}}
+}
+
+// ownerCookie says who was last signed in in a browser. It is signed, so a stranger can neither
+// fill the memory nor put a form of their own before an officer.
+const ownerCookie = "owner"
+
+// ownerOf returns the value of ownerCookie for an officer. It does not reveal who they are.
+func (h *heldForms) ownerOf(who engine.Identity) string {
+	id := h.sign("officer " + who.District + "/" + who.Officer)
+	return id + "." + h.sign("cookie "+id)
+}
+
+func (h *heldForms) sign(text string) string {
+	mac := hmac.New(sha256.New, h.key)
+	mac.Write([]byte(text))
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// markOwner gives ownerCookie to the browser of a signed-in officer.
+func (h *heldForms) markOwner(w http.ResponseWriter, r *http.Request, who engine.Identity) {
+	if owner := h.ownerOf(who); h.sender(r) != owner {
+		setCookie(w, ownerCookie, owner, "/", 0)
+	}
+}
+
+// sender returns the ownerCookie of a request, or "" if it has none that is genuine.
+func (h *heldForms) sender(r *http.Request) string {
+	c, err := r.Cookie(ownerCookie)
+	if err != nil {
+		return ""
+	}
+	if id, mac, _ := strings.Cut(c.Value, "."); !hmac.Equal([]byte(mac), []byte(h.sign("cookie "+id))) {
+		return ""
+	}
+	return c.Value
+}
+
+// hold keeps the form of a request without a session, and returns the address to visit after
+// signing in. If the form cannot be kept, that page says so.
+func (h *heldForms) hold(w http.ResponseWriter, r *http.Request) string {
+	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
+		return r.URL.RequestURI()
+	}
+	token := rand.Text()
+	f := &heldForm{
+		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, query: r.URL.RawQuery,
+		ref: r.PathValue("case"), size: r.ContentLength, at: time.Now(),
+	}
+	if f.owner == "" || f.size < 0 || !h.reserve(token, f) {
+		return "/resume/lost"
+	}
+	_ = http.NewResponseController(w).SetReadDeadline(f.at.Add(heldFormReadTime)) // not every connection supports deadlines
+	body := make([]byte, f.size)
+	_, err := io.ReadFull(r.Body, body)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if f.body = body; err != nil {
+		delete(h.byToken, token)
+	}
+	return "/resume/" + token
+}
+
+// reserve makes room for a form before its body is read, and reports whether there was any.
+func (h *heldForms) reserve(token string, f *heldForm) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	maps.DeleteFunc(h.byToken, func(_ string, old *heldForm) bool { return time.Since(old.at) > heldFormLife })
+	var all, own, ownForms int64
+	for _, old := range h.byToken {
+		if all += old.size; old.owner == f.owner {
+			own, ownForms = own+old.size, ownForms+1
+		}
+	}
+	if f.size > maxHeldBytes-all || f.size > maxOwnHeldBytes-own || ownForms >= maxOwnHeldForms {
+		return false
+	}
+	h.byToken[token] = f
+	return true
+}
+
+// take removes and returns the form under a token, or returns nil if an officer has none there.
+func (h *heldForms) take(token string, who engine.Identity) *heldForm {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	f := h.byToken[token]
+	if f == nil || f.owner != h.ownerOf(who) || time.Since(f.at) > heldFormLife {
+		return nil
+	}
+	delete(h.byToken, token)
+	return f
+}
+
+// resumeForm shows a held form as it was sent, with its files. It records nothing.
+func (req *request) resumeForm() error {
+	f := req.held.take(req.r.PathValue("token"), req.user)
+	if f == nil {
+		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
+	}
+	req.r = req.r.Clone(req.ctx())
+	req.r.Method = http.MethodPost
+	req.r.URL = &url.URL{Path: f.path, RawQuery: f.query}
+	req.r.Body = io.NopCloser(bytes.NewReader(f.body))
+	req.r.Header.Set("Content-Type", f.contentType)
+	req.r.SetPathValue("case", f.ref)
+	req.withheld = badRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")
+	return resumers[f.route](req)
+}

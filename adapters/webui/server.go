@@ -1,0 +1,257 @@
+package webui
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"sync"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Config configures the handler that [New] returns.
+type Config struct {
+	// Caller returns the signed-in user from the context of a request. If it reports false,
+	// the browser is redirected to /sign-in. Required.
+	Caller func(context.Context) (engine.Identity, bool)
+	// Access limits the attempts at the public look-up. Required.
+	Access *signin.Access
+	// PublicURL is the server's address, used for the QR code on a receipt. If it is empty,
+	// the address is taken from the request.
+	PublicURL string
+	// Root, if set, is the certificate (DER) that browsers must trust to reach PublicURL. The page
+	// /trust then offers it, and invitation slips name it.
+	Root []byte
+	// IsInternal says that only officers can open the pages. Slips then tell applicants whom to ask in
+	// place of an address, and /admin says so.
+	IsInternal bool
+	// Systems maps the names of official systems to their URLs, for links from external cases.
+	Systems map[string]string
+	// Export, if set, writes a download for auditors, without applicants' data. The format is
+	// "xes" for the journals of a district, or "db" for an audit copy of it, or of all districts for "".
+	Export func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
+	// BackUp, if set, backs the database up. It is called before an administrator's confirmation of
+	// the clock is recorded.
+	BackUp func(context.Context) error
+	// Alerts, if set, returns the alerts of all districts, the most urgent first. /admin shows those that are due, and
+	// concern the whole server or a district that the user administers.
+	Alerts func(context.Context) []view.Alert
+	// Docs, if set, is the folder cmd/motcua/docs of motcua's source. Anybody can then read that documentation at /docs.
+	Docs fs.FS
+	// Demo says that users have no passwords.
+	Demo bool
+	// DemoStory, if set, chooses the case on the first screen of a demo, or returns nil. It is given the operator's
+	// client, and anybody can read the case that it returns.
+	DemoStory func(context.Context, *engine.Client) (*view.Story, error)
+	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
+	// The bar links to the first screen, so set DemoStory too.
+	DemoClock DemoClock
+	// Log receives a record for each page that fails, without personal data. If it is nil,
+	// nothing is logged.
+	Log *slog.Logger
+}
+
+// server is the state that requests share.
+type server struct {
+	Config
+	engine *engine.Engine
+	held   *heldForms
+	// intakes maps a district and an officer to the [intake] that was last counted for them.
+	intakes sync.Map
+}
+
+// New returns the web UI's handler, which is safe for concurrent use. It must be served
+// behind middleware that authenticates users and rejects cross-origin requests, as
+// httpapi.Config.Pages is. The caller still owns the engine and must call its Run
+// method.
+func New(eng *engine.Engine, c Config) (http.Handler, error) {
+	if eng == nil || c.Caller == nil || c.Access == nil {
+		return nil, &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: i18n.T("the engine, Config.Caller or Config.Access is missing"),
+		}
+	}
+	c.Log = web.Logger(c.Log)
+	s := &server{Config: c, engine: eng, held: newHeldForms()}
+	mux := http.NewServeMux()
+	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
+	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go; needs no sign-in
+	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go; likewise
+	mux.HandleFunc("/setup", s.handlePublic((*request).setUp))                       // setup.go
+	mux.HandleFunc("GET /guide", s.handlePublic((*request).showGuide))               // guide.go
+	mux.HandleFunc("GET /trust", s.handlePublic((*request).showTrust))               // trust.go
+	mux.HandleFunc("GET /trust/motcua.crt", s.handlePublic((*request).downloadRoot)) // trust.go
+	mux.Handle("GET /{$}", s.handle((*request).showHome))                            // counter.go, desk.go
+	mux.Handle("POST /many", s.handle((*request).postBulk))                          // desk_bulk.go
+	mux.Handle("GET /reassign", s.handle((*request).reassign))                       // reassign.go
+	mux.Handle("POST /reassign", s.handle((*request).reassign))                      // reassign.go
+	mux.Handle("GET /reception", s.handle((*request).showCounter))                   // counter.go
+	mux.Handle("POST /reception", s.handle((*request).postReception))                // reception.go
+	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))               // resume.go
+	mux.Handle("GET /find", s.handle((*request).redirectSearch))                     // case_list.go
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))                      // case_list.go
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))                   // case.go, case_replay.go
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))               // case_command.go
+	mux.Handle("GET /cases/{case}/correct", s.handle((*request).showCorrect))        // case_correct.go
+	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect))       // case_correct.go
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))            // slip.go
+	mux.Handle("GET /register", s.handle((*request).showRegister))                   // slip.go
+	mux.Handle("GET /lists", s.handle((*request).leaveLists))                        // list.go
+	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
+	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
+	mux.Handle("GET /notifications", s.handle((*request).chooseNotifications))       // notifications.go
+	mux.Handle("POST /notifications", s.handle((*request).chooseNotifications))      // notifications.go
+	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
+	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))                 // city.go
+	mux.Handle("GET /audit", s.handle((*request).showAudit))                         // audit.go
+	mux.Handle("POST /audit", s.handle((*request).requestAudit))                     // audit.go
+	mux.Handle("GET /audit/cases", s.handle((*request).showInspection))              // audit_cases.go
+	mux.Handle("GET /audit/sample", s.handle((*request).showSample))                 // audit_cases.go
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))                // audit.go
+	mux.Handle("GET /clock", s.handle((*request).showClock))                         // clock.go
+	mux.Handle("POST /clock", s.handle((*request).confirmClock))                     // clock.go
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))                // procedure.go
+	mux.Handle("GET /coverage", s.handle((*request).showCoverage))                   // coverage.go
+	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))         // coverage.go
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))         // procedure.go
+	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))               // procedure_adopt.go
+	mux.Handle("/decision", s.handle((*request).adopt))                              // procedure_adopt.go
+	mux.Handle("/procedures/{name}/migrate", s.handle((*request).migrate))           // procedure_migrate.go
+	mux.Handle("/editor", s.handle((*request).showEditor))                           // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))                 // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))             // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))               // editor.go
+	mux.Handle("/editor/annex", s.handle((*request).showAnnex))                      // editor_annex.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))                        // editor_trial.go
+	if c.Docs != nil {                                                               // guide.go
+		mux.Handle("GET /docs", s.handlePublic((*request).showDocs))
+		mux.Handle("GET /docs/{name...}", s.handlePublic((*request).showDocs))
+	}
+	if c.DemoStory != nil {
+		mux.Handle("GET /demo", s.handlePublic((*request).showDemo)) // demo.go
+	}
+	if c.DemoClock != nil {
+		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go
+	}
+	s.mountAdmin(mux) // admin.go
+	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
+	return mux, nil
+}
+
+// handle adapts the handler of a page that requires sign-in. If the handler returns an
+// error, the error page is rendered.
+func (s *server) handle(handler func(*request) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if switchLanguage(w, r) {
+			return
+		}
+		req := s.newRequest(w, r)
+		var signedIn bool
+		if req.user, signedIn = s.Caller(r.Context()); !signedIn {
+			http.Redirect(w, r, s.entranceURL(w, r), http.StatusSeeOther)
+			return
+		}
+		s.held.markOwner(w, r, req.user)
+		if err := req.load(); err != nil {
+			req.renderError(err)
+			return
+		}
+		if err := handler(req); err != nil {
+			req.renderError(err)
+		}
+	}
+}
+
+// entranceURL returns where to send a visitor who is not signed in. The first screen of a demo has an address of its
+// own, so that the browser can go back to it after signing in.
+func (s *server) entranceURL(w http.ResponseWriter, r *http.Request) string {
+	if s.DemoStory != nil && r.URL.Path == "/" {
+		return "/demo"
+	}
+	return "/sign-in?next=" + url.QueryEscape(s.held.hold(w, r))
+}
+
+// handlePublic adapts the handler of a page that needs no sign-in.
+func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if switchLanguage(w, r) {
+			return
+		}
+		req := s.newRequest(w, r)
+		if err := handler(req); err != nil {
+			status, message := req.describeError(err)
+			if err := req.render(status, "publicError", errorPage{req.newPublicLayout(req.say("Cannot show this page")), message}); err != nil {
+				http.Error(w, message, status)
+			}
+		}
+	}
+}
+
+var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
+
+// badRequest returns the error for input that cannot be used. The cause may be nil.
+func badRequest(cause error, msg i18n.Msg, args ...any) error {
+	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...), Err: cause}
+}
+
+func badDate(input string) error {
+	return badRequest(nil, "cannot read the date «%s»", input)
+}
+
+type errorPage struct {
+	layout
+	Message string
+}
+
+// describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
+func (req *request) describeError(err error) (status int, message string) {
+	if web.IsOutOfTime(req.ctx()) {
+		return http.StatusServiceUnavailable, web.TookTooLong.In(req.lang)
+	}
+	_, status = web.Classify(err)
+	message = req.say("The server failed, and nothing was recorded. Please try again.")
+	if status < http.StatusInternalServerError || web.IsHold(err) {
+		message = req.explain(err)
+	} else {
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
+		if id := web.RequestOf(req.ctx()).ID; id != "" {
+			message += req.say(" Reference for the administrator: %s.", id)
+		}
+	}
+	return status, message
+}
+
+// renderError renders the error page.
+func (req *request) renderError(err error) {
+	status, message := req.describeError(err)
+	page := errorPage{req.newLayout(req.say("Cannot show this page"), ""), message}
+	if err := req.render(status, "error.html", page); err != nil {
+		http.Error(req.w, message, status)
+	}
+}
+
+// rejection returns the status and the banner of a page that shows a form again, because of err.
+func (req *request) rejection(err error) (int, *banner) {
+	_, status := web.Classify(err)
+	return status, &banner{Text: req.explain(err), IsError: true}
+}
+
+// explain returns what went wrong as a sentence. It leaves out the engine's hint, which is
+// meant for whoever writes commands.
+func (req *request) explain(err error) string {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return sentence(refused.Detail.Reason)
+	}
+	if e, ok := errors.AsType[*engine.Error](err); ok {
+		return sentence(e.Message.In(req.lang))
+	}
+	return sentence(i18n.ErrorText(err).In(req.lang))
+}

@@ -1,0 +1,168 @@
+package webui
+
+import (
+	"cmp"
+	"encoding/csv"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"golang.org/x/text/cases"
+	"golang.org/x/text/language"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// staffRow is one line of a staff list. Its texts have no tabs or line breaks.
+type staffRow struct{ Name, Unit, Post, Email string }
+
+// The patterns match text after [i18n.Fold].
+var (
+	headings = map[string]*regexp.Regexp{
+		"name":   regexp.MustCompile(`^(ho(va)?ten|tencanbo|(full)?name$)`),
+		"family": regexp.MustCompile(`^(ho|ho(va)?(ten|chu)?(dem|lot))$`),
+		"given":  regexp.MustCompile(`^ten$`),
+		"unit":   regexp.MustCompile(`^(donvi|phong$|phongban|bophan$|bophancongtac|coquan|unit|department|division|office$)`),
+		"post":   regexp.MustCompile(`^(chucvu|chucdanh|vitri|post|(job)?title|role)|^position`),
+	}
+	unitName      = regexp.MustCompile(`^(phong|vanphong|trungtam|bophan|ban|lanhdao|thuongtruc|ubnd|uyban|motcua|congan)|(office|department|division|desk|leaders|centre)$`)
+	committeeName = regexp.MustCompile(`^(ubnd|uybannhandan|peoplescommittee)`)
+	headPost      = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager|(ct|tp|gd|cvp)(ubnd|$))`)
+	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|of|$)`)
+)
+
+// These match cells as they are.
+//
+//i18n:keep vocabulary
+var (
+	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
+	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
+	ditto         = regexp.MustCompile(`(?i)^[-– ]*(nt|n/t|như trên|ditto|["”“〃]|'')[-–. ]*$`)
+	postSeparator = regexp.MustCompile(`(?i)[,;/]| [-–] | kiêm | và | and `)
+	personName    = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
+	})
+)
+
+// maxNameLength is in letters. As a bound in personName it would take a tenth of every command's time to compile.
+const maxNameLength = 80
+
+func isPersonName(name string) bool {
+	return personName().MatchString(name) && utf8.RuneCountInString(name) <= maxNameLength
+}
+
+// parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
+// names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
+// do, and a ditto mark repeats the cell above. skipped are the rows that are neither a person, a heading nor the
+// title of a unit.
+func parseStaff(pasted string) (rows []staffRow, skipped []string) {
+	table := splitTable(pasted)
+	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
+	heading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
+	var columns map[string]int
+	var above staffRow
+	for i, cells := range table {
+		words := wordsAmong(cells)
+		if found := columnsOf(cells); found != nil {
+			columns = found
+			continue
+		}
+		if len(words) == 0 || i < heading { // the title of the sheet
+			continue
+		}
+		row := readRow(cells, columns)
+		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
+		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
+		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
+			above.Unit = title
+		case !isPersonName(row.Name) || len(words) == 1 && !isNumbered && !isOneColumn:
+			skipped = append(skipped, strings.Join(words, " "))
+		default:
+			if row.Unit == "" || ditto.MatchString(row.Unit) {
+				row.Unit = above.Unit
+			}
+			if ditto.MatchString(row.Post) {
+				row.Post = above.Post
+			}
+			rows, above = append(rows, row), row
+		}
+	}
+	return rows, skipped
+}
+
+// cleanCell returns the text of a cell on one line, with single spaces.
+func cleanCell(cell string) string { return strings.Join(strings.Fields(i18n.Plain(cell)), " ") }
+
+// splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
+func splitTable(pasted string) (table [][]string) {
+	r := csv.NewReader(strings.NewReader(strings.ToValidUTF8(pasted, "")))
+	r.FieldsPerRecord, r.LazyQuotes = -1, true
+	for _, separator := range ";\t" {
+		if strings.ContainsRune(pasted, separator) {
+			r.Comma = separator
+		}
+	}
+	table, _ = r.ReadAll() // with these settings it accepts any text
+	for _, cells := range table {
+		for i, cell := range cells {
+			cells[i] = cleanCell(cell)
+		}
+	}
+	return table
+}
+
+// wordsAmong returns the cells that hold more than a serial number.
+func wordsAmong(cells []string) []string {
+	return slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" || serialNumber.MatchString(cell) })
+}
+
+// columnsOf returns where each column is, or nil if the cells are not a heading.
+func columnsOf(cells []string) map[string]int {
+	columns := map[string]int{}
+	for i, cell := range slices.Backward(cells) { // the first one wins
+		for meaning, heading := range headings {
+			if heading.MatchString(i18n.Fold(cell)) {
+				columns[meaning] = i
+			}
+		}
+	}
+	if family, ok := columns["family"]; ok && columns["name"] == family { // "Họ tên đệm"
+		delete(columns, "name")
+	}
+	_, hasName := columns["name"]
+	if _, hasGiven := columns["given"]; !hasName && !hasGiven {
+		return nil
+	}
+	return columns
+}
+
+// readRow reads the cells by their columns, or by their order for nil.
+func readRow(cells []string, columns map[string]int) (row staffRow) {
+	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {
+		row.Email = cells[i]
+		cells = slices.Replace(slices.Clone(cells), i, i+1, "")
+	}
+	if columns == nil {
+		first := max(0, slices.IndexFunc(cells, func(cell string) bool { return cell != "" && !serialNumber.MatchString(cell) }))
+		columns = map[string]int{"name": first, "unit": first + 1, "post": first + 2}
+	}
+	cell := func(meaning string) string {
+		if i, ok := columns[meaning]; ok && i < len(cells) {
+			return cells[i]
+		}
+		return ""
+	}
+	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), strings.TrimSpace(cell("family")+" "+cell("given"))), "")
+	if row.Name == strings.ToUpper(row.Name) {
+		row.Name = cases.Title(language.Vietnamese).String(row.Name)
+	}
+	row.Unit, row.Post = cell("unit"), cell("post")
+	return row
+}
+
+// hasPost reports whether one of the row's posts matches. "Phó Bí thư, Chủ tịch UBND" names two posts.
+func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(postSeparator.Split(r.Post, -1), func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
+}

@@ -1,0 +1,65 @@
+package webui
+
+import (
+	"crypto/sha1"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// trust is what somebody needs to trust the server's own certificate.
+type trust struct {
+	Address string // of the page, which is served without TLS too
+	Site    string
+	// Thumbprint is the SHA-1 of the root, which Windows shows. Other systems show the Fingerprint, its SHA-256.
+	Thumbprint, Fingerprint string
+}
+
+// newTrust returns nil if the server has no certificate of its own.
+func (req *request) newTrust() *trust {
+	if req.Root == nil {
+		return nil
+	}
+	thumbprint := sha1.Sum(req.Root)
+	fingerprint := sha256.Sum256(req.Root)
+	return &trust{
+		Address: "http" + strings.TrimPrefix(req.siteURL(), "https") + "/trust", Site: req.siteURL(),
+		Thumbprint: inGroups(thumbprint[:]), Fingerprint: inGroups(fingerprint[:]),
+	}
+}
+
+func inGroups(sum []byte) string {
+	var groups []string
+	for group := range slices.Chunk(sum, 4) {
+		groups = append(groups, fmt.Sprintf("%X", group))
+	}
+	return strings.Join(groups, " ")
+}
+
+type trustPage struct {
+	layout
+	*trust
+}
+
+func (req *request) showTrust() error {
+	if req.Root == nil {
+		return errNoRoot
+	}
+	return req.render(http.StatusOK, "trust.html", trustPage{req.newPublicLayout(req.say("Install the certificate")), req.newTrust()})
+}
+
+func (req *request) downloadRoot() error {
+	if req.Root == nil {
+		return errNoRoot
+	}
+	req.w.Header().Set("Content-Type", "application/x-x509-ca-cert")
+	_, _ = req.w.Write(req.Root) // a failed write means that the client has gone
+	return nil
+}
+
+var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}

@@ -1,0 +1,213 @@
+package districts
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Publish stores procedure files and the child procedures that they need, all or none. faults are faults that the
+// caller has already found. Files with faults give an ErrInvalid that carries the caller's faults, followed by
+// those of the files.
+func (svc *Service) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]node.Published, error) {
+	compiled, put, err := svc.Node.Machines.Prepare(ctx, files, Beside(files...), svc.config.Procedures, faults...)
+	if err != nil {
+		return nil, errmap.WrapFileError(err)
+	}
+	if err := put(ctx); err != nil {
+		return nil, errmap.WrapFileError(err)
+	}
+	return compiled, nil
+}
+
+// Beside returns a lookup that finds a name beside any of the files. The lookup returns nil and no error for an
+// unknown name.
+func Beside(files ...source.File) source.Lookup {
+	return func(name string) ([]byte, error) {
+		for _, f := range files {
+			if f.Beside == nil {
+				continue
+			}
+			if text, err := f.Beside(name); text != nil {
+				return text, err
+			}
+		}
+		return nil, nil
+	}
+}
+
+// Procedure returns a published version of a procedure, or the highest version for 0. If the store lacks it, the
+// error is ErrNotFound.
+func (svc *Service) Procedure(ctx context.Context, name string, version int) (node.Published, error) {
+	missing := i18n.T("the store has no version %d of procedure «%s»", version, name)
+	if version == 0 {
+		missing = i18n.T("the store has no procedure «%s»", name)
+		var err error
+		if version, err = svc.highestVersion(ctx, name); err != nil {
+			return node.Published{}, errmap.Wrap(err)
+		}
+	}
+	p, err := svc.Node.Machines.Find(ctx, name, version)
+	return p, errmap.NotFound(err, &errs.Error{Kind: errs.ErrNotFound, Message: missing, Noun: errs.NounProcedure})
+}
+
+// highestVersion returns the highest published version of a procedure, or 0. That of an opinion is the highest
+// version of its parent that asks for it.
+func (svc *Service) highestVersion(ctx context.Context, name string) (int, error) {
+	parent, _ := procedure.SplitOpinion(name)
+	versions, err := svc.Node.Machines.Versions(ctx, parent)
+	for _, version := range slices.Backward(versions) {
+		if _, err := svc.Node.Machines.Find(ctx, name, version); !errors.Is(err, store.ErrNotFound) {
+			return version, err
+		}
+	}
+	return 0, err
+}
+
+// Procedures returns the procedures that a district runs, sorted by name, in the version that new cases get.
+func (svc *Service) Procedures(ctx context.Context, org *organisation.View) (runs []*procedure.Machine, err error) {
+	for _, name := range org.Procedures() {
+		published, err := svc.Node.Machines.Find(ctx, name, org.Version(name))
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		runs = append(runs, published.Machine)
+	}
+	return runs, nil
+}
+
+// FindCycles finds the documents of m that nobody can obtain for the first time, given the
+// versions that a district runs.
+func (svc *Service) FindCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+	latest := svc.newLatestVersions(ctx)
+	found := m.DependencyCycles(func(name string) *procedure.Machine {
+		version := org.Version(name)
+		if version == 0 {
+			return latest.find(name)
+		}
+		own, err := svc.Node.Machines.Find(ctx, name, version)
+		if err != nil {
+			latest.err = err
+		}
+		return own.Machine
+	})
+	return found, errmap.Wrap(latest.err)
+}
+
+// FindProcedureFile returns the file of the procedure version p, or the zero File if there is none. It tries local,
+// which may be nil, and then Config.Procedures. Its only error is a *source.DuplicateError.
+func (svc *Service) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
+	for _, try := range []struct {
+		look source.Lookup
+		name string
+	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {svc.config.Procedures, p.Name}} {
+		if try.look == nil {
+			continue
+		}
+		b, err := try.look(try.name)
+		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
+			return source.File{}, err
+		}
+		if err != nil || b == nil {
+			continue
+		}
+		f := source.File{Name: p.Name, Text: b}
+		name, version := svc.Node.Machines.Declares(f)
+		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
+		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
+			return f, nil
+		}
+	}
+	return source.File{}, nil
+}
+
+// DeclaredVersion returns the version in the file that find has for a procedure, or 0 if it has none. find may be
+// nil.
+func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
+	if find == nil {
+		return 0
+	}
+	text, err := find(name)
+	if err != nil || text == nil {
+		return 0
+	}
+	if h := source.ReadHeading(text); h.Name == name {
+		return h.Version
+	}
+	return 0
+}
+
+// latestVersions finds the highest published version of the procedures that a district does not run itself. It
+// reads the versions once. It keeps the store's error in err, because find is a callback that cannot return one.
+type latestVersions struct {
+	service    *Service
+	ctx        context.Context
+	identities map[string]string // by procedure name
+	err        error
+}
+
+// find returns the highest version of a procedure, or nil.
+func (l *latestVersions) find(name string) *procedure.Machine {
+	if l.identities == nil {
+		l.identities, l.err = l.service.Node.Machines.Latest(l.ctx)
+	}
+	if l.identities[name] == "" {
+		return nil
+	}
+	m, err := l.service.Node.Machines.Get(l.ctx, l.identities[name])
+	if err != nil {
+		l.err = err
+	}
+	return m
+}
+
+func (svc *Service) newLatestVersions(ctx context.Context) *latestVersions {
+	return &latestVersions{service: svc, ctx: ctx}
+}
+
+// compileProcedures finds the procedure versions that a district file names. It tries local, then
+// Config.Procedures, and then the store. A missing version is left for the checks of the file to report. Once the
+// file has passed those checks, the caller calls publish to store the new versions.
+func (svc *Service) compileProcedures(
+	ctx context.Context, f *organisation.File, local source.Lookup,
+) (found map[string]node.Published, publish func(context.Context) error, err error) {
+	found = map[string]node.Published{}
+	var files []source.File
+	for _, p := range f.Procedures {
+		if _, seen := found[p.Name]; seen {
+			continue
+		}
+		file, err := svc.FindProcedureFile(p, local)
+		if err != nil {
+			return nil, nil, err
+		}
+		if file.Text != nil {
+			files, found[p.Name] = append(files, file), node.Published{}
+			continue
+		}
+		published, err := svc.Node.Machines.Find(ctx, p.Name, p.Version)
+		if err == nil {
+			found[p.Name] = published
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return nil, nil, err
+		}
+	}
+	compiled, publish, err := svc.Node.Machines.Prepare(ctx, files, local, svc.config.Procedures)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, published := range compiled {
+		found[published.Name] = published
+	}
+	return found, publish, nil
+}

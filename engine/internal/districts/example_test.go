@@ -1,0 +1,54 @@
+package districts_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// To change a district, edit its current file and load it. This change is scheduled for a date.
+func Example() {
+	ctx := context.Background()
+	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../../examples/first")})
+	if err != nil {
+		log.Fatal(err)
+	}
+	registry := feature.HostOf(eng).Districts
+
+	district, _, err := registry.CurrentFile(ctx, "borough")
+	if err != nil {
+		log.Fatal(err)
+	}
+	desk := district.Unit("desk")
+	desk.Officers = append(desk.Officers, organisation.Officer{ID: "carol", Roles: []string{"clerk"}})
+	file := source.File{Name: "borough.yaml", Text: source.FormatDistrict(district)}
+	options := districts.LoadOptions{On: calendar.DateOf(2026, time.March, 2), By: register.CommandLine}
+	if _, err := registry.Load(ctx, file, options); err != nil {
+		log.Fatal(err)
+	}
+
+	for _, day := range []int{1, 2} {
+		if _, err := registry.ApplyPlans(ctx, time.Date(2026, time.March, day, 12, 0, 0, 0, time.UTC)); err != nil {
+			log.Fatal(err)
+		}
+		post, err := registry.PostOf(ctx, "borough", "carol", "borough")
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println("March", day, post.IsOfficer)
+	}
+	// Output:
+	// March 1 false
+	// March 2 true
+}

@@ -1,0 +1,174 @@
+package districts
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Lineages returns the sorted ids of the districts that no other district continues. It fails if any district
+// cannot be read.
+func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
+	all, err := svc.AllOutlines(ctx)
+	return DistrictsOf(all), err
+}
+
+// LineagesAmong returns those districts that no other district continues. It reads their registers, and reuses the
+// slice.
+func (svc *Service) LineagesAmong(ctx context.Context, districts []string) (_ []string, err error) {
+	return slices.DeleteFunc(districts, func(name string) bool {
+		state, readErr := svc.Node.Districts.Get(ctx, name)
+		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
+			err = errors.Join(err, errmap.Wrap(readErr))
+		}
+		return readErr == nil && state.Timeline.Latest().ContinuedBy() != ""
+	}), err
+}
+
+// Logs returns the districts whose logs hold the cases of a lineage: the district itself, followed by those that it
+// continues. For "" it returns all districts. A case never changes its log, because its opening names the district.
+//
+// As of a time before a district existed, its logs are those of the districts that it has continued since. Any
+// other unknown district is returned as its own only log.
+func (svc *Service) Logs(ctx context.Context, district string) ([]string, error) {
+	if district == "" {
+		all, err := svc.Node.Logs(ctx)
+		return svc.ExistingDistricts(ctx, NamesOf(all)), errmap.Wrap(err)
+	}
+	state, err := svc.Node.Districts.Recent(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		if svc.Present != nil {
+			continued, err := svc.Present.Logs(ctx, district)
+			if continued = svc.ExistingDistricts(ctx, continued); err != nil || len(continued) > 0 {
+				return continued, err
+			}
+		}
+		return []string{district}, nil
+	}
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
+}
+
+// ExistingDistricts removes the districts that did not exist yet at the service's time, and reuses the slice. A
+// service of the present removes none.
+func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) []string {
+	if svc.Present == nil {
+		return districts
+	}
+	return slices.DeleteFunc(districts, func(name string) bool {
+		_, err := svc.Node.Districts.Get(ctx, name)
+		return errors.Is(err, node.ErrNoDistrict)
+	})
+}
+
+// ContinuedBy returns the district that has taken over a district's cases. It returns "" if there is none, or if
+// the register cannot be read.
+func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
+	state, err := svc.Node.Districts.Get(ctx, district)
+	if err != nil {
+		return ""
+	}
+	return state.Timeline.Latest().ContinuedBy()
+}
+
+// LineageLogs returns the logs of the lineage to which a district now belongs.
+func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string, error) {
+	state, err := svc.Node.Districts.Recent(ctx, district)
+	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
+		district = state.Timeline.Latest().ContinuedBy()
+	}
+	return svc.Logs(ctx, district)
+}
+
+// LogOfCase returns the district whose log holds a case, among a district and those that it continues. If none of them
+// has the case, it returns district.
+func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
+	state, err := svc.Node.Districts.Get(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		return district, nil
+	}
+	if err != nil {
+		return "", errmap.Wrap(err)
+	}
+	continued := state.Timeline.Latest().Continues()
+	if len(continued) == 0 {
+		return district, nil
+	}
+	keys := []store.Key{{District: district, Case: id}}
+	for _, name := range continued {
+		keys = append(keys, store.Key{District: name, Case: id})
+	}
+	rows, err := svc.Node.Rows(ctx, keys)
+	if err != nil {
+		return "", errmap.Wrap(err)
+	}
+	if i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 }); i >= 0 {
+		return keys[i].District, nil
+	}
+	return district, nil
+}
+
+// LineageOf returns the id and the organisation of the lineage to which a district belongs. That id is the district
+// that continues it, or else the district itself. Officers have the same id in both. An unknown district is an
+// ErrNotFound.
+func (svc *Service) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
+	state, err := svc.Register(ctx, district)
+	if err != nil {
+		return "", nil, err
+	}
+	if state.Timeline.Latest().ContinuedBy() != "" {
+		district = state.Timeline.Latest().ContinuedBy()
+		state, err = svc.Register(ctx, district)
+	}
+	if err != nil {
+		return "", nil, err
+	}
+	return district, state.Timeline.Latest(), nil
+}
+
+// IsEmpty reports whether the store has no district. It uses no cache, and never treats a district that does not
+// answer as absent.
+func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
+	listed, err := svc.Store.Directory(ctx)
+	if err != nil || len(listed) == 0 {
+		return err == nil, errmap.Wrap(err)
+	}
+	names := make([]string, len(listed))
+	for i, l := range listed {
+		names[i] = l.Name
+	}
+	found, err := svc.Node.Logs(ctx, names...) // a listed district may have no record
+	if len(found) > 0 {
+		return false, nil
+	}
+	return err == nil, errmap.Wrap(err)
+}
+
+// LogsOfEach returns the [Service.Logs] of each district, in the same order.
+func (svc *Service) LogsOfEach(ctx context.Context, districts []string) (logs [][]string, err error) {
+	logs = make([][]string, len(districts))
+	for i, district := range districts {
+		if logs[i], err = svc.Logs(ctx, district); err != nil {
+			return logs, err
+		}
+	}
+	return logs, nil
+}
+
+// NamesOf returns the ids of districts, in the same order.
+func NamesOf(districts []store.District) []string {
+	names := make([]string, len(districts))
+	for i := range districts {
+		names[i] = districts[i].Name
+	}
+	return names
+}

@@ -1,0 +1,91 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// DistrictsByLogin narrows the search for somebody who signs in without naming their district. asLogin has the
+// lineages in which a serving officer has that login. asID has those in which an officer without a login has it as
+// their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
+// caller must look at the officers of each.
+func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
+	districts, err := svc.AnsweringOutlines(ctx)
+	for _, o := range districts {
+		if o.MayHaveLogin(login, false) {
+			asLogin = append(asLogin, o.District)
+		}
+		if o.MayHaveLogin(login, true) {
+			asID = append(asID, o.District)
+		}
+	}
+	return asLogin, asID, err
+}
+
+// checkLogins returns ErrInvalid if a valid file gives one login to two officers. The author must also administer
+// every other lineage in which a new login is already in use, because the officer who has it there could no longer
+// sign in without naming their district. by is as in [LoadOptions].
+func (o *organisations) checkLogins(file *organisation.File, by string) error {
+	people, owners := file.People(), map[string]string{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		login := people[id].Login
+		if owner, isTaken := owners[login]; isTaken && login != "" {
+			return errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
+		}
+		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
+			return errLoginTaken(i18n.T("«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
+		}
+		owners[login] = id
+	}
+	if by == register.CommandLine {
+		return nil
+	}
+	for _, district := range append(o.allContinued(file), file.District) {
+		for _, login := range o.logins(district) {
+			delete(owners, login) // it is not new
+		}
+	}
+	if delete(owners, ""); len(owners) == 0 {
+		return errmap.Wrap(o.err)
+	}
+	lineages, err := o.service.AllOutlines(o.ctx)
+	if err != nil {
+		return err
+	}
+	home, officer := o.author(file, by)
+	fresh := slices.Sorted(maps.Keys(owners))
+	for _, lineage := range lineages {
+		if !slices.ContainsFunc(fresh, func(login string) bool { return lineage.MayHaveLogin(login, false) }) {
+			continue
+		}
+		for _, login := range o.logins(lineage.District) {
+			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, lineage.District) && o.err == nil {
+				return errLoginTaken(i18n.T("the login «%s» of «%s» is in use in another district", login, id))
+			}
+		}
+	}
+	return errmap.Wrap(o.err)
+}
+
+// logins returns the logins of the officers who serve in a district.
+func (o *organisations) logins(district string) (logins []string) {
+	o.service.names.Delete(district) // another engine may have changed a login
+	if org, people := o.withNames(district); org != nil {
+		for _, id := range org.People() {
+			logins = append(logins, people[id].Login)
+		}
+	}
+	return logins
+}
+
+func errLoginTaken(message i18n.Text) error {
+	return &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("choose another login")}
+}

@@ -1,0 +1,227 @@
+package districts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// namesTTL is how long names and titles are cached. A change or an erasure by another engine shows after that time.
+const namesTTL = 10 * time.Second
+
+// DisplayNames returns the display names of a district and its officers. They may be up to ten seconds old if
+// another engine has changed them. The result is shared and must not be changed.
+func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
+	now := svc.Node.LocalNow()
+	if n, ok := svc.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
+		return &n.Names, nil
+	}
+	items, err := kv.Name.Items(ctx, svc.Store, district)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	title, err := svc.recordedTitle(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	n := &cachedNames{presenter.Names{District: cmp.Or(title, i18n.Verbatim(district)), Officers: map[string]organisation.Person{}}, now}
+	n.Histories = map[string]register.NameHistory{}
+	for _, item := range items {
+		if item.Name != "" {
+			var name register.Name
+			name, err = kv.Decode[register.Name](item)
+			n.Officers[item.Name] = name.Person
+			n.Histories[item.Name] = name.History()
+		} else if title.IsZero() {
+			n.District, err = kv.Decode[i18n.Text](item)
+		}
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+	}
+	svc.names.Put(district, n)
+	return &n.Names, nil
+}
+
+// AppendWithNames is [Service.AppendToRegister] that also sets the names of the officers in people, by id. The
+// zero Person erases a name. The register gets the commitments to the names first. If storing the names then fails,
+// an audit reports them until the call is repeated.
+func (svc *Service) AppendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
+}
+
+// appendWithNames is [Service.AppendWithNames] that asks only the given hooks for further items.
+func (svc *Service) appendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*register.State, time.Time) ([]register.Record, error), hooks plugin.List,
+) (registerUpdate, error) {
+	var items, hookItems []store.Item
+	update, err := svc.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := changes(s, now)
+		if err != nil {
+			return nil, err
+		}
+		var names register.Names
+		if names, items, err = svc.nameChanges(ctx, s, people); err != nil {
+			return nil, err
+		}
+		if hookItems, err = hooks.Renaming(ctx, s, items, by, now); err != nil {
+			return nil, err
+		}
+		return s.WithNames(records, names, by, now)
+	})
+	if err != nil {
+		return update, err
+	}
+	if len(hookItems) > 0 {
+		defer hooks.Wake(district)
+	}
+	return update, svc.putNames(ctx, district, append(items, hookItems...))
+}
+
+// ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it
+// continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
+// no name is stored.
+func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by string) error {
+	if officer == "" || store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) != nil {
+		return svc.errNoName(ctx, district, officer)
+	}
+	logs, err := svc.Logs(ctx, district)
+	if err != nil {
+		return err
+	}
+	if err := svc.config.Hooks.Forgetting(ctx, district, officer, by); err != nil {
+		return err
+	}
+	erased, err := kv.ForgetOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
+		kv.Plan:  func() (bool, error) { return svc.forgetInPlans(ctx, district, logs, officer, by) },
+		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
+	})
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	for _, log := range logs {
+		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
+		if _, err := svc.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse, nil); err != nil {
+			return err
+		}
+	}
+	if !erased {
+		return svc.errNoName(ctx, district, officer)
+	}
+	return nil
+}
+
+// forgetAlerts deletes the unsent security alerts to an officer, and reports whether there were any.
+func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
+	for _, log := range logs {
+		alerts, err := kv.All[struct{ To view.Recipient }](ctx, svc.Store, kv.Alert, log)
+		for _, a := range alerts {
+			if a.Value.To.Officer == officer && err == nil {
+				found = true
+				err = kv.Alert.Delete(ctx, svc.Store, log, a.Name)
+			}
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return found, nil
+}
+
+// cachedNames are the names of a district, and when they were read.
+type cachedNames struct {
+	presenter.Names
+	readAt time.Time
+}
+
+// nameChanges returns the commitments to record and the items to write, so that officers have the names in people.
+func (svc *Service) nameChanges(
+	ctx context.Context, s *register.State, people map[string]organisation.Person,
+) (changes register.Names, items []store.Item, err error) {
+	stored, err := kv.Name.Items(ctx, svc.Store, s.District)
+	if err != nil {
+		return nil, nil, err
+	}
+	old := map[string][]byte{}
+	for _, item := range stored {
+		old[item.Name] = item.Value
+	}
+	changes = register.Names{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		var name register.Name
+		_ = json.Unmarshal(old[id], &name) // a name that cannot be read is replaced
+		item := kv.Name.Deletion(id)
+		switch {
+		case people[id] == organisation.Person{}:
+			if s.Names()[id] != "" {
+				changes[id] = ""
+			}
+		case name.Person == people[id] && name.Commitment() == s.Names()[id]:
+			continue
+		default:
+			name = register.Name{Person: people[id], Salt: make([]byte, 32), Earlier: s.EarlierNames(id, name)}
+			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
+				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
+			}
+			changes[id] = name.Commitment()
+			item = kv.Name.JSON(id, name)
+		}
+		if !bytes.Equal(item.Value, old[id]) {
+			items = append(items, item)
+		}
+	}
+	return changes, items, nil
+}
+
+// putNames writes items of a district, and drops the district's cached names.
+func (svc *Service) putNames(ctx context.Context, district string, items []store.Item) error {
+	if len(items) == 0 {
+		return nil
+	}
+	defer svc.names.Delete(district)
+	return errmap.Wrap(kv.Write(ctx, svc.Store, district, items...))
+}
+
+// errNoName returns the error for an officer who has no stored name.
+func (svc *Service) errNoName(ctx context.Context, district, officer string) error {
+	message := i18n.T("no name is stored for «%s» in %v", officer, svc.DistrictTitle(ctx, district))
+	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
+}
+
+// remember adds titles, by district.
+func (m *titleMemory) remember(titles map[string]i18n.Text) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.byDistrict == nil {
+		m.byDistrict = map[string]i18n.Text{}
+	}
+	maps.Copy(m.byDistrict, titles)
+}
+
+// recall returns the last title of a district, or its id if none was read.
+func (m *titleMemory) recall(district string) i18n.Text {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return cmp.Or(m.byDistrict[district], i18n.Verbatim(district))
+}

@@ -1,0 +1,96 @@
+package districts
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// organisations looks up the current organisations of districts during one operation, such as loading a district
+// file. It keeps the store's error in err, because find is also a callback that cannot return one.
+type organisations struct {
+	service *Service
+	ctx     context.Context
+	err     error
+
+	// These fields are read on first use.
+	withdrawn Withdrawals
+	published map[string][]int
+	lineages  []*register.Outline
+}
+
+// find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
+func (o *organisations) find(district string) *organisation.View {
+	state, err := o.service.Node.Districts.Refresh(o.ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		return nil
+	}
+	if err != nil {
+		o.err = err
+		return nil
+	}
+	return state.Timeline.Latest()
+}
+
+// serves reports whether an officer has a role in a district or heads one of its units.
+// "district:officer" is looked up in that district.
+func (o *organisations) serves(district, officer string) bool {
+	if owner, id, foreign := strings.Cut(officer, ":"); foreign {
+		district, officer = owner, id
+	}
+	org := o.find(district)
+	return org != nil && org.IsServing(officer)
+}
+
+// maySign reports whether an officer can be the author of a file. The officer must serve before the file is loaded,
+// unless it is the first file of its lineage.
+func (o *organisations) maySign(file *organisation.File, officer string) bool {
+	continued := o.allContinued(file)
+	if len(continued) == 0 && o.find(file.District) == nil && file.HasOfficer(officer) {
+		return true
+	}
+	return o.serves(file.District, officer) ||
+		file.HasOfficer(officer) && slices.ContainsFunc(continued, func(log string) bool { return o.serves(log, officer) })
+}
+
+// allContinued returns the sorted districts that a file's district continues: those that
+// the file names, those recorded before, and those that they continue.
+func (o *organisations) allContinued(file *organisation.File) []string {
+	var all []string
+	todo := slices.Clone(file.Continues)
+	if current := o.find(file.District); current != nil {
+		todo = append(todo, current.Continues()...)
+	}
+	for len(todo) > 0 {
+		name := todo[0]
+		todo = todo[1:]
+		if slices.Contains(all, name) || name == file.District {
+			continue
+		}
+		all = append(all, name)
+		if org := o.find(name); org != nil {
+			todo = append(todo, org.Continues()...)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// withNames is find with the display names of the district's officers.
+func (o *organisations) withNames(district string) (*organisation.View, map[string]organisation.Person) {
+	org := o.find(district)
+	if org == nil {
+		return nil, nil
+	}
+	names, err := o.service.DisplayNames(o.ctx, district)
+	if err != nil {
+		o.err = err
+		return org, nil
+	}
+	return org, names.Officers
+}

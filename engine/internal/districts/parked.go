@@ -1,0 +1,20 @@
+package districts
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// DescribeParked returns a parked case as a response, with the error of its handler in a language.
+func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
+	return view.Parked{
+		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: p.Text().In(lang),
+	}
+}
+
+// DescribeDeadLetter is [DescribeParked] for a dead letter.
+func DescribeDeadLetter(l node.DeadLetter, lang i18n.Lang) view.Parked {
+	return DescribeParked(node.Parked{Subscription: l.Subscription, District: l.District, Case: l.Case, Seq: l.Seq, Attempts: 1, Since: l.Since, Reason: l.Reason}, lang)
+}

@@ -1,0 +1,160 @@
+package districts
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
+// register commits to its digest, so that nobody can alter what will be recorded under the name of its author.
+type Plan struct {
+	// At is the time at which the date begins. By is the author, as the register will name them.
+	At time.Time `json:"at"`
+	By string    `json:"by"`
+	// Name and File are the name and the text of the district file. Local has the files beside it that it
+	// refers to, by name.
+	Name   string            `json:"name"`
+	File   []byte            `json:"file"`
+	Beside map[string][]byte `json:"beside,omitempty"`
+	// Base is the district's file at the time of scheduling, or nil if the district did not exist. Only the
+	// differences between Base and File are recorded. Changes describes those differences.
+	Base    []byte      `json:"base,omitempty"`
+	Changes []i18n.Text `json:"changes,omitempty"`
+	// Overrides names the things that a file for an earlier date also changes, as the author was warned.
+	Overrides []i18n.Text `json:"overrides,omitempty"`
+	// Author is By with their district. The plan lapses if they stop administering any district in Rights.
+	Author planAuthor `json:"author,omitzero"`
+	Rights []string   `json:"rights,omitempty"`
+	// IsAlone is as in [LoadOptions].
+	IsAlone bool `json:"alone,omitempty"`
+	// Salt keeps the digest of a file from revealing a name that is erased later.
+	Salt []byte `json:"salt,omitempty"`
+	// Adoption is set if the plan is an adoption. Of the fields above, such a plan has only At and By.
+	Adoption *Adoption `json:"adoption,omitempty"`
+
+	// District and ID are the key of the plan's item, and [Service.Plans] sets them. The id begins with the
+	// date, as YYYY-MM-DD.
+	District, ID string `json:"-"`
+
+	digest string // of the item from which the plan was read
+}
+
+// planAuthor is the officer who scheduled a file.
+type planAuthor struct {
+	District, Officer string
+	Door              string // always empty; it keeps the stored form of version 0.1.0
+}
+
+func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
+
+// putFile stores a scheduled file with a new salt, and replaces any plan with the same District and ID.
+func (svc *Service) putFile(ctx context.Context, p Plan, by string) error {
+	p.Salt = make([]byte, 32)
+	if _, err := io.ReadFull(svc.config.Random, p.Salt); err != nil {
+		return fmt.Errorf("cannot generate a salt: %w", err)
+	}
+	old, err := svc.Plans(ctx, p.District)
+	if err != nil {
+		return err
+	}
+	old = slices.DeleteFunc(old, func(o Plan) bool { return o.ID != p.ID })
+	return svc.ReplacePlans(ctx, old, []Plan{p}, by)
+}
+
+// ReplacePlans removes some plans and stores others, under their District and ID. The registers record that first,
+// with by as the author. It then writes the items of each district in one transaction, beginning with the districts
+// that get plans. If that fails, an audit reports the new plans until the call is repeated.
+func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) (err error) {
+	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
+		return err
+	}
+	var districts []string
+	items := map[string][]store.Item{}
+	add := func(p Plan, item store.Item) {
+		if items[p.District] == nil {
+			districts = append(districts, p.District)
+		}
+		if !slices.ContainsFunc(items[p.District], func(o store.Item) bool { return o.Name == p.ID }) {
+			items[p.District] = append(items[p.District], item)
+		}
+	}
+	for _, p := range plans {
+		add(p, p.item())
+	}
+	for _, p := range old {
+		add(p, kv.Plan.Deletion(p.ID))
+	}
+	for i := 0; err == nil && i < len(districts); i++ {
+		err = kv.Write(ctx, svc.Store, districts[i], items[districts[i]]...)
+	}
+	if len(plans) > 0 {
+		svc.plans.recheck()
+	}
+	return errmap.Wrap(err)
+}
+
+// recheck makes the engine read the plans at the next opportunity.
+func (s *planSchedule) recheck() {
+	s.known.Store(nil)
+	s.next.Store(math.MinInt64)
+}
+
+// Date returns the date on which a stored plan takes effect.
+func (p *Plan) Date() calendar.Date { return register.PlanDate(p.ID) }
+
+// DropPlan removes a plan that [Service.Plans] has returned. The register records by as the author of the removal.
+func (svc *Service) DropPlan(ctx context.Context, p *Plan, by string) error {
+	return svc.ReplacePlans(ctx, []Plan{*p}, nil, by)
+}
+
+// PlannedDates returns the dates for which a district has scheduled files, in order and without duplicates. It
+// omits adoptions.
+func (svc *Service) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
+	plans, err := svc.Plans(ctx, district)
+	dates := []calendar.Date{}
+	for _, p := range plans {
+		if p.Adoption == nil && !slices.Contains(dates, p.Date()) {
+			dates = append(dates, p.Date())
+		}
+	}
+	return dates, errmap.Wrap(err)
+}
+
+// Plans returns the plans of a district, sorted by date. It omits those that do not match the register.
+func (svc *Service) Plans(ctx context.Context, district string) ([]Plan, error) {
+	plans, err := svc.UncheckedPlans(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return svc.genuinePlans(ctx, plans)
+}
+
+// UncheckedPlans returns the stored plans of a district, or of all districts for "", sorted by date. It reads no
+// register, so nothing may be recorded from the result. If some districts do not answer, it returns the plans of the
+// others with a *node.MissingError.
+func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan, error) {
+	items, readErr := svc.Items(ctx, kv.Plan, district)
+	if _, err := node.Missing(readErr); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	var plans []Plan
+	for _, item := range items {
+		if p, err := decodePlan(item); err == nil { // an audit reports the others
+			plans = append(plans, p)
+		}
+	}
+	slices.SortStableFunc(plans, func(a, b Plan) int { return a.At.Compare(b.At) })
+	return plans, readErr
+}

@@ -1,0 +1,154 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Register returns the current register of a district for a query. It uses the cache of [node.WithRegisterCache] if
+// ctx has one, so a change must not rest on the result. An unknown district is an ErrNotFound.
+func (svc *Service) Register(ctx context.Context, district string) (*register.State, error) {
+	state, err := svc.Node.Districts.Recent(ctx, district)
+	if err != nil {
+		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
+	}
+	return state, nil
+}
+
+// AppendToRegister appends records to a district's register, and creates the district if it is new. changes builds
+// the records from the current register and the time that they must have, and may return none.
+//
+// If somebody else changes the register first, changes is called again. After [node.Retries] such repetitions, the
+// error is ErrConflict. A virtual clock is advanced past the change.
+func (svc *Service) AppendToRegister(
+	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	now, err := svc.Now(ctx)
+	if err != nil {
+		return registerUpdate{District: district}, err
+	}
+	if now.IsZero() {
+		now = VirtualEpoch
+	}
+	return svc.AppendAt(ctx, district, now, changes)
+}
+
+// AppendAt is [Service.AppendToRegister] at a given time, or as soon after it as the store allows.
+func (svc *Service) AppendAt(
+	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
+) (registerUpdate, error) {
+	out := registerUpdate{District: district}
+	for range 1 + node.Retries {
+		state, err := svc.registerToChange(ctx, district)
+		if err != nil {
+			return out, err
+		}
+		now = calendar.Later(now, state.At)
+		records, err := changes(state, now)
+		if err != nil || len(records) == 0 {
+			out.Position = state.Position
+			return out, errmap.Wrap(err)
+		}
+		next, err := svc.Node.Districts.Append(ctx, state, records)
+		var past *store.PastError
+		switch {
+		case errors.As(err, &past):
+			now = past.NotBefore
+		case errors.Is(err, store.ErrConflict):
+		case err != nil:
+			return out, errmap.Wrap(err)
+		default:
+			out.Records, out.Position = len(records), next.Position
+			return out, errors.Join(svc.advancePast(ctx, next.ChangedAt), svc.config.Hooks.Appended(ctx, state, next, records[0].By))
+		}
+	}
+	return out, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
+		WithHint("try again")
+}
+
+// AppendEvidence appends records that document an event, such as an issued token, but do not change the
+// organisation. build makes them from the district's current register, and may be called more than once. by is
+// their author.
+func (svc *Service) AppendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
+	_, err := svc.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
+		records, err := build(s)
+		if err != nil {
+			return nil, err
+		}
+		return s.RecordsForEvidence(records, by, now)
+	})
+	return err
+}
+
+// Trees returns the hash trees over a district's log and register as they are now, and whether the store is
+// an audit copy. An unknown district is an ErrNotFound.
+func (svc *Service) Trees(ctx context.Context, district string) (t *node.Trees, isAuditCopy bool, err error) {
+	var found []store.District
+	if store.CheckItems(district, nil) == nil { // otherwise no store could hold the name
+		if found, err = svc.Store.Districts(ctx, district); err != nil {
+			return nil, false, errmap.Wrap(err)
+		}
+	}
+	if len(found) == 0 {
+		return nil, false, errmap.NoDistrict(district)
+	}
+	info, err := node.CopyInfo(ctx, svc.Store)
+	if err != nil {
+		return t, info.ForAudit, errmap.Wrap(err)
+	}
+	t, err = node.ReadTrees(ctx, svc.Store, found[0])
+	return t, info.ForAudit, errmap.Wrap(err)
+}
+
+// RegisterChanges returns every change in a district's register, in order.
+func (svc *Service) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
+	records, err := svc.Node.Districts.Records(ctx, district, 0)
+	return register.Changes(records), errmap.Wrap(err)
+}
+
+// lineageRegister returns the current register of the lineage to which a district belongs.
+func (svc *Service) lineageRegister(ctx context.Context, district string) (*register.State, error) {
+	state, err := svc.Register(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return svc.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
+}
+
+// registerUpdate is what a change added to the register of one district.
+type registerUpdate struct {
+	District string
+	// Records is the number of new records, and 0 if nothing changed. Position is that of the register's last record.
+	Records  int
+	Position int64
+}
+
+// registerToChange reads a district's register afresh. The register of a new district is empty.
+func (svc *Service) registerToChange(ctx context.Context, district string) (*register.State, error) {
+	state, err := svc.Node.Districts.Refresh(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		state, err = svc.Node.Districts.Empty(district), nil
+		state.Virtual = svc.IsVirtual
+	}
+	return state, errmap.Wrap(err)
+}
+
+// RetryConflicts calls change until it returns anything but ErrConflict, at most [node.Retries] times, and returns
+// its last error. change must read its input afresh in each call.
+func RetryConflicts(change func() error) (err error) {
+	for range node.Retries {
+		if err = change(); !errors.Is(err, errs.ErrConflict) {
+			break
+		}
+	}
+	return err
+}

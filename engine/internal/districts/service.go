@@ -1,0 +1,141 @@
+package districts
+
+import (
+	"context"
+	"io"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Config is what a service needs besides its node. Calendars may be nil, and all other fields are required.
+type Config struct {
+	// Procedures, Calendars and Indicators find what a district needs and the store lacks. They are the
+	// functions of the same names in the engine's configuration.
+	Procedures source.Lookup
+	Calendars  func(name string) (*calendar.Calendar, error)
+	Indicators func() (*finding.Framework, error)
+	// Random supplies the salts of the commitments to officers' names.
+	Random io.Reader
+	// Above answers what loading a district must ask package engine.
+	Above Above
+	// Hooks are those of the engine's plugins.
+	Hooks *plugin.List
+}
+
+// Above has the three questions that loading a district must ask package engine, which stands above this package.
+// They are answered without checking any right.
+type Above struct {
+	// OpenCases lists the cases of a procedure that were open in a lineage at the time at, and had been opened
+	// before openedBefore. A zero at means now, and a zero openedBefore sets no bound. It lists no confidential case.
+	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) ([]*casefile.Case, error)
+	// History describes the changes of a register in the language of d. runs are the procedures whose
+	// titles it may need.
+	History func(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
+	// Officer returns the id of the officer of a district whose id or name somebody has typed.
+	Officer func(ctx context.Context, district, typed string) (string, error)
+}
+
+// Service reads and changes the districts of one store. It is safe for concurrent use.
+//
+// An engine has one service for the present. Each query gets another from [Service.Over], which sees
+// the store as of the query's time.
+type Service struct {
+	// Store and Node are what the service reads and writes. Store is the store of the node.
+	Store store.Store
+	Node  *node.Node
+	// IsVirtual reports that the clock moves only when it is advanced. It is always true for the service of a
+	// query.
+	IsVirtual bool
+	// Present is nil unless this service shows the past. In that case it is the service of the present.
+	Present *Service
+
+	*shared
+	plans planSchedule
+}
+
+// shared is what a service has in common with the services that serve its queries.
+type shared struct {
+	config     Config
+	names      *cache.Cache[string, *cachedNames] // by district
+	titles     *cache.Cache[struct{}, cachedTitles]
+	lists      listCache
+	lastTitles titleMemory
+	lastChange atomic.Int64 // when this engine last changed a register, in Unix microseconds
+
+	destinations sync.Map // a *destination, by name
+}
+
+// New returns the service of a node, and adds to the node the job that applies plans. It must be called before the
+// node runs.
+func New(n *node.Node, config Config) *Service {
+	r := &Service{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
+		config: config,
+		names:  cache.New[string, *cachedNames](&n.Caches),
+		titles: cache.New[struct{}, cachedTitles](&n.Caches),
+		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
+	}}
+	n.AddJob(node.Job{Name: "plans", Do: r.ApplyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	return r
+}
+
+// Over returns a service for one query, which reads through an overlay of the store. isPast says that the overlay
+// shows an earlier time. The result shares the caches of r, and writes only to the overlay.
+func (svc *Service) Over(overlay *node.Overlay, isPast bool) *Service {
+	config := node.Config{
+		Store: overlay, Machines: svc.Node.Machines, Directory: svc.Node.Directory, Log: svc.Node.Log, LocalNow: svc.Node.LocalNow,
+		Virtual: true, InstantDelivery: true, Lease: svc.Node.Lease,
+	}
+	derived := &Service{Store: overlay, IsVirtual: true, shared: svc.shared}
+	if isPast {
+		derived.Present = svc
+	} else {
+		config.Districts = svc.Node.Districts
+	}
+	derived.Node = node.New(config)
+	return derived
+}
+
+// Items returns the items of a table in a district, or in all districts for "". Its errors are not wrapped.
+//
+// If the store cannot answer for all districts at once, Items asks them separately. It then misses the districts
+// that are only planned, and returns the errors of [node.Gather].
+func (svc *Service) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
+	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
+		for _, district := range districts {
+			items, err := table.Items(ctx, svc.Store, district)
+			all = append(all, items...)
+			if err != nil {
+				return all, err
+			}
+		}
+		return all, nil
+	}
+	if district != "" || svc.IsVirtual {
+		return read(ctx, []string{district})
+	}
+	if items, err := node.Ask(ctx, svc.Node.Directory, "", read); err == nil {
+		return items, nil
+	}
+	names, err := svc.Node.Directory.Names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	parts, err := node.Gather(ctx, svc.Node.Directory, names, read)
+	return slices.Concat(parts...), err
+}

@@ -1,0 +1,129 @@
+package districts
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+)
+
+// DistrictTitle returns the title of a district for a message, or its id if the title cannot be read.
+func (svc *Service) DistrictTitle(ctx context.Context, district string) i18n.Text {
+	if n, err := svc.DisplayNames(ctx, district); err == nil {
+		return n.District
+	}
+	return i18n.Verbatim(district)
+}
+
+// Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads
+// outlines, so it is quick however many districts there are. A district that another engine has loaded shows within
+// ten seconds. The result is shared and must not be changed.
+func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
+	now := svc.Node.LocalNow()
+	if cached, ok := svc.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
+		return cached.byDistrict, nil
+	}
+	outlines, err := svc.present().AnsweringOutlines(ctx)
+	if err != nil && (len(outlines) == 0 || ctx.Err() != nil) { // one damaged register must not keep everybody out
+		return nil, err
+	}
+	titles := make(map[string]i18n.Text, len(outlines))
+	unrecorded := map[string]bool{}
+	for _, o := range outlines {
+		titles[o.District] = o.Title
+		if o.Title.IsZero() {
+			titles[o.District] = i18n.Verbatim(o.District)
+			unrecorded[o.District] = true
+		}
+	}
+	if err := svc.addOldTitles(ctx, titles, unrecorded); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	svc.lastTitles.remember(titles)
+	svc.titles.Put(struct{}{}, cachedTitles{titles, now})
+	return titles, nil
+}
+
+// TitleLookup returns a function that acts like [Service.DistrictTitle]. count is how many titles the caller
+// needs. If it needs many, they are read all at once.
+func (svc *Service) TitleLookup(ctx context.Context, count int) func(district string) i18n.Text {
+	var titles map[string]i18n.Text
+	if count > node.FewDistricts {
+		titles, _ = svc.Titles(ctx) // if this fails, each title is read by itself
+	}
+	return func(district string) i18n.Text {
+		if title, ok := titles[district]; ok {
+			return title
+		}
+		return svc.DistrictTitle(ctx, district)
+	}
+}
+
+// LastTitle returns the title of a district as it was last read, or else its id. It does not read the store, so it
+// also works for a district that does not answer.
+func (svc *Service) LastTitle(district string) i18n.Text {
+	if cached, ok := svc.names.Get(district); ok {
+		return cached.District
+	}
+	return svc.lastTitles.recall(district)
+}
+
+// addOldTitles adds to titles those that a release before 0.3.0 stored for some districts.
+func (svc *Service) addOldTitles(ctx context.Context, titles map[string]i18n.Text, districts map[string]bool) error {
+	if len(districts) == 0 {
+		return nil
+	}
+	items, err := svc.Items(ctx, kv.Lineage, "")
+	if _, err := node.Missing(err); err != nil {
+		return err
+	}
+	for _, item := range items {
+		if !districts[item.District] {
+			continue
+		}
+		titles[item.District], err = kv.Decode[i18n.Text](item)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recordedTitle returns the latest title in a district's register, or zero if there is none.
+func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Text, error) {
+	present := svc.present()
+	found, err := present.Store.Districts(ctx, district)
+	if err != nil {
+		return i18n.Text{}, errmap.Wrap(err)
+	}
+	outlines, err := present.Outlines(ctx, found)
+	if len(outlines) == 0 {
+		return i18n.Text{}, err
+	}
+	return outlines[0].Title, nil
+}
+
+// present returns the service from which titles and withdrawals are read. Queries about the past show today's.
+func (svc *Service) present() *Service {
+	if svc.Present != nil {
+		return svc.Present
+	}
+	return svc
+}
+
+// cachedTitles are the titles of all lineages, and when they were read.
+type cachedTitles struct {
+	byDistrict map[string]i18n.Text
+	readAt     time.Time
+}
+
+// titleMemory remembers the last title that was read of each district. It is not a cache: it is needed
+// when a district does not answer, and its title cannot be read again.
+type titleMemory struct {
+	mu         sync.Mutex
+	byDistrict map[string]i18n.Text
+}

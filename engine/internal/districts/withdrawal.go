@@ -1,0 +1,122 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Withdrawals is the set of the procedure versions that are withdrawn from all districts. Its keys come
+// from [WithdrawalName].
+type Withdrawals map[string]bool
+
+// WithdrawalName returns the key of the record that withdraws a version: PROCEDURE@VERSION.
+func WithdrawalName(procedure string, version int) string {
+	return procedure + "@" + strconv.Itoa(version)
+}
+
+// Has reports whether a version of a procedure is withdrawn from all districts.
+func (w Withdrawals) Has(procedure string, version int) bool {
+	return w[WithdrawalName(procedure, version)]
+}
+
+// Without returns those versions of a procedure that are not withdrawn. It reuses the slice.
+func (w Withdrawals) Without(procedure string, versions []int) []int {
+	return slices.DeleteFunc(versions, func(v int) bool { return w.Has(procedure, v) })
+}
+
+// Withdrawals returns the versions that are withdrawn from all districts. All registers record them, so it can do
+// without the districts that do not answer. Its errors are those of [node.Ask].
+func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
+	present := svc.present()
+	logs, err := present.Node.Logs(ctx)
+	if _, err := node.Missing(err); err != nil {
+		return nil, err
+	}
+	outlines, err := present.Outlines(ctx, logs)
+	if err != nil && (len(outlines) == 0 || ctx.Err() != nil) { // one damaged register must not stop the others
+		return nil, err
+	}
+	var recorded []register.Withdrawal
+	isComplete := true
+	for _, o := range outlines {
+		recorded = append(recorded, o.Withdrawals...)
+		isComplete = isComplete && o.SealsWithdrawals
+	}
+	slices.SortStableFunc(recorded, func(a, b register.Withdrawal) int { return a.At.Compare(b.At) })
+	return svc.foldWithdrawals(ctx, recorded, isComplete)
+}
+
+// foldWithdrawals applies records, the earliest first. If they are not complete, it starts from the items, which are
+// all that releases before 0.3.0 stored.
+func (svc *Service) foldWithdrawals(ctx context.Context, recorded []register.Withdrawal, isComplete bool) (Withdrawals, error) {
+	var items []store.Item
+	var err error
+	if !isComplete {
+		items, err = svc.withdrawalItems(ctx)
+	}
+	all := Withdrawals{}
+	for _, item := range items {
+		all[item.Name] = true
+	}
+	for _, w := range recorded {
+		name := WithdrawalName(w.Procedure, w.Version)
+		if w.IsLifted {
+			delete(all, name)
+		} else {
+			all[name] = true
+		}
+	}
+	return all, err
+}
+
+func (svc *Service) withdrawalItems(ctx context.Context) ([]store.Item, error) {
+	return node.Ask(ctx, svc.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
+		return kv.Withdrawal.Items(ctx, svc.Store, kv.WholeStore)
+	})
+}
+
+// IndexWithdrawals adds withdrawals to [kv.Withdrawal]. It must precede their records.
+func (svc *Service) IndexWithdrawals(ctx context.Context, withdrawals []register.Withdrawal) error {
+	var items []store.Item
+	for _, w := range withdrawals {
+		items = append(items, kv.Withdrawal.JSON(WithdrawalName(w.Procedure, w.Version), true))
+	}
+	return errmap.Wrap(kv.Write(ctx, svc.Store, kv.WholeStore, items...))
+}
+
+// RecordWithdrawals adds to a district's register those withdrawals that it does not state yet. by is their author.
+func (svc *Service) RecordWithdrawals(ctx context.Context, district, by string, withdrawals []register.Withdrawal) error {
+	return svc.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, _ error) {
+		for _, w := range withdrawals {
+			isStated := slices.ContainsFunc(s.Withdrawals(), func(stated register.Withdrawal) bool {
+				return stated.Procedure == w.Procedure && stated.Version == w.Version && stated.IsLifted == w.IsLifted
+			})
+			if !isStated {
+				records = append(records, register.Evidence(register.WithdrawalKind, WithdrawalName(w.Procedure, w.Version), w))
+			}
+		}
+		return records, nil
+	})
+}
+
+// withdrawals reads the withdrawn versions on first use, so a file that changes no version does not depend on them.
+func (o *organisations) withdrawals() Withdrawals {
+	if o.withdrawn != nil {
+		return o.withdrawn
+	}
+	o.withdrawn = Withdrawals{}
+	items, err := o.service.withdrawalItems(o.ctx)
+	if len(items) > 0 { // otherwise there is no need to read the other districts
+		o.withdrawn, err = o.service.Withdrawals(o.ctx)
+	}
+	o.err = cmp.Or(o.err, err)
+	return o.withdrawn
+}

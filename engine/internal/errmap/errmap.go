@@ -1,0 +1,112 @@
+// Package errmap converts the errors of the store and the node into those of package errs, which say in Vietnamese
+// and English what happened and what to do. Call [Wrap] wherever such an error would otherwise reach a caller.
+//
+// The package also builds the errors that several packages return, so that each has one wording.
+package errmap
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Wrap converts an error of the store or the node into an [errs.Error]. It returns nil and the errors of package
+// errs unchanged. An error that it does not recognise becomes an ErrUnavailable.
+func Wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	_, isError := errors.AsType[*errs.Error](err)
+	_, isRefusal := errors.AsType[*errs.RefusedError](err)
+	skew, isSkew := errors.AsType[*node.SkewError](err)
+	hold, isHeld := errors.AsType[*node.HoldError](err)
+	_, isBroken := errors.AsType[*casefile.FoldError](err)
+	switch {
+	case isError || isRefusal:
+		return err
+	case isHeld:
+		return errHeld(hold)
+	case errors.Is(err, register.ErrLeft):
+		return errLeft(err)
+	case isSkew:
+		by := skew.By.Round(time.Millisecond).String()
+		return errs.New(errs.ErrUnavailable,
+			"this machine's clock is ahead of the database's by %s (behind if negative)", by).
+			WithHint("correct the clock that is wrong").WithCause(err)
+	case errors.Is(err, context.Canceled):
+		return errs.New(errs.ErrUnavailable, "the call was cancelled").
+			WithHint("if it was a command, send it again with the same id").WithCause(err)
+	case errors.Is(err, store.ErrNotFound):
+		return errs.New(errs.ErrNotFound, "not found in this database").
+			WithCause(err)
+	case errors.Is(err, store.ErrCorrupt), isBroken:
+		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
+			WithHint("audit the journals to find the damage").WithCause(err)
+	case errors.Is(err, store.ErrFull):
+		return errs.New(errs.ErrConflict, "today's case numbers are used up").
+			WithHint("open the case tomorrow").WithCause(err)
+	case errors.Is(err, store.ErrNoSpace):
+		return errs.New(errs.ErrUnavailable, "the database's disk is full").
+			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
+	case errors.Is(err, store.ErrNotVirtual):
+		return NotVirtualError()
+	case errors.Is(err, store.ErrInvalid):
+		return errs.New(errs.ErrInvalid, "the database rejected the data").
+			WithCause(err)
+	}
+	if missing, _ := node.Missing(err); missing != nil {
+		return MissingError(missing).WithCause(err)
+	}
+	return errs.New(errs.ErrUnavailable, "the database did not respond").
+		WithHint("send the same command again with the same id").WithCause(err)
+}
+
+// NotFound is [Wrap], except that it returns specific if err says that something was not found.
+func NotFound(err error, specific *errs.Error) error {
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
+		return specific
+	}
+	return Wrap(err)
+}
+
+// WrapFileError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
+// other error to [Wrap].
+func WrapFileError(err error) error {
+	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
+		return Wrap(err)
+	}
+	return errs.Invalid(err)
+}
+
+// errHeld returns the error for a change during a hold.
+func errHeld(hold *node.HoldError) *errs.Error {
+	return &errs.Error{
+		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
+		Hint: i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
+		Err:  errors.New("a program confirms them with ConfirmClock of package admin"),
+	}
+}
+
+// errLeft returns the error for a change in a district that has moved to another database.
+func errLeft(err error) *errs.Error {
+	return errs.New(errs.ErrConflict, "the district has moved to another database, and can only be read here").
+		WithHint("work on its new server; the file that moves it must be restored first").WithCause(err)
+}
+
+// AsInvalid changes the kind of the ErrNotFound for an unknown name to ErrInvalid, in place, and returns err. Use
+// it when the name is a filter or an argument, and not the thing that was asked for. An unknown district stays an
+// ErrNotFound.
+func AsInvalid(err error) error {
+	if unknown, ok := errors.AsType[*errs.Error](err); ok && unknown.Kind == errs.ErrNotFound && unknown.Noun != errs.NounDistrict {
+		unknown.Kind = errs.ErrInvalid
+	}
+	return err
+}

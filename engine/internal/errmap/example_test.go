@@ -1,0 +1,22 @@
+package errmap_test
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The caller gets a kind, a message and a hint, and the store's error remains the cause.
+func ExampleWrap() {
+	err := errmap.Wrap(store.ErrFull)
+
+	mapped, _ := errors.AsType[*errs.Error](err)
+	fmt.Println(mapped.Text().EN)
+	fmt.Println(errors.Is(err, errs.ErrConflict), errors.Is(err, store.ErrFull))
+	// Output:
+	// today's case numbers are used up; open the case tomorrow
+	// true true
+}

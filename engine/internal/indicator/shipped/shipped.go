@@ -1,0 +1,80 @@
+// Package shipped ships the indicator frameworks, and reads frameworks by other authors. A framework says which
+// findings motcua looks for, and sets their thresholds. Package finding applies it to cases.
+//
+// Package report offers both functions to other programs.
+package shipped
+
+import (
+	"cmp"
+	"embed"
+	"slices"
+	"sync"
+
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+//go:embed *.yaml
+var frameworkFiles embed.FS
+
+// shippedFrameworks caches frameworks by name. They are immutable.
+var shippedFrameworks sync.Map
+
+// Framework returns the shipped framework "standard", "general", "lists" or "logs"; report.Framework says what each is
+// for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
+func Framework(name string) (*finding.Framework, error) {
+	name = cmp.Or(name, "standard")
+	if f, ok := shippedFrameworks.Load(name); ok {
+		return f.(*finding.Framework), nil
+	}
+	if name == "general" {
+		return general()
+	}
+	b, err := frameworkFiles.ReadFile(name + ".yaml")
+	if err != nil {
+		return nil, err
+	}
+	f, err := Read(name+".yaml", b)
+	if err != nil {
+		return f, err
+	}
+	shippedFrameworks.Store(name, f)
+	return f, nil
+}
+
+// vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
+// Vietnamese score.
+var vietnameseIndicators = []string{
+	"improper-supplement", "missing-apology",
+	"task-statuses", "progress-766", "one-door-9",
+}
+
+// general derives the framework "general" from "standard". It omits the Vietnamese indicators, the legal sources
+// and the manifestations.
+var general = sync.OnceValues(func() (*finding.Framework, error) {
+	b, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
+	standard, err := Read("standard.yaml", b)
+	if err != nil {
+		return nil, err
+	}
+	all := standard.Data()
+	d := indicator.Data{Name: "general", Edition: all.Edition, Title: all.Title, Levels: all.Levels}
+	for _, x := range all.Indicators {
+		if x.Source, x.Measures = nil, nil; !slices.Contains(vietnameseIndicators, x.ID) {
+			d.Indicators = append(d.Indicators, x)
+		}
+	}
+	f, _ := finding.NewFramework(d) // a part of a framework has no faults
+	return f, nil
+})
+
+// Read parses and checks the YAML text of an indicator framework. file is used only in error messages. The error is
+// a *source.Error with all problems.
+func Read(file string, b []byte) (f *finding.Framework, err error) {
+	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
+		f, faults = finding.NewFramework(d)
+		return faults
+	})
+	return f, err
+}

@@ -1,0 +1,56 @@
+package shipped_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/report"
+)
+
+func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
+	for _, name := range []string{"lists", "logs", "standard"} {
+		f, err := shipped.Framework(name)
+		if err != nil {
+			t.Error(err)
+			continue
+		}
+		if len(f.Data().Indicators) == 0 {
+			t.Errorf("%s has no indicators", name)
+		}
+	}
+	if _, err := report.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("a framework that is not there: %v", err)
+	}
+}
+
+// All 25 manifestations of the directive are listed. Each one that is measured fully has an
+// indicator, and only those with an official number are marked official.
+func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
+	f, err := shipped.Framework("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	measured, official := map[finding.Measured]int{}, 0
+	for _, m := range f.Data().Manifestations {
+		measured[m.Measured]++
+		if m.Official {
+			official++
+		}
+		sought := slices.ContainsFunc(f.Data().Indicators, func(x indicator.Indicator) bool { return slices.Contains(x.Measures, m.ID) })
+		if m.Measured == finding.Fully && !sought {
+			t.Errorf("nothing looks for %s, which journals show in full", m.ID)
+		}
+		if m.Official != strings.HasPrefix(m.ID, "H") {
+			t.Errorf("%s official: %v", m.ID, m.Official)
+		}
+	}
+	if measured[finding.Fully] != 11 || measured[finding.Partly] != 10 || measured[finding.Never] != 4 || official != 5 {
+		t.Errorf("%v, %d official", measured, official)
+	}
+}

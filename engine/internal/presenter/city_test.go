@@ -1,0 +1,45 @@
+package presenter
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
+	for found, want := range map[string]bool{
+		"passed-on": false, "idle overdue": false,
+		"passed-on ping-pong": true, "ping-pong-officers": true, "cycle": true,
+	} {
+		if got := IsCirculating(store.Group{Found: found}); got != want {
+			t.Errorf("%s: %v", found, got)
+		}
+	}
+}
+
+func TestWhoIsFollowedUpAndWhoIsPraised(t *testing.T) {
+	ward := func(id string, settled, late, overdue int) view.DistrictCount {
+		return view.DistrictCount{District: id, Cases: settled + overdue, Overdue: overdue, Punctuality: view.Punctuality{Settled: settled, OnTime: settled - late}}
+	}
+	doc := view.City{Districts: []view.DistrictCount{
+		ward("offices", 0, 0, 0), ward("good", 100, 1, 0), ward("hides", 100, 0, 9), ward("perfect", 50, 0, 0),
+		ward("slow", 100, 10, 0), ward("slower", 100, 10, 1), ward("slowest", 100, 12, 0),
+	}}
+	if SingleOut(&doc, nil); fmt.Sprint(doc.FollowUp, doc.Praised) != "[slowest slower slow] [perfect good]" {
+		t.Error(doc.FollowUp, doc.Praised)
+	}
+}
+
+func TestDistrictsWithOverdueCasesAreFollowedUpFirst(t *testing.T) {
+	doc := view.City{Districts: []view.DistrictCount{
+		{District: "was-late", Cases: 12, Punctuality: view.Punctuality{Settled: 12, OnTime: 6}},
+		{District: "one", Children: 9, Overdue: 1, ResultOverdue: 1},
+		{District: "two", Cases: 5, Overdue: 2, ResultOverdue: 2},
+	}}
+	SingleOut(&doc, nil)
+	if got := fmt.Sprint(doc.FollowUp); got != "[two one was-late]" {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,30 @@
+package presenter
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+func FuzzParseContact(f *testing.F) {
+	for typed, want := range map[string]view.Recipient{
+		"0912 345 678, lan@home.example.":  {Email: "lan@home.example", Phone: "0912345678"},
+		"ĐT: (+84) 912-345-678":            {Phone: "+84912345678"},
+		"0912345678 / 0987654321":          {Phone: "0912345678"},
+		"0912345678@home.example":          {Email: "0912345678@home.example"},
+		"nguyễnlan@home.example, lan@home": {},
+		"Lan <lan@home.example>\r\nBcc: x": {Email: "lan@home.example"},
+		"số 12":                            {},
+	} {
+		if got := ParseContact(typed); got != want {
+			f.Errorf("%q: %+v", typed, got)
+		}
+		f.Add(typed)
+	}
+	f.Fuzz(func(t *testing.T, typed string) {
+		if to := ParseContact(typed); !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") || strings.Trim(to.Phone, "+0123456789") != "" {
+			t.Errorf("%q: %+v", typed, to)
+		}
+	})
+}

@@ -1,0 +1,199 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Found returns what the history of the case proves, in the order in which it came true.
+func (c *Case) Found() []finding.Finding {
+	if !c.hasFound {
+		c.found = finding.Find(c.Register, c.History, false)
+		c.hasFound = true
+		if c.Replacement != finding.NotReplaced {
+			c.found = finding.Replaced(c.found)
+		}
+	}
+	return c.found
+}
+
+// Findings describes Found. It takes their answers from journal, which is [Case.Journal].
+func (c *Case) Findings(journal []view.Entry) []view.Finding {
+	found := c.Found()
+	docs := make([]view.Finding, len(found))
+	answers := finding.AnswerEntries(c.History)
+	for i := range found {
+		docs[i] = c.foundAt(found, i)
+		docs[i].IsAnswered = finding.IsAnswered(found, i, answers)
+		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
+	}
+	return docs
+}
+
+// FindingsFor describes the unanswered findings that go to an officer, as the head who can act on them.
+func (c *Case) FindingsFor(head string) (docs []view.Finding) {
+	found := c.Found()
+	for _, i := range finding.Unanswered(found, finding.AnswerEntries(c.History)) {
+		if slices.Contains(c.recipientsOf(&found[i]), head) {
+			docs = append(docs, c.foundAt(found, i))
+		}
+	}
+	return docs
+}
+
+// recipientsOf returns the officers to whom a finding goes now.
+func (c *Case) recipientsOf(f *finding.Finding) []string {
+	org := c.Organisation()
+	if len(f.Parties) == 0 { // the act of an outsider is a matter for the highest heads
+		return org.HeadsOver([]string{""}, nil, c.Now)
+	}
+	var units, named []string
+	for _, p := range f.Answerable() {
+		post := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return u.HasMember(p.Officer) })
+		if p.Unit == "" && post >= 0 {
+			p.Unit = org.Units()[post].ID
+		}
+		units = append(units, p.Unit)
+		named = append(named, p.Officer)
+	}
+	return org.HeadsOver(units, named, c.Now)
+}
+
+// Proved describes the findings whose evidence ends with the last entry. They have no answers yet.
+func (c *Case) Proved() (docs []view.Finding) {
+	found := finding.FindLatest(c.Register, c.History)
+	for i := range found {
+		if found[i].Seq == c.File.Seq {
+			docs = append(docs, c.foundAt(found, i))
+		}
+	}
+	return docs
+}
+
+// foundAt describes one of the findings of the case, without its answers.
+func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
+	f := &found[i]
+	doc := c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
+	doc.ID = finding.ID(found, i)
+	return doc
+}
+
+// questionCites returns the evidence of all findings that an entry answers, in ascending order.
+func questionCites(e *casefile.Entry) (cites []int64) {
+	for _, q := range e.Questions {
+		cites = append(cites, q.Cites...)
+	}
+	slices.Sort(cites)
+	return slices.Compact(cites)
+}
+
+// finding describes a finding of an indicator about a case of m, without its id and answers.
+func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
+	namer := findingNamer{district: d, machine: m, at: cmp.Or(f.Since, f.To)}
+	doc := newFinding(f)
+	doc.Title = ind.Title.In(d.Lang)
+	doc.Severity = ind.Severity
+	doc.Message = f.Explain(ind, namer, d.Lang)
+	if d.mayRestOnLostWork(f) {
+		doc.Message = i18n.T("%s. The database was restored in that time, so work may be missing from the journal", doc.Message).In(d.Lang)
+	}
+	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
+	doc.Respondents = mapSlice(f.Answerable(), namer.respondent)
+	for _, p := range f.Answerable() {
+		if id := d.respondentID(p); id != "" {
+			doc.RespondentIDs = append(doc.RespondentIDs, id)
+		}
+	}
+	return doc
+}
+
+// mayRestOnLostWork reports whether a restore lost a part of a finding's period. Work may then seem undone, or may have
+// been entered again. Handovers are no less real for that.
+func (d *District) mayRestOnLostWork(f *finding.Finding) bool {
+	if f.Family == finding.BuckPassing {
+		return false
+	}
+	return slices.ContainsFunc(d.Register.Epochs(), func(e register.Epoch) bool {
+		return e.Cause.IsLoss() && e.Since.Before(f.To) && f.From.Before(e.At)
+	})
+}
+
+// newFinding returns the parts of a finding's document that have no language.
+func newFinding(f *finding.Finding) view.Finding {
+	return view.Finding{
+		Indicator: f.Indicator, Family: f.Family, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
+		WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
+		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: parameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
+	}
+}
+
+func parameterMap(list []indicator.Parameter) map[string]string {
+	out := map[string]string{}
+	for _, p := range list {
+		out[p.Name] = p.Value
+	}
+	return out
+}
+
+// findingNamer supplies the display names for a finding.
+type findingNamer struct {
+	district *District
+	machine  *procedure.Machine
+	at       time.Time // when the finding arose
+}
+
+// Party returns the title of a unit or the display name of an officer.
+func (n findingNamer) Party(p finding.Party) i18n.Text {
+	title := i18n.Verbatim(n.district.unitTitleAt(p.Unit, n.at))
+	officer := n.district.OfficerAt(p.Officer, n.at)
+	switch {
+	case p.Officer == "":
+		return title
+	case p.Unit == "":
+		return i18n.Verbatim(officer)
+	}
+	return i18n.T("%s (%s)", officer, title)
+}
+
+// respondent names a party and, if it is a unit, the head who answers for it now.
+func (n findingNamer) respondent(p finding.Party) string {
+	d := n.district
+	name := n.Party(p).In(d.Lang)
+	id := d.respondentID(p)
+	if id == p.Officer {
+		return name
+	}
+	return d.say("%s (head: %s)", name, d.officer(id))
+}
+
+// respondentID returns the officer who answers for a party now, or "" for a unit without a head.
+func (d *District) respondentID(p finding.Party) string {
+	org := d.Organisation()
+	unit := org.Unit(org.CurrentUnit(p.Unit))
+	if p.Officer != "" || unit == nil {
+		return p.Officer
+	}
+	return unit.Head
+}
+
+// Timer returns the title of a clock or of the step's limit.
+func (n findingNamer) Timer(name string) i18n.Text {
+	if k := n.machine.Clock(name); k != nil {
+		return k.Title
+	}
+	return i18n.T("step time limit")
+}
+
+// Zone returns the district's local time.
+func (n findingNamer) Zone() calendar.Zone { return n.district.Calendar().Zone() }

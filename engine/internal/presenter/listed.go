@@ -1,0 +1,156 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Staff finds the officers and units that lists name. It is not safe for concurrent use.
+type Staff struct {
+	district *District
+	known    map[externallist.Holder][]string
+	units    map[string][]string // by the title in a list
+}
+
+// NewStaff returns the serving officers of a district.
+func NewStaff(d *District) *Staff {
+	return &Staff{d, map[externallist.Holder][]string{}, map[string][]string{}}
+}
+
+// Units returns the ids of the units that a title in a list means. There is rarely more than one.
+func (s *Staff) Units(title string) []string {
+	ids, ok := s.units[title]
+	if !ok {
+		ids = organisation.UnitsTitled(s.district.Organisation().Units(), title)
+		s.units[title] = ids
+	}
+	return ids
+}
+
+// candidates returns the officers whom a name in a list may mean. What the administrator has said
+// comes first, then full names, then ids and logins. Among several, the list's unit decides.
+func (s *Staff) candidates(h externallist.Holder) []string {
+	if found, ok := s.known[h]; ok {
+		return found
+	}
+	org := s.district.Organisation()
+	people := s.district.Names.Officers
+	isListedAs := func(id, name string) bool {
+		return slices.ContainsFunc(splitNames(people[id].ListedAs), func(x string) bool { return strings.EqualFold(x, name) })
+	}
+	var found []string
+	for _, fits := range []func(id string) bool{
+		func(id string) bool { return isListedAs(id, withUnit(h)) },
+		func(id string) bool { return isListedAs(id, h.Officer) },
+		func(id string) bool { return isSameName(people[id].Name, h.Officer) },
+		func(id string) bool { return isSameName(id, h.Officer) || isSameName(people[id].Login, h.Officer) },
+	} {
+		if found = filter(org.People(), fits); len(found) > 0 {
+			break
+		}
+	}
+	if inUnit := filter(found, func(id string) bool { return s.isInUnit(id, h.Unit) }); len(inUnit) > 0 {
+		found = inUnit
+	}
+	s.known[h] = found
+	return found
+}
+
+// isInUnit reports whether an officer belongs to the unit that a list names.
+func (s *Staff) isInUnit(officer, title string) bool {
+	return slices.ContainsFunc(s.Units(title), func(id string) bool { return s.district.Organisation().Unit(id).HasMember(officer) })
+}
+
+func filter(ids []string, keep func(string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !keep(id) })
+}
+
+// splitNames returns the names in a cell, which has several if officers share a case.
+func splitNames(cell string) (names []string) {
+	for name := range strings.SplitSeq(cell, ";") {
+		if name = strings.TrimSpace(name); name != "" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func withUnit(h externallist.Holder) string { return h.Officer + textIf(h.Unit != "", " ("+h.Unit+")") }
+
+// isSameName ignores case and spaces, and accents if either name has none. Thúy is not Thủy, but Hoà is Hòa.
+func isSameName(a, b string) bool {
+	accents := func(name string) string {
+		return strings.Map(func(r rune) rune {
+			if !unicode.Is(unicode.Mn, r) {
+				return -1
+			}
+			return r
+		}, norm.NFD.String(name))
+	}
+	if folded := i18n.Fold(a); folded == "" || folded != i18n.Fold(b) {
+		return false
+	}
+	x, y := accents(a), accents(b)
+	return x == y || x == "" || y == ""
+}
+
+// isOpen reports whether the external case is on the latest list and has not ended.
+func (d *ExternalCase) isOpen() bool {
+	last, days := d.Last(), d.DailyReport.Days
+	return last.Condition.IsOpen() && last.Day == days[len(days)-1]
+}
+
+// holders returns whom the latest list names for an open external case.
+func (d *ExternalCase) holders() (all []externallist.Holder) {
+	if last := d.Last(); d.isOpen() {
+		for _, name := range splitNames(last.Officer) {
+			all = append(all, externallist.Holder{Unit: last.Unit, Officer: name})
+		}
+	}
+	return all
+}
+
+// IsListedFor reports whether the case is open and the latest list names an officer as its holder.
+// A name that fits several officers names none.
+func (d *ExternalCase) IsListedFor(officer string) bool {
+	return slices.ContainsFunc(d.holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.candidates(h), []string{officer}) })
+}
+
+// IsUnclaimedFor reports whether the case is in progress, and the latest list names only a unit
+// to which an officer belongs.
+func (d *ExternalCase) IsUnclaimedFor(officer string) bool {
+	last := d.Last()
+	return d.isOpen() && last.Condition == externallist.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
+}
+
+// UnmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
+func UnmatchedNames(all []ExternalCase) (names []view.UnmatchedName) {
+	at := map[string]int{}
+	for i := range all {
+		for _, h := range all[i].holders() {
+			found := all[i].Staff.candidates(h)
+			if len(found) == 1 {
+				continue
+			}
+			n := view.UnmatchedName{Name: h.Officer, Unit: h.Unit, ListedAs: h.Officer}
+			if len(found) > 1 {
+				n.ListedAs, n.Officers = withUnit(h), found
+			}
+			if _, isKnown := at[n.ListedAs]; !isKnown {
+				at[n.ListedAs], names = len(names), append(names, n)
+			}
+			names[at[n.ListedAs]].Open++
+		}
+	}
+	slices.SortFunc(names, func(a, b view.UnmatchedName) int { return cmp.Compare(a.ListedAs, b.ListedAs) })
+	return names
+}

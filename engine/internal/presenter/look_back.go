@@ -1,0 +1,185 @@
+package presenter
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// LookBack counts the limits of a draft over the cases that are added to it.
+type LookBack struct {
+	draft *procedure.Machine
+	lang  i18n.Lang
+	doc   view.LookBack
+
+	open    int
+	removed map[[2]string]*view.RemovedMove // by state and event
+	unknown map[i18n.Text]bool
+	seen    map[*procedure.Machine]bool
+}
+
+// NewLookBack returns the look back of a draft over no cases.
+func NewLookBack(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *LookBack {
+	l := &LookBack{draft: m, lang: lang, removed: map[[2]string]*view.RemovedMove{}, unknown: map[i18n.Text]bool{}, seen: map[*procedure.Machine]bool{}}
+	l.doc = view.LookBack{Procedure: m.Name, Title: m.Title.In(lang), Clocks: []view.LookBackLimit{}, Steps: []view.LookBackLimit{}}
+	for _, k := range m.Clocks {
+		l.doc.Clocks = append(l.doc.Clocks, view.LookBackLimit{Name: k.Name, Title: k.Title.In(lang)})
+	}
+	for i := range def.States {
+		if s := m.State(def.States[i].Name); s.Works() {
+			l.doc.Steps = append(l.doc.Steps, view.LookBackLimit{Name: s.Name, Title: s.Title.In(lang)})
+		}
+	}
+	return l
+}
+
+// Add counts a case. It needs Entries, but no History.
+func (l *LookBack) Add(c *Case) error {
+	runs, err := casefile.Recount(casefile.Premises{Machine: l.draft}, c.Register, c.Entries, c.Now)
+	if err != nil {
+		return err
+	}
+	if !c.File.Ended() {
+		l.open++
+	}
+	hasClocks := len(c.Machine.Clocks) > 0
+	countRuns(&l.doc.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return hasClocks == (r.Timer != procedure.VisitClock) })
+	l.doc.Cases++
+	for i := range l.doc.Clocks {
+		countLimit(&l.doc.Clocks[i], runs, func(r *casefile.RecountedRun) string { return r.Timer })
+	}
+	for i := range l.doc.Steps {
+		countLimit(&l.doc.Steps[i], runs, func(r *casefile.RecountedRun) string { return r.State })
+	}
+	for i := range runs {
+		l.noteUndetermined(&runs[i])
+	}
+	l.addRemovedMoves(c)
+	for _, m := range append([]*procedure.Machine{c.Machine}, c.Former...) {
+		if !l.seen[m] {
+			l.seen[m] = true
+			l.compareClocks(m)
+			l.compareSteps(m)
+		}
+	}
+	return nil
+}
+
+// countRuns counts a case as late if one of the chosen runs is. It reports whether any was chosen.
+func countRuns(n *view.LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool) (hasRun bool) {
+	var was, would bool
+	for i := range runs {
+		if r := &runs[i]; isChosen(r) {
+			hasRun = true
+			was = was || r.WasLate
+			would = would || r.WouldBeLate
+		}
+	}
+	if was {
+		n.WereLate++
+	}
+	if would {
+		n.WouldBeLate++
+	}
+	return hasRun
+}
+
+func countLimit(l *view.LookBackLimit, runs []casefile.RecountedRun, nameOf func(*casefile.RecountedRun) string) {
+	if countRuns(&l.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return nameOf(r) == l.Name }) {
+		l.Cases++
+	}
+}
+
+// addRemovedMoves counts the moves of a case that the draft lacks.
+func (l *LookBack) addRemovedMoves(c *Case) {
+	state, used := "", map[[2]string]bool{}
+	for _, e := range casefile.WithoutTakenBack(c.Entries) {
+		if s := l.draft.State(state); (e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended) && (s == nil || s.Move(e.Event) == nil) {
+			used[[2]string{state, e.Event}] = true
+		}
+		state = cmp.Or(e.To, state)
+	}
+	for k := range used {
+		if l.removed[k] == nil {
+			l.removed[k] = &view.RemovedMove{State: k[0], StateTitle: c.title(c.Labels.States, k[0]), Event: k[1], Title: c.title(c.Labels.Events, k[1])}
+		}
+		l.removed[k].Cases++
+	}
+}
+
+func (l *LookBack) cannotKnow(msg i18n.Msg, args ...any) {
+	l.unknown[i18n.T(msg, args...)] = true
+}
+
+// noteUndetermined records a limit of the draft that the journal of a case does not determine.
+func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
+	var title i18n.Text
+	if k := l.draft.Clock(r.Timer); k != nil {
+		title = k.Title
+	} else if s := l.draft.State(r.State); s != nil {
+		title = s.Title
+	}
+	if r.IsUnknown && !title.IsZero() {
+		l.cannotKnow("The limit of «%s» depends on facts that some cases lack; these keep their recorded result.", title)
+	}
+}
+
+// compareClocks records the clocks that the draft and a recorded version do not have alike.
+func (l *LookBack) compareClocks(was *procedure.Machine) {
+	for _, k := range l.draft.Clocks {
+		switch old := was.Clock(k.Name); {
+		case old == nil:
+			l.cannotKnow("«%s» is not counted for the cases of version %d, which has no such time limit.", k.Title, was.Version)
+		case !k.RunsLike(old):
+			l.cannotKnow("«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
+		}
+	}
+	for _, k := range was.Clocks {
+		if l.draft.Clock(k.Name) == nil {
+			l.cannotKnow("«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
+		}
+	}
+}
+
+// compareSteps records the steps and fields that only one of the draft and a recorded version has.
+func (l *LookBack) compareSteps(was *procedure.Machine) {
+	for _, s := range l.draft.States {
+		if !s.Final() && was.State(s.Name) == nil {
+			l.cannotKnow("How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
+		}
+	}
+	for _, s := range was.States {
+		if !s.Final() && l.draft.State(s.Name) == nil {
+			l.cannotKnow("How much time would be saved without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
+		}
+	}
+	for _, f := range l.draft.Fields {
+		if was.Field(f.Name) == nil && l.draft.Reads(f.Name) {
+			l.cannotKnow("What «%s» would have held in the cases of version %d, which has no such field.", f.Title, was.Version)
+		}
+	}
+}
+
+// Document returns the result, without its period and districts.
+func (l *LookBack) Document() view.LookBack {
+	doc := l.doc
+	doc.RemovedMoves = []view.RemovedMove{}
+	for _, m := range l.removed {
+		doc.RemovedMoves = append(doc.RemovedMoves, *m)
+	}
+	slices.SortFunc(doc.RemovedMoves, func(a, b view.RemovedMove) int {
+		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.State, b.State), cmp.Compare(a.Event, b.Event))
+	})
+	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
+	slices.Sort(particular)
+	doc.Unknown = append([]string{i18n.T("How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
+	if l.open > 0 {
+		doc.Unknown = append(doc.Unknown, i18n.T("How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))
+	}
+	return doc
+}

@@ -1,0 +1,82 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// IsCirculating reports whether the cases of a group are open and in a loop.
+func IsCirculating(g store.Group) bool {
+	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsLoop)
+}
+
+// IsCirculating reports whether the case is open and in a loop. It needs History.
+func (c *Case) IsCirculating() bool {
+	return !c.File.Ended() && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool { return finding.IsLoop(f.Indicator) })
+}
+
+// Loop returns the two units between which the case came back most often, among those that a
+// finding of a loop names together. The first is the one that sent it first. Only Units, Cases,
+// Sent and Returned are set, and none of them if there are no such units. It needs History.
+func (c *Case) Loop() (worst view.Loop) {
+	var loops []view.Loop
+	holds := c.History.Holds[history.Units]
+	for i := 1; i < len(holds); i++ {
+		loops = AddLoop(loops, view.Loop{Units: [2]string{holds[i-1].Holder, holds[i].Holder}, Sent: 1})
+	}
+	for _, l := range loops {
+		if l.Cases = 1; l.Returned > worst.Returned && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool {
+			return finding.IsLoop(f.Indicator) && hasParty(&f, l.Units[0]) && hasParty(&f, l.Units[1])
+		}) {
+			worst = l
+		}
+	}
+	return worst
+}
+
+func hasParty(f *finding.Finding, unit string) bool {
+	return slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Unit == unit })
+}
+
+// IsBetween reports whether a loop is between two units, given in either order.
+func IsBetween(l *view.Loop, units [2]string) bool {
+	return sortedPair(l.Units[0], l.Units[1]) == sortedPair(units[0], units[1])
+}
+
+func sortedPair(a, b string) [2]string { return [2]string{min(a, b), max(a, b)} }
+
+// AddLoop adds the figures of a loop to those of the same two units, or else appends it.
+func AddLoop(loops []view.Loop, l view.Loop) []view.Loop {
+	for i := range loops {
+		if sum := &loops[i]; IsBetween(sum, l.Units) {
+			if sum.Units != l.Units {
+				l.Sent, l.Returned = l.Returned, l.Sent
+			}
+			sum.Cases = sum.Cases + l.Cases
+			sum.Sent = sum.Sent + l.Sent
+			sum.Returned = sum.Returned + l.Returned
+			return loops
+		}
+	}
+	return append(loops, l)
+}
+
+// WorstLoop returns the district's loop with the most cases, and then the most returns, or nil.
+func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
+	if len(loops) == 0 {
+		return nil
+	}
+	l := slices.MaxFunc(loops, func(a, b view.Loop) int {
+		return cmp.Or(cmp.Compare(a.Cases, b.Cases), cmp.Compare(a.Returned, b.Returned))
+	})
+	l.District = d.Register.District
+	l.DistrictTitle = d.Title()
+	l.Titles = [2]string{d.UnitTitle(l.Units[0]), d.UnitTitle(l.Units[1])}
+	return &l
+}

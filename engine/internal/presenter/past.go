@@ -1,0 +1,77 @@
+package presenter
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The past keeps its names, or else loading a district file could move blame. An entry or a finding is described with
+// the names and titles of its own time, and a report with those at the end of its period.
+
+// NameAt returns the name that an officer had at an instant, or "" if it is unknown or was erased.
+func (d *District) NameAt(officer string, at time.Time) string {
+	if stored, ok := d.Names.Histories[officer]; ok {
+		return d.Register.NameAt(officer, stored, at)
+	}
+	name := d.Names.Officers[officer].Name
+	_, id, isForeign := strings.Cut(officer, ":")
+	if name != "" && isForeign && d.Receiver != nil {
+		return d.Receiver.OfficerAt(id, at) + " (" + d.Receiver.Title() + ")"
+	}
+	return name
+}
+
+// OfficerAt is like [District.NameAt], but returns the officer's id in place of "".
+func (d *District) OfficerAt(officer string, at time.Time) string {
+	return cmp.Or(d.NameAt(officer, at), officer)
+}
+
+// present returns an instant at which the whole register is in force. For a query about the past, the register ends
+// at the query's time, whereas Names has today's names.
+func (d *District) present() time.Time { return d.Register.At.Add(calendar.Tick) }
+
+// officer returns the present name of an officer, or their id.
+func (d *District) officer(id string) string { return d.OfficerAt(id, d.present()) }
+
+// unitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
+// returns the latest title.
+func (d *District) unitTitleAt(id string, at time.Time) string {
+	u := d.Register.Timeline.UnitAt(id, at)
+	for i := 0; u == nil && i < len(d.Continued); i++ {
+		u = d.Continued[i].Timeline.UnitAt(id, at)
+	}
+	if u == nil {
+		return d.UnitTitle(id)
+	}
+	return u.Title.In(d.Lang)
+}
+
+// unitTitleOn returns the title that a unit had at the end of a day.
+func (d *District) unitTitleOn(id string, day calendar.Date) string {
+	return d.unitTitleAt(id, d.Calendar().Midnight(day+1))
+}
+
+// changedTitle returns the latest title of a unit, or "" if it equals an earlier title.
+func (d *District) changedTitle(id, earlier string) string {
+	latest := d.UnitTitle(id)
+	return textIf(latest != earlier, latest)
+}
+
+// holderAt describes a holder by the names in force at an instant.
+func (d *District) holderAt(h casefile.Holder, at time.Time) view.Holder {
+	return view.Holder{
+		Unit: h.Unit, UnitTitle: d.unitTitleAt(h.Unit, at), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.NameAt(h.Officer, at),
+		Returned: h.Returned,
+	}
+}
+
+// UnitTitle returns the title that a unit had at the end of the survey's period.
+func (s *Survey) UnitTitle(id string) string { return s.unitTitleAt(id, s.To) }
+
+// member returns a district of the surveyed lineage. Before a merger, each had its own names for its ids.
+func (s *Survey) member(district string) *District { return cmp.Or(s.Others[district], s.District) }

@@ -1,0 +1,17 @@
+package presenter
+
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// ParsePeriod returns the first and the last day of a period, or ErrInvalid.
+func ParsePeriod(p view.Period) (first, last calendar.Date, err error) {
+	first, last, ok := p.Dates()
+	if !ok {
+		return 0, 0, errs.New(errs.ErrInvalid, "cannot read the period «%s»", string(p)).
+			WithHint("write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
+	}
+	return first, last, nil
+}

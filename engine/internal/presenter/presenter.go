@@ -1,0 +1,81 @@
+// Package presenter turns what the engine has read into the documents of package view. It is
+// given journals, registers and procedures, and reads nothing itself. It knows no rights
+// either: it shows every personal value that it is given.
+//
+//	district := &District{Lang: i18n.EN, Register: reg, Names: names}
+//	c := &Case{District: district, File: folded, Machine: m, Number: number, Now: now}
+//	doc := c.Summary()
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// orNull returns a pointer to v, or nil if v is the zero value.
+func orNull[T comparable](v T) *T {
+	var zero T
+	if v == zero {
+		return nil
+	}
+	return &v
+}
+
+// timeOrNull returns a pointer to t, or nil if t is zero.
+func timeOrNull(t time.Time) *time.Time {
+	if t.IsZero() {
+		return nil
+	}
+	return &t
+}
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}
+
+// nonNil returns a copy of s that is never nil, so that it encodes as a JSON array.
+func nonNil[T any](s []T) []T { return append([]T{}, s...) }
+
+// mapSlice applies f to each element. The result is never nil.
+func mapSlice[T, U any](s []T, f func(T) U) []U {
+	out := make([]U, len(s))
+	for i, v := range s {
+		out[i] = f(v)
+	}
+	return out
+}
+
+// joinMapped applies f to each element and joins the results with sep.
+func joinMapped[T any](s []T, sep string, f func(T) string) string {
+	return strings.Join(mapSlice(s, f), sep)
+}
+
+// indexOrLen is slices.IndexFunc, but returns len(s) if nothing matches.
+func indexOrLen[T any](s []T, match func(T) bool) int {
+	if i := slices.IndexFunc(s, match); i >= 0 {
+		return i
+	}
+	return len(s)
+}
+
+// textIf returns text if cond is true, and "" otherwise.
+func textIf(cond bool, text string) string {
+	if cond {
+		return text
+	}
+	return ""
+}
+
+// inParentheses returns " (a; b)" for the items a and b, and "" for none.
+func inParentheses(items []string, sep string) string {
+	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
+}
+
+// titleOf returns the title of name, or name itself if it has none.
+func titleOf(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }

@@ -1,0 +1,210 @@
+package presenter
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Progress describes the case to whoever holds its receipt. It names no person.
+func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()) }
+
+// ProgressWith is Progress with what waiting needs from the applicant. That is the case itself or one of its Parts.
+func (c *Case) ProgressWith(waiting *Case) view.Progress {
+	doc := view.Progress{Case: WithoutOfficers(c.Summary()), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
+	doc.Desk, doc.Now = c.desk(), c.Now
+	doc.CountsFrom = c.File.CountsFrom()
+	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
+		doc.Subject = ""
+	}
+	if e := c.refusal(); e != nil && !doc.IsConfidential {
+		doc.Why = c.withoutNames(c.reasonForApplicant(e))
+	}
+	if c.File.Ended() {
+		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })
+		return doc
+	}
+	doc.IsReady = !c.History.Settled.IsZero()
+	if doc.IsReady {
+		doc.CollectFrom = c.collectFrom()
+	}
+	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
+		due, _ := promisedDue(c.File.Clocks)
+		doc.Promised = timeOrNull(due)
+		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
+		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
+			doc.PromisedBefore = timeOrNull(printed)
+		}
+	}
+	if doc.IsLate = doc.Overdue; doc.Promised != nil {
+		doc.IsLate = doc.Promised.Before(c.Now)
+	}
+	doc.IsIncomplete = c.HasUnreadParts
+	waiting.addWait(&doc)
+	if waiting == c {
+		return doc
+	}
+	// The officers of a descendant may have named people whom only this case knows.
+	doc.Why = c.withoutNames(doc.Why)
+	for i := range doc.Lacks {
+		doc.Lacks[i] = c.withoutNames(doc.Lacks[i])
+	}
+	for i := range doc.Uploads {
+		doc.Uploads[i].Title = doc.Lacks[i]
+	}
+	doc.Base = waiting.Base()
+	return doc
+}
+
+// collectFrom returns the title of the unit that hands a result over. If that is the work of a desk, the result
+// returns to the desk of the district that received the application.
+func (c *Case) collectFrom() string {
+	if c.unitOfReceiver() != "" && slices.Contains(c.Machine.Open.By, c.File.Holder.Role) {
+		return c.desk().Title
+	}
+	return c.Summary().Holder.UnitTitle
+}
+
+// addWait adds what an open case waits for from the applicant.
+func (c *Case) addWait(doc *view.Progress) {
+	if c.File.Wait == procedure.WaitsForApplicant {
+		doc.Awaits = view.Uncapitalise(c.Summary().StateTitle)
+		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
+		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
+			doc.Awaits = status.Text().In(c.Lang)
+		}
+	}
+	for _, name := range c.File.Lacks {
+		doc.Lacks = append(doc.Lacks, c.withoutNames(c.DocumentTitle(name)))
+	}
+	if casefile.SupplyMove(c.Machine, c.File) != nil {
+		for i, name := range c.File.Lacks {
+			doc.Uploads = append(doc.Uploads, view.Choice{Value: name, Title: doc.Lacks[i]})
+		}
+	}
+	for _, e := range slices.Backward(c.History.Entries) {
+		if len(doc.Lacks) > 0 && len(e.Lacks) > 0 {
+			doc.Why = c.withoutNames(c.reasons()[e.Seq])
+			break
+		}
+	}
+}
+
+// refusal returns the entry whose reason says why the application is refused, or nil. That is the one that
+// issued the refusal, which may be handed over later, or else the one that ended the case.
+func (c *Case) refusal() (ending *casefile.Entry) {
+	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+		switch {
+		case slices.Contains(e.Issued, procedure.Refusal):
+			return &e
+		case e.Outcome == procedure.Refused:
+			ending = &e
+		case e.Outcome != "", len(e.Issued) > 0: // an earlier refusal no longer stands
+			return ending
+		}
+	}
+	return ending
+}
+
+// HasWordsForApplicant reports whether Progress quotes an officer, for which it needs Private.
+func (c *Case) HasWordsForApplicant() bool {
+	return !c.Machine.Confidential && (len(c.File.Lacks) > 0 || c.refusal() != nil)
+}
+
+// withoutNames blanks, in an officer's words, the personal texts of the case and the names of
+// its officers. It cannot know a name that is written differently, or that of a third person.
+func (c *Case) withoutNames(words string) string {
+	names := []string{c.Applicant()}
+	for name, value := range c.Values() {
+		if f := c.Machine.Field(name); f != nil && f.Personal && f.Type == procedure.String {
+			names = append(names, value)
+		}
+	}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		names = append(names, c.NameAt(e.Actor, e.At), c.Names.Officers[e.Actor].Name)
+	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) }) // one may contain another
+	for _, name := range slices.Compact(names) {
+		if whole, err := regexp.Compile(`(?i)(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`); err == nil && name != "" {
+			words = whole.ReplaceAllString(words, "${1}…${2}")
+		}
+	}
+	return words
+}
+
+// printedDue returns the date that the latest receipt promised, or zero.
+func (c *Case) printedDue() time.Time {
+	for _, e := range slices.Backward(c.History.Entries) {
+		if slices.Contains(e.Issued, procedure.Receipt) {
+			return c.PromisedAfter(e.Seq)
+		}
+	}
+	return time.Time{}
+}
+
+// PromisedAfter returns the date that was promised for the result just after an entry, or zero. The entry must exist.
+func (c *Case) PromisedAfter(seq int64) time.Time {
+	after := c.History.Case
+	if seq < int64(len(c.History.Entries)) {
+		after = c.History.Entries[seq].Before
+	}
+	due, _ := promisedDue(after.Clocks)
+	return due
+}
+
+// receivingUnit returns the unit that took the case in, or else its first holder.
+func (c *Case) receivingUnit() string {
+	return cmp.Or(casefile.ReceivingUnit(c.Machine, c.Register.Timeline, c.File), c.Entries[0].Holder.Unit)
+}
+
+// desk describes where the applicant turns to: the receiving unit or its successor. What that
+// unit does not state is taken from the units above it.
+func (c *Case) desk() view.Desk {
+	if unit := c.unitOfReceiver(); unit != "" {
+		desk := c.Receiver.deskOf(unit)
+		desk.Title += " (" + c.Receiver.Title() + ")"
+		return desk
+	}
+	return c.deskOf(c.receivingUnit())
+}
+
+// unitOfReceiver returns the unit of another district that took the case in: the one in which the officer who opened
+// it has a role for that, or else the first that is bound to such a role. It returns "" if there is none, or if that
+// district no longer receives for this one.
+func (c *Case) unitOfReceiver() (first string) {
+	if c.Receiver == nil {
+		return ""
+	}
+	org := c.Receiver.Organisation()
+	if org.Province() == "" || org.Province() != c.Organisation().Province() {
+		return ""
+	}
+	_, officer := c.File.TakenInBy()
+	for _, role := range c.Machine.Open.By {
+		for _, unit := range org.BoundUnits(c.Machine.Name, role) {
+			if org.HasRole(officer, unit, role) {
+				return unit
+			}
+			first = cmp.Or(first, unit)
+		}
+	}
+	return first
+}
+
+// deskOf describes a unit, or its successor, as the place to which an applicant turns.
+func (d *District) deskOf(unit string) view.Desk {
+	org := d.Organisation()
+	id := cmp.Or(org.CurrentUnit(unit), unit)
+	desk := view.Desk{Title: d.UnitTitle(id)}
+	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
+		desk.Phone = cmp.Or(desk.Phone, u.Phone)
+		desk.Address = cmp.Or(desk.Address, u.Address)
+	}
+	return desk
+}

@@ -1,0 +1,59 @@
+package signin
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// A browser in which an officer has proven their password keeps a mark: a random number and its
+// HMAC under the password's salt. The mark signs nobody in. It only has the browser's failures
+// counted apart from everybody else's, until the password changes.
+
+// maxMarks is how many officers a shared browser remembers.
+const maxMarks = 8
+
+// RememberDevice returns what a browser should keep as Credentials.Device after an officer has set
+// or proven their password in it. device is what it has kept so far, or "".
+func (a *Access) RememberDevice(ctx context.Context, who engine.Identity, device string) (string, error) {
+	acc, err := a.loadAccount(ctx, who)
+	if errors.Is(err, engine.ErrUnauthenticated) { // they have no password to guess
+		return device, nil
+	}
+	if err != nil || acc.markIn(device) != "" {
+		return device, err
+	}
+	marks := append([]string{acc.mark(rand.Text())}, marksOf(device)...)
+	return strings.Join(marks[:min(len(marks), maxMarks)], "."), nil
+}
+
+func marksOf(device string) []string {
+	marks := strings.FieldsFunc(device, func(r rune) bool { return r == '.' })
+	return marks[:min(len(marks), maxMarks)]
+}
+
+func (acc *account) mark(random string) string {
+	mac := hmac.New(sha256.New, acc.Salt)
+	mac.Write([]byte(random))
+	return random + "~" + base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// markIn returns the account's mark among those of a browser, or "".
+func (acc *account) markIn(device string) string {
+	marks := marksOf(device)
+	i := slices.IndexFunc(marks, func(mark string) bool {
+		random, _, _ := strings.Cut(mark, "~")
+		return hmac.Equal([]byte(mark), []byte(acc.mark(random)))
+	})
+	if i < 0 || acc.Salt == nil {
+		return ""
+	}
+	return marks[i]
+}

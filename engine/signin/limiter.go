@@ -1,0 +1,156 @@
+package signin
+
+import (
+	"maps"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/backoff"
+)
+
+// rate allows a burst of failures, then one per interval.
+type rate struct {
+	burst    float64
+	interval time.Duration
+}
+
+// Failures are limited per login and address, per address, and per login. A browser in which the
+// officer has signed in before is limited by itself instead, so nobody else's failures count
+// against it.
+var (
+	perLoginAndAddress = rate{5, time.Minute}
+	perAddress         = rate{50, 10 * time.Second}
+	perLogin           = rate{100, time.Minute}
+	perDevice          = rate{5, time.Minute}
+)
+
+// source says whose failures are counted together. Fields that do not matter are empty.
+type source struct {
+	rate                   rate
+	login, address, device string
+	isReceipt              bool // a look-up, whose login is a case number
+}
+
+// sourcesOf returns what an attempt counts against. in.Device is the officer's own mark, or "".
+// The district plays no part: an officer has one login, with or without it.
+func sourcesOf(in Credentials) []source {
+	if in.Device != "" {
+		return []source{{rate: perDevice, device: in.Device}}
+	}
+	from := addressKey(in.Address)
+	return []source{
+		{rate: perLoginAndAddress, login: in.Login, address: from}, {rate: perAddress, address: from}, {rate: perLogin, login: in.Login},
+	}
+}
+
+// limiter counts failed attempts. Each process counts separately, so n nodes allow n times as
+// many. It is safe for concurrent use.
+type limiter struct {
+	mu      sync.Mutex
+	buckets map[source]bucket
+	codes   map[codeSource]wrongCodes
+}
+
+// bucket holds the failures that a source has left.
+type bucket struct {
+	tokens  float64
+	updated time.Time
+}
+
+// addressKey returns the key under which failures from an address are counted. For IPv6 it is
+// the /64 network, because one user controls all its addresses.
+func addressKey(from string) string {
+	a, err := netip.ParseAddr(from)
+	if err != nil || !a.Is6() || a.Is4In6() {
+		return from
+	}
+	network, _ := a.Prefix(64) // cannot fail for IPv6
+	return network.String()
+}
+
+// maxBuckets is the number of buckets above which full ones are dropped.
+const maxBuckets = 10_000
+
+// take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
+// limit. If any bucket is empty, it charges nothing and returns false.
+func (l *limiter) take(now time.Time, sources []source) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.buckets) > maxBuckets {
+		maps.DeleteFunc(l.buckets, func(s source, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
+	}
+	for _, s := range sources {
+		if l.available(s, now) < 1 {
+			return false
+		}
+	}
+	l.add(now, sources, -1)
+	return true
+}
+
+// refund undoes take for an attempt that did not fail.
+func (l *limiter) refund(now time.Time, sources []source) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.add(now, sources, 1)
+}
+
+func (l *limiter) add(now time.Time, sources []source, delta float64) {
+	if l.buckets == nil {
+		l.buckets = map[source]bucket{}
+	}
+	for _, s := range sources {
+		l.buckets[s] = bucket{min(s.rate.burst, l.available(s, now)+delta), now}
+	}
+}
+
+// available returns the tokens of a source at now. A bucket that was never used is full.
+func (l *limiter) available(s source, now time.Time) float64 {
+	b, ok := l.buckets[s]
+	if !ok {
+		return s.rate.burst
+	}
+	return min(s.rate.burst, b.tokens+float64(now.Sub(b.updated))/float64(s.rate.interval))
+}
+
+// With the right password, freeCodes wrong codes are allowed. Each further code is checked only
+// after a delay, which begins at factorStep and doubles up to maxCodeDelay.
+const (
+	freeCodes    = 3
+	maxCodeDelay = 24 * time.Hour
+)
+
+// codeSource says whose wrong codes are counted together: those sent with one password, named by
+// its salt, from one known browser or from all others.
+type codeSource struct{ salt, device string }
+
+type wrongCodes struct {
+	count int
+	next  time.Time // when the next code is looked at
+}
+
+// takeCode counts a code as wrong in advance. It returns false if the code comes too soon.
+func (l *limiter) takeCode(now time.Time, s codeSource) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	wrong := l.codes[s]
+	if now.Before(wrong.next) {
+		return false
+	}
+	if wrong.count++; wrong.count > freeCodes {
+		wrong.next = now.Add(backoff.Delay(factorStep, maxCodeDelay, wrong.count-freeCodes))
+	}
+	if l.codes == nil {
+		l.codes = map[codeSource]wrongCodes{}
+	}
+	l.codes[s] = wrong
+	return true
+}
+
+// forgetCodes ends the delay after a right code.
+func (l *limiter) forgetCodes(s codeSource) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.codes, s)
+}

@@ -1,0 +1,151 @@
+package signin
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/kv"
+)
+
+// setupDistrict is where the links and claims of the set-up are stored, because no district exists yet.
+const setupDistrict = "setup"
+
+// A set-up must finish within setupTimeout. The claim of one that was killed lapses after claimLife.
+const (
+	setupTimeout = time.Minute
+	claimLife    = 2 * setupTimeout
+)
+
+// NewSetupLink returns the secret with which somebody can create the first district, on any node and
+// within three days. It ends all earlier links, which may have been logged. It returns "" if the store
+// has a district.
+func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
+	if isEmpty, err := a.host.Districts.IsEmpty(ctx); !isEmpty {
+		return "", err
+	}
+	// Deleting comes first, so that two nodes that start together cannot delete each other's links.
+	if err := a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }); err != nil {
+		return "", err
+	}
+	secret = rand.Text()
+	if _, err := a.saveGrant(ctx, kv.Setup, grant{district: setupDistrict, name: hash(secret)}, invitationLife); err != nil {
+		return "", err
+	}
+	return secret, nil
+}
+
+// AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
+// try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
+func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
+	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return nil, errSetupLinkSpent()
+	}
+	if err != nil {
+		return nil, err
+	}
+	isEmpty, err := a.host.Districts.IsEmpty(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !isEmpty {
+		return nil, errSetupLinkSpent()
+	}
+	return a.engine.Operator(), nil
+}
+
+func errSetupLinkSpent() error {
+	return &engine.Error{
+		Kind:    engine.ErrUnauthenticated,
+		Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
+	}
+}
+
+// Setup is the creation of the first district.
+type Setup struct {
+	// Link is from [Access.NewSetupLink].
+	Link string
+	// Attempt is a random idempotency key of at least 16 bytes. A repeated set-up with the same key, as
+	// after a double click, returns the same invitation while that is unused.
+	Attempt string
+	// File describes the district of Administrator, who is recorded as its author.
+	File          engine.File
+	Administrator engine.Identity
+}
+
+// SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
+// the administrator. Of several calls at once, on any nodes, at most one succeeds; the others get
+// ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
+func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err error) {
+	if len(s.Attempt) < 16 {
+		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
+	}
+	a.settingUp.Lock()
+	defer a.settingUp.Unlock()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout) // a district without an invitation is locked
+	defer cancel()
+	if invitation = a.SetupInvitation(ctx, s.Link, s.Attempt); invitation != "" {
+		return invitation, nil
+	}
+	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger claims nothing
+		return "", err
+	}
+	release, err := a.claimSetup(ctx)
+	defer release()
+	if err != nil {
+		return "", err
+	}
+	operator, err := a.AuthenticateSetup(ctx, s.Link) // another node may just have finished
+	if err != nil {
+		return "", err
+	}
+	who := s.Administrator
+	if _, err := admin.For(operator.Within(who.District)).LoadDistrict(ctx, s.File, admin.LoadOptions{By: who.Officer}); err != nil {
+		return "", err
+	}
+	g := grant{district: who.District, Officer: who.Officer, By: who}
+	if invitation, _, err = a.issueWith(ctx, kv.Invitation, g, invitationLife, setupRandom(s.Link, s.Attempt)); err != nil {
+		return "", err
+	}
+	_ = a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
+	return invitation, nil
+}
+
+// SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
+// or it has been used.
+func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
+	districts, _ := a.engine.DistrictTitles(ctx) // none if it fails
+	if len(districts) != 1 {
+		return ""
+	}
+	secret := secretOf(kv.Invitation, slices.Collect(maps.Keys(districts))[0], setupRandom(link, attempt))
+	if _, err := a.authenticate(ctx, kv.Invitation, secret); err != nil {
+		return ""
+	}
+	return secret
+}
+
+func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
+
+// claimSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
+// claim before it reads the others', so of two at least one sees the other and gives way.
+func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
+	own, err := a.saveGrant(ctx, kv.SetupClaim, grant{district: setupDistrict, name: rand.Text()}, claimLife)
+	release = func() { _ = kv.SetupClaim.Delete(ctx, a.items, setupDistrict, own.name) } // or it lapses
+	if err != nil {
+		return release, err
+	}
+	all, err := a.listGrants(ctx, kv.SetupClaim, setupDistrict)
+	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
+		err = &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again")}
+	}
+	return release, err
+}
