@@ -23,13 +23,13 @@ procedure: bees
 version: 1
 title: Bees
 legal: {decision: 15/QĐ-UBND}
-follows: one-stop-2
+follows: one-stop-3
 within: 10 ngày
 steps:
   examine: {owner: officer@kinh_te, within: 5 ngày, duty: Examine}
   consult: {owner: signer@so_y_te, written: Health, waits_for: agency, within: 2 ngày, duty: Advise}
   review: {owner: head@kinh_te, within: 1 ngày, duty: Review}
-  sign: {owner: signer, within: 1 ngày, duty: Sign}
+  sign: {owner: signer, within: 1 ngày, duty: Sign, decides: true}
   seal: {owner: clerk, within: 1 ngày, duty: Seal}
 `
 

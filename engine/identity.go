@@ -17,7 +17,7 @@ type Identity struct {
 	// Officer is the id in the district's register.
 	Officer string
 	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
-	Channel Channel `json:"Door"` // the key under which invitations and accounts store it
+	Channel Channel
 	// Service is the calling program, or nil. It must not be changed afterwards.
 	Service *Service `json:",omitempty"`
 	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that is

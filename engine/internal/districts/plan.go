@@ -54,7 +54,6 @@ type Plan struct {
 // planAuthor is the officer who scheduled a file.
 type planAuthor struct {
 	District, Officer string
-	Door              string // always empty; it keeps the stored form of version 0.1.0
 }
 
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }

@@ -114,7 +114,7 @@ func (n *Node) saveOutline(ctx context.Context, state *register.State) {
 	}
 	names := map[string]register.Name{}
 	for _, item := range items {
-		if name, err := kv.Decode[register.Name](item); err == nil && item.Name != "" {
+		if name, err := kv.Decode[register.Name](item); err == nil {
 			names[item.Name] = name
 		}
 	}
