@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -154,7 +155,7 @@ func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
 
 func TestAPortalShowsTheDateOfAVoidedCaseOnlyToItsApplicant(t *testing.T) {
 	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs"))
-	portal := &engine.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}
+	portal := &auth.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}
 	online := func(id string) *engine.Client {
 		return c.As(engine.Identity{District: "ward", Applicant: id, Service: portal})
 	}

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
@@ -107,7 +108,7 @@ func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	if err != nil {
 		return Attachment{}, err
 	}
-	if err := q.Check(ctx, OpCaseDo, c.who.District, ""); err != nil {
+	if err := q.Check(ctx, auth.OpCaseDo, c.who.District, ""); err != nil {
 		return Attachment{}, err
 	}
 	attachments := c.engine.config.Attachments
@@ -234,7 +235,7 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.FindOwnCase(ctx, ref, OpCasePersonal)
+	k, err := q.FindOwnCase(ctx, ref, auth.OpCasePersonal)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/view"
@@ -94,7 +95,7 @@ func (c *Client) findBatch(ctx context.Context, b *Batch) ([]foundCase, error) {
 	var cases []foundCase
 	isNamed := map[[2]string]bool{}
 	for _, one := range b.Cases {
-		found, err := q.findCase(ctx, one.Ref, OpCaseShow)
+		found, err := q.findCase(ctx, one.Ref, auth.OpCaseShow)
 		if err != nil {
 			return nil, err
 		}
@@ -154,7 +155,7 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 		return view.Reassignment{}, err
 	}
 	ctx = WithRegisterCache(ctx)
-	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: ByUrgency, Applicants: true})
+	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: view.ByUrgency, Applicants: true})
 	if err != nil {
 		return view.Reassignment{}, err
 	}
@@ -187,7 +188,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	if err != nil {
 		return nil, doc, err
 	}
-	district, err := q.DistrictFor(ctx, OpCaseDo)
+	district, err := q.DistrictFor(ctx, auth.OpCaseDo)
 	if err != nil {
 		return nil, doc, err
 	}
@@ -197,14 +198,14 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 			err = errs.New(ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
 		}
 		if err == nil {
-			p.ID, err = q.resolve(ctx, NounOfficer, district, "", typed)
+			p.ID, err = q.resolve(ctx, errs.NounOfficer, district, "", typed)
 			p.Name = names.Officer(p.ID)
 		}
 		return p
 	}
 	leader = c.Within(district)
 	if c.isOperator {
-		leader.who = Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
+		leader.who.Identity = Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
 		leader.isOperator = false
 	} else if r.Actor != "" && r.Actor != c.who.Officer {
 		return nil, doc, errmap.ImpersonationError()

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -73,7 +74,7 @@ func BenchmarkReadRegisters(b *testing.B) {
 	}
 	for b.Loop() {
 		c = OpenCity(b, config)
-		Must(b, ErrOf(c.Officers(b.Context(), "")))
+		Must(b, ErrOf(signin.ReadOfficers(b.Context(), c.Engine, "")))
 	}
 	with := heap()
 	runtime.KeepAlive(c)

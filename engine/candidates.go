@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -15,7 +16,7 @@ import (
 )
 
 // addStaff adds the current and former units or officers of a district.
-func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun, district string) error {
+func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun errs.Noun, district string) error {
 	reg, err := e.districts.Register(ctx, district)
 	if err != nil {
 		return err
@@ -25,7 +26,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 		return err
 	}
 	add := func(u *organisation.Unit, gone bool) {
-		if noun == NounUnit {
+		if noun == errs.NounUnit {
 			all.Add(u.ID, gone, u.Title)
 			return
 		}
@@ -55,7 +56,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun Noun,
 }
 
 // addInForce adds the procedures that a district runs, or their states.
-func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Noun, district, procedureName string) error {
+func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun errs.Noun, district, procedureName string) error {
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
@@ -76,7 +77,7 @@ func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun Nou
 
 // addPublished adds all published procedures or their states, in all versions, because
 // cases may still run under them.
-func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun Noun, procedureName string) error {
+func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun errs.Noun, procedureName string) error {
 	published, err := e.node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
@@ -86,7 +87,7 @@ func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun N
 			continue
 		}
 		gone := i+1 < len(published) && published[i+1].Name == p.Name
-		if noun == NounProcedure {
+		if noun == errs.NounProcedure {
 			all.Add(p.Name, gone, p.Title)
 			continue
 		}
@@ -100,14 +101,14 @@ func (e *Engine) addPublished(ctx context.Context, all *match.Candidates, noun N
 }
 
 // addListed adds the units or officers that the lists of official systems name.
-func (c *call) addListed(ctx context.Context, all *match.Candidates, noun Noun, logs []string) error {
+func (c *call) addListed(ctx context.Context, all *match.Candidates, noun errs.Noun, logs []string) error {
 	externalCases, err := c.visibleExternalCases(ctx, func() ([]string, error) { return logs, nil })
 	for i := range externalCases {
 		holder := deref(externalCases[i].Summary().Holder)
 		switch {
-		case noun == NounUnit && holder.Unit != "":
+		case noun == errs.NounUnit && holder.Unit != "":
 			all.Add(holder.Unit, false, i18n.Text{})
-		case noun == NounOfficer && holder.Officer != nil:
+		case noun == errs.NounOfficer && holder.Officer != nil:
 			all.Add(*holder.Officer, false, i18n.Text{})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -33,7 +34,7 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.findCase(ctx, ref, OpCaseShow)
+	found, err := q.findCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return doc, err
 	}
@@ -228,9 +229,9 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 
 // isVisible reports whether the caller may see the relative k of a case. Either both are confidential, or neither is.
 func (c *call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (bool, error) {
-	reach, err := c.Reach(ctx, OpCaseShow, k.District)
-	if err != nil || reach == ReachNothing || !d.Machine.Confidential {
-		return reach > ReachNothing, err
+	reach, err := c.Reach(ctx, auth.OpCaseShow, k.District)
+	if err != nil || reach == auth.ReachNothing || !d.Machine.Confidential {
+		return reach > auth.ReachNothing, err
 	}
 	isHidden, err := c.Hides(ctx, k)
 	return !isHidden, err
@@ -308,7 +309,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.findAndRead(ctx, ref, OpCaseShow)
+	d, err := q.findAndRead(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return doc, err
 	}
@@ -318,7 +319,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 		for i := range d.Machine.Clocks {
 			known.Add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
 		}
-		if clock, err = known.Find(NounClock, clock); err != nil {
+		if clock, err = known.Find(errs.NounClock, clock); err != nil {
 			return doc, err
 		}
 	}
@@ -327,7 +328,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 		return doc, errs.Invalid(err)
 	}
 	if clock != "" && len(doc.Dues) == 0 {
-		return doc, errs.New(ErrNotFound, "clock «%s» has never run in this case", clock).About(NounClock)
+		return doc, errs.New(ErrNotFound, "clock «%s» has never run in this case", clock).About(errs.NounClock)
 	}
 	doc.AsOf, err = q.AsOf(ctx, doc.District)
 	return doc, err
@@ -343,7 +344,7 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 			yield(casefile.Entry{}, err)
 			return
 		}
-		k, err := q.FindOwnCase(ctx, ref, OpCaseShow)
+		k, err := q.FindOwnCase(ctx, ref, auth.OpCaseShow)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return

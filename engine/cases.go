@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
@@ -16,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Cases returns one page of the cases that match, including external cases. A [Service] that acts for no officer can
+// Cases returns one page of the cases that match, including external cases. An [auth.Service] that acts for no officer can
 // filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, q, err := c.admitOutsiders().admitDesks().beginQuery(ctx)
@@ -36,7 +37,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	if query.Sample != nil {
 		page, doc.Sample, err = q.draw(ctx, district, &query)
 	} else {
-		page, next, err = q.page(ctx, district, &query)
+		page, next, err = q.page(ctx, district, &query, false)
 	}
 	if err != nil {
 		return view.Cases{}, err
@@ -58,9 +59,9 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 // list, or "" for all that the caller may see. A filter by officer implies that officer's district.
 func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
 	if district = c.client.district; q.Mine != "" {
-		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
+		district, q.Mine, err = c.OfficerFor(ctx, auth.OpWorkList, q.Mine)
 		c.ActAs(q.Mine)
-	} else if _, err = c.DistrictsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
+	} else if _, err = c.DistrictsFor(ctx, auth.OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
 		err = errmap.AsInvalid(err)
 	}
@@ -88,19 +89,19 @@ const maxPortalCases = 1000
 
 // confineQuery narrows a query to what the caller may list, if that is a service.
 func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
-	who := &c.client.who
+	who := c.client.who
 	if who.Service == nil {
 		return nil
 	}
 	if q.Own = true; !who.isOutsider() {
 		return nil
 	}
-	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.FollowUp || q.SettledBy != "" || q.Applicants || q.Details {
+	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || asksForLoops(q) || q.FollowUp || q.SettledBy != "" || q.Applicants || q.Details {
 		return errs.New(ErrDenied, "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {
 		q.IDs, err = c.applicantsCases(ctx)
-	} else if !who.Service.does(q.Task) {
+	} else if !who.hasTask(q.Task) {
 		err = errs.New(ErrDenied, "a service lists only the cases of one of its own tasks").
 			WithHint("name the task, or specify whom the service acts for")
 	}
@@ -109,7 +110,7 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 
 // applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
 func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
-	who, all := &c.client.who, []string{}
+	who, all := c.client.who, []string{}
 	logs, err := c.districts.Logs(ctx, who.District)
 	for _, log := range logs {
 		secret, err := c.secret(ctx, log)
@@ -130,8 +131,8 @@ func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
-func (c *call) page(ctx context.Context, district string, q *Query) (page []listItem, next string, err error) {
-	l := lister{call: c, q: q}
+func (c *call) page(ctx context.Context, district string, q *Query, addsTakenIn bool) (page []listItem, next string, err error) {
+	l := lister{call: c, q: q, addsTakenIn: addsTakenIn}
 	err = l.list(ctx, district, func(item listItem) bool {
 		if q.Limit > 0 && len(page) == q.Limit {
 			next = page[len(page)-1].cursor(q.Order)
@@ -235,7 +236,7 @@ func (l *lister) matchesSummary(s *store.Summary) bool {
 	}
 	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
 	x.Month, x.Unit = s.Group().Settlement()
-	return l.matchesSettlement(x) && (!l.q.isCirculating() || presenter.IsCirculating(s.Group()))
+	return l.matchesSettlement(x) && (!asksForLoops(l.q) || presenter.IsCirculating(s.Group()))
 }
 
 // matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
@@ -246,13 +247,13 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 			return false, err
 		}
 	}
-	if q.Settled == "" && !q.isCirculating() {
+	if q.Settled == "" && !asksForLoops(q) {
 		return true, nil
 	}
 	if c == nil {
 		x := item.externalCase.Settlement()
 		item.view.Settled = &x.At
-		return !q.isCirculating() && l.matchesSettlement(x), nil
+		return !asksForLoops(q) && l.matchesSettlement(x), nil
 	}
 	if err := l.AddJournal(ctx, c); err != nil {
 		return false, err
@@ -263,5 +264,5 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 			return false, nil
 		}
 	}
-	return !q.isCirculating() || c.IsCirculating() && (q.Between == [2]string{} || presenter.IsBetween(new(c.Loop()), q.Between)), nil
+	return !asksForLoops(q) || c.IsCirculating() && (q.Between == [2]string{} || presenter.IsBetween(new(c.Loop()), q.Between)), nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -19,7 +20,7 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	if err := q.Check(ctx, OpProcedureShow, "", ""); err != nil {
+	if err := q.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
 		return view.Catalogue{}, err
 	}
 	return q.Catalogue(ctx)
@@ -110,7 +111,7 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 	if err != nil {
 		return doc, err
 	}
-	if err := q.Check(ctx, OpProcedureShow, "", ""); err != nil {
+	if err := q.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
 		return doc, err
 	}
 	p, err := q.districts.Procedure(ctx, name, version)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
@@ -16,17 +17,17 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	through := func(channel engine.Channel) (engine.Result, error) {
 		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel}).Do(t.Context(), id, cmd)
 	}
-	if _, err := through(engine.WithToken); err != nil {
+	if _, err := through(auth.WithToken); err != nil {
 		t.Fatal(err)
 	}
-	if a, err := through(engine.SignedIn); err != nil || !a.Replayed || a.Entry.Channel != engine.WithToken {
+	if a, err := through(auth.SignedIn); err != nil || !a.Replayed || a.Entry.Channel != auth.WithToken {
 		t.Errorf("the same command, sent again from elsewhere: %+v, %v", a, err)
 	}
 	cmd.ID = "2"
 	if _, err := through("window"); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}
-	if j := c.Entries("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {
+	if j := c.Entries("ward", id); j[0].Channel != "" || j[1].Channel != auth.WithToken {
 		t.Errorf("%q, %q", j[0].Channel, j[1].Channel)
 	}
 	c.CheckAudit()

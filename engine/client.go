@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -25,7 +26,7 @@ import (
 // A Client limits what a user can do, not what Go code in the same process can do. Give a program that you do not
 // trust a token for the HTTP API instead.
 //
-// Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
+// Rights follow the caller's posts at the time of the call; see [auth.Rights]. A caller without
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
 // confidential procedure exists only for its readers and for auditors, and is in no shared total.
 //
@@ -42,7 +43,7 @@ import (
 // in its [view.Missing].
 type Client struct {
 	engine     *Engine
-	who        Identity
+	who        caller
 	isOperator bool
 	lang       i18n.Lang
 	district   string // "" for all that the caller may see
@@ -64,14 +65,14 @@ type entryRef struct {
 // As returns a client for an officer or a service. By default it queries their own district
 // at the current time, in Config.Language.
 func (e *Engine) As(who Identity) *Client {
-	return &Client{engine: e, who: who, lang: e.config.Language, district: who.District}
+	return &Client{engine: e, who: caller{who}, lang: e.config.Language, district: who.District}
 }
 
 // Operator returns a client with full access to all districts, for callers that can read
 // the database anyway: a command line, a simulation, a test. Only this client may set
 // Command.Actor.
 func (e *Engine) Operator() *Client {
-	return &Client{engine: e, who: Identity{Channel: e.config.OperatorChannel}, isOperator: true, lang: e.config.Language}
+	return &Client{engine: e, who: caller{Identity{Channel: e.config.OperatorChannel}}, isOperator: true, lang: e.config.Language}
 }
 
 // Language returns Config.Language, or its default.
@@ -118,7 +119,7 @@ func (c *Client) AtEntry(ref string, seq int64) *Client {
 // WithRegisterCache returns a context for a request that calls clients many times. These
 // calls read each district's register at most once a second, instead of once each.
 //
-// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun
+// If the caller was signed in under that context, by package signin, and an epoch has begun
 // since, commands fail with ErrUnavailable.
 func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
 
@@ -226,7 +227,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 
 // rewindToEntry makes a call answer as of an entry.
 func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entryRef) error {
-	k, err := c.FindOwnCase(ctx, entry.ref, OpCaseShow)
+	k, err := c.FindOwnCase(ctx, entry.ref, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -242,7 +243,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	then, err := present.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
 		number := strconv.FormatInt(entry.seq, 10)
-		return errs.New(ErrNotFound, "the case has no entry %s", number).About(NounEntry)
+		return errs.New(ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
 	}
 	if err != nil {
 		return errmap.Wrap(err)

@@ -23,8 +23,10 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -221,10 +223,10 @@ func (p *probed) questions() []question {
 	reportOn := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Report(ctx, q) }
 	}
-	resolve := func(noun engine.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
+	resolve := func(noun errs.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return c.Resolve(ctx, noun, in, typed) }
 	}
-	resolveIn := func(noun engine.Noun, typed string) func(ctx, client, string) (any, error) {
+	resolveIn := func(noun errs.Noun, typed string) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, ref string) (any, error) {
 			return c.Resolve(ctx, noun, engine.Scope{Case: ref}, typed)
 		}
@@ -298,11 +300,11 @@ func (p *probed) questions() []question {
 			return report.For(c).Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
 		}},
 		{"Cases, a sample", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return c.Cases(ctx, engine.Query{Sample: &engine.Sample{Size: 5, Seed: "1"}})
+			return c.Cases(ctx, engine.Query{Sample: &view.Sampling{Size: 5, Seed: "1"}})
 		}},
 		{"Calendar", 0, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "") }},
 		{"Calendar, by version", refused, func(ctx ctx, c client, _ string) (any, error) { return c.Calendar(ctx, "none") }},
-		{"Can", 0, func(ctx ctx, c client, _ string) (any, error) { return nil, c.Can(ctx, engine.OpDistrictList, "") }},
+		{"Can", 0, func(ctx ctx, c client, _ string) (any, error) { return nil, c.Can(ctx, auth.OpDistrictList, "") }},
 		{"Case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.Case(ctx, ref) }},
 		{"Cases", 0, cases(engine.Query{Applicants: true, Details: true})},
 		{"Cases, the open ones", 0, cases(engine.Query{Open: true})},
@@ -367,16 +369,16 @@ func (p *probed) questions() []question {
 		{"Report", 0, reportOn(view.ReportQuery{Network: true, All: true})},
 		{"Report, of an owner", 0, reportOn(view.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
-			return c.Resolve(ctx, engine.NounCase, engine.Scope{}, ref)
+			return c.Resolve(ctx, errs.NounCase, engine.Scope{}, ref)
 		}},
-		{"Resolve, a district", 0, resolve(engine.NounDistrict, engine.Scope{}, "ward")},
-		{"Resolve, the implied district", 0, resolve(engine.NounDistrict, engine.Scope{}, "")},
-		{"Resolve, the district of an officer", 0, resolve(engine.NounDistrict, engine.Scope{Officer: "khanh"}, "")},
-		{"Resolve, the district of a case", ofCase, resolveIn(engine.NounDistrict, "")},
-		{"Resolve, an officer", 0, resolve(engine.NounOfficer, engine.Scope{}, binhOfTheWard)},
-		{"Resolve, an officer of a case", ofCase, resolveIn(engine.NounOfficer, binhOfTheWard)},
-		{"Resolve, a move", ofCase, resolveIn(engine.NounMove, "Pass")},
-		{"Resolve, a finding", ofCase | refused, resolveIn(engine.NounFinding, "none")},
+		{"Resolve, a district", 0, resolve(errs.NounDistrict, engine.Scope{}, "ward")},
+		{"Resolve, the implied district", 0, resolve(errs.NounDistrict, engine.Scope{}, "")},
+		{"Resolve, the district of an officer", 0, resolve(errs.NounDistrict, engine.Scope{Officer: "khanh"}, "")},
+		{"Resolve, the district of a case", ofCase, resolveIn(errs.NounDistrict, "")},
+		{"Resolve, an officer", 0, resolve(errs.NounOfficer, engine.Scope{}, binhOfTheWard)},
+		{"Resolve, an officer of a case", ofCase, resolveIn(errs.NounOfficer, binhOfTheWard)},
+		{"Resolve, a move", ofCase, resolveIn(errs.NounMove, "Pass")},
+		{"Resolve, a finding", ofCase | refused, resolveIn(errs.NounFinding, "none")},
 		{"Slip, the receipt", ofCase, slip(view.SlipReceipt)},
 		{"Slip, the control sheet", ofCase, slip(view.SlipControl)},
 		{"Slip, the register", 0, slip(view.SlipRegister)},
@@ -640,7 +642,7 @@ func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 	}{
 		"the zero identity":    {engine.Identity{}, true},
 		"no district":          {engine.Identity{Officer: "an"}, true},
-		"no officer":           {engine.Identity{District: "ward", Channel: engine.CommandLine}, true},
+		"no officer":           {engine.Identity{District: "ward", Channel: auth.CommandLine}, true},
 		"an unknown district":  {engine.Identity{District: "nowhere", Officer: "an"}, false},
 		"an unknown officer":   {engine.Identity{District: "ward", Officer: "nobody"}, false},
 		"an officer who left":  {engine.Identity{District: "ward", Officer: "khanh"}, false},
@@ -935,7 +937,7 @@ func TestACaseIsReadOnce(t *testing.T) {
 	opened := c.Open("")
 	c.MustDo(opened.Case, "pass", "an", Monday.Add(time.Hour))
 	counter := &readCounter{Store: c.Store}
-	counted := OpenCity(t, engine.Config{Store: counter, OperatorChannel: engine.CommandLine})
+	counted := OpenCity(t, engine.Config{Store: counter, OperatorChannel: auth.CommandLine})
 	check := func(when string, entries int) {
 		t.Helper()
 		for who, client := range map[string]*engine.Client{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -55,7 +56,7 @@ const (
 	// Admit makes Command.Officer a reader of a confidential case, for as long as they keep their role. Any
 	// reader may do so, with a Reason. An auditor may if no reader is left, or if the case is open and all are on
 	// leave. The auditor must have been appointed before the case was opened, or belong to another district. On the
-	// [CommandLine], any auditor may.
+	// [auth.CommandLine], any auditor may.
 	Admit = casefile.EventAdmit
 	// Exclude permanently bars Command.Officer from a confidential case. Whoever received or
 	// holds the case may do so, with a Reason.
@@ -93,16 +94,6 @@ const (
 	Extend = "extend"
 )
 
-// Channel is the entry point through which a command came. It is a string, one of the constants below.
-type Channel = casefile.Channel
-
-// The values of Identity.Channel.
-const (
-	SignedIn    = casefile.ChannelSignIn
-	WithToken   = casefile.ChannelToken
-	CommandLine = casefile.ChannelCommandLine
-)
-
 // Reason is the key in Command.Values of the free text that says why. It is always
 // personal, so the journal holds only a commitment to it.
 const Reason = "reason"
@@ -122,7 +113,7 @@ const (
 type Command struct {
 	// ID should be a UUID v7 ([Engine.NewID]) that is created before the first attempt and reused for
 	// retries. Any other text maps to a UUID. If it is empty, the engine creates one. Each officer,
-	// and each applicant of a [Service], has a separate namespace of ids.
+	// and each applicant of an [auth.Service], has a separate namespace of ids.
 	ID string
 	// Event is a move of the current state, or a built-in event such as Claim.
 	Event string
@@ -256,11 +247,11 @@ type Result struct {
 type request struct {
 	cmd      Command
 	channel  Channel
-	service  *Service    // that sends it, or nil
-	disabled []string    // the built-in events that are switched off
-	lang     i18n.Lang   // in which typed values are read
-	id       uuid.UUID   // of the command
-	base     record.Base // of the command; zero if it names none
+	service  *auth.Service // that sends it, or nil
+	disabled []string      // the built-in events that are switched off
+	lang     i18n.Lang     // in which typed values are read
+	id       uuid.UUID     // of the command
+	base     record.Base   // of the command; zero if it names none
 	now      time.Time
 	key      store.Key // the case, and the district in whose log it is
 	random   io.Reader // for salts

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -30,7 +31,7 @@ func (c *call) actorIn(ctx context.Context, district string) string {
 	if strings.Contains(c.actor, ":") {
 		return c.actor
 	}
-	id, err := c.resolve(ctx, NounOfficer, cmp.Or(c.districts.ContinuedBy(ctx, district), district), "", c.actor)
+	id, err := c.resolve(ctx, errs.NounOfficer, cmp.Or(c.districts.ContinuedBy(ctx, district), district), "", c.actor)
 	if err != nil {
 		return c.actor
 	}
@@ -67,8 +68,8 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 // seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
 func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	if c.actor == "" {
-		reach, err := c.Reach(ctx, OpAuditExport, district)
-		return reach > ReachNothing, err
+		reach, err := c.Reach(ctx, auth.OpAuditExport, district)
+		return reach > auth.ReachNothing, err
 	}
 	home, officer, isDelegate := strings.Cut(c.actor, ":")
 	if !isDelegate {
@@ -84,7 +85,7 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 // findCaseToAdmitTo finds the case of an [Admit], and returns the name under which the caller acts in it. It is the
 // only command that an auditor may send, so seeing the case is enough, and its rules decide the rest.
 func (c *call) findCaseToAdmitTo(ctx context.Context, ref string) (k store.Key, actor string, err error) {
-	if k, err = c.FindOwnCase(ctx, ref, OpCaseShow); err == nil {
+	if k, err = c.FindOwnCase(ctx, ref, auth.OpCaseShow); err == nil {
 		actor, err = c.AuthorIn(ctx, k.District)
 	}
 	return k, actor, err

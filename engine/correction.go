@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -17,7 +18,7 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	}
 	inDistrict := *c
 	inDistrict.client = c.client.Within(r.key.District)
-	k, err := inDistrict.FindOwnCase(ctx, ref, OpCaseShow)
+	k, err := inDistrict.FindOwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
@@ -73,7 +74,7 @@ func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (er
 	anybody := *c // the request names the duplicate to every reader already
 	anybody.client = c.client.engine.Operator().Within(r.key.District)
 	anybody.actor = ""
-	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, OpCaseShow)
+	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -75,7 +76,7 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 	child := c.Row("ward", id).Children[0].ID
 	due := c.Row("police", child).Visit.Due
-	if got, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
+	if got, err := c.Resolve(t.Context(), errs.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
 		t.Errorf("by the end of its number: %v", err)
 	}
 	correct := func(name string, hour int) {

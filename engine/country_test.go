@@ -15,7 +15,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -97,10 +99,10 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return ErrOf(n.AsOfficer("ward-0", "em").Within("").Cases(ctx, engine.Query{}))
 		},
 		"right to reset": func(n *City) error {
-			return n.AsOfficer("ward-0", "chi").Within("ward-0").Can(ctx, engine.OpPasswordReset, "chi")
+			return n.AsOfficer("ward-0", "chi").Within("ward-0").Can(ctx, auth.OpPasswordReset, "chi")
 		},
 		"ward by its title": func(n *City) error {
-			return ErrOf(clerk(n).Resolve(ctx, engine.NounDistrict, engine.Scope{}, "Xã số 17"))
+			return ErrOf(clerk(n).Resolve(ctx, errs.NounDistrict, engine.Scope{}, "Xã số 17"))
 		},
 		"child of another ward's case": func(n *City) error {
 			return refused(ErrOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)

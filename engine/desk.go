@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -22,6 +23,9 @@ import (
 //   - isAtDeskOf accepts the officer for that very case, by today's registers.
 //
 // Within such a method, every other case of the district is hidden, as a confidential case is from a stranger.
+
+// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
+var opsForReceivingDesks = []auth.Operation{auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}
 
 // admitDesks returns the client for a method that knows what to show to a receiving desk. A service never receives
 // for another district.
@@ -98,12 +102,12 @@ func (c *call) isOnlyDeskIn(ctx context.Context, district string) (bool, error) 
 	if !c.client.admitsDesks {
 		return false, nil
 	}
-	reach, err := c.Reach(ctx, OpCaseShow, district)
-	return reach == ReachNothing, err
+	reach, err := c.Reach(ctx, auth.OpCaseShow, district)
+	return reach == auth.ReachNothing, err
 }
 
 // checkCase is Check for one case, which also passes if the caller's desk took that case in.
-func (c *call) checkCase(ctx context.Context, op Operation, k store.Key) error {
+func (c *call) checkCase(ctx context.Context, op auth.Operation, k store.Key) error {
 	denial := c.Check(ctx, op, k.District, "")
 	if !errors.Is(denial, ErrDenied) || !c.client.admitsDesks || !slices.Contains(opsForReceivingDesks, op) {
 		return denial
@@ -162,7 +166,7 @@ func (c *call) logsInProvince(ctx context.Context, home string) (logs []string, 
 
 // casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
 // a desk may perform op on them.
-func (c *call) casesTakenIn(ctx context.Context, ref string, op Operation) (own []foundCase, err error) {
+func (c *call) casesTakenIn(ctx context.Context, ref string, op auth.Operation) (own []foundCase, err error) {
 	if !c.client.admitsDesks || c.client.isOperator {
 		return nil, nil
 	}

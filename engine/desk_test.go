@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -164,7 +165,7 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	service := engine.Identity{District: "near", Officer: "binh", Service: &engine.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
+	service := engine.Identity{District: "near", Officer: "binh", Service: &auth.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
 	if _, err := d.As(service).Within("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a service: %v", err)
 	}

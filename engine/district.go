@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -24,7 +25,7 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	if err != nil {
 		return view.Districts{}, err
 	}
-	names, err := q.DistrictsFor(ctx, OpDistrictShow)
+	names, err := q.DistrictsFor(ctx, auth.OpDistrictShow)
 	if err != nil {
 		return view.Districts{}, err
 	}
@@ -56,7 +57,7 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 	if err != nil {
 		return view.District{}, err
 	}
-	name, err := q.DistrictFor(ctx, OpDistrictShow)
+	name, err := q.DistrictFor(ctx, auth.OpDistrictShow)
 	if err != nil {
 		return view.District{}, err
 	}
@@ -72,7 +73,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		return nil, err
 	}
 	if version == "" {
-		name, err := q.DistrictFor(ctx, OpDistrictShow)
+		name, err := q.DistrictFor(ctx, auth.OpDistrictShow)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +83,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 		}
 		return state.LatestCalendar(), nil
 	}
-	districts, err := q.DistrictsFor(ctx, OpDistrictShow)
+	districts, err := q.DistrictsFor(ctx, auth.OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +98,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 			}
 		}
 	}
-	return nil, errs.New(ErrNotFound, "no district has ever used calendar «%s»", version).About(NounCalendar)
+	return nil, errs.New(ErrNotFound, "no district has ever used calendar «%s»", version).About(errs.NounCalendar)
 }
 
 // DistrictTitles returns the titles of all reachable districts, by id, for a sign-in page. It omits districts
@@ -126,7 +127,7 @@ func (c *call) districtResponse(ctx context.Context, name string) (doc view.Dist
 	if err != nil {
 		return doc, err
 	}
-	mayOpen, err := c.Reach(ctx, OpCaseOpen, name)
+	mayOpen, err := c.Reach(ctx, auth.OpCaseOpen, name)
 	if err != nil {
 		return doc, err
 	}
@@ -137,7 +138,7 @@ func (c *call) districtResponse(ctx context.Context, name string) (doc view.Dist
 	}
 	var bound []string
 	for i, m := range runs {
-		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > ReachNothing && c.checkOpening(m) == nil && opens(d.Organisation(), m, c.client.who.Officer)
+		doc.Procedures[i].MayOpen = c.client.isOperator || mayOpen > auth.ReachNothing && c.checkOpening(m) == nil && opens(d.Organisation(), m, c.client.who.Officer)
 		doc.Procedures[i].IsForPublic = m.IsReceivedAnywhere()
 		for _, units := range doc.Procedures[i].Roles {
 			bound = append(bound, units...)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -30,7 +31,7 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 		result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
 		if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
 			return c.do(ctx, ref, cmd, func(q *call, ctx context.Context, ref string) (store.Key, error) {
-				return q.FindOwnCase(ctx, ref, OpCaseDo)
+				return q.FindOwnCase(ctx, ref, auth.OpCaseDo)
 			})
 		}
 		return result, err
@@ -161,8 +162,8 @@ func (c *call) closeChildren(ctx context.Context, k store.Key, e *casefile.Entry
 func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := c.client.district
 	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || c.Check(ctx, OpCaseDo, district, "") != nil || c.districts.ContinuedBy(ctx, district) != "" {
-		return c.FindOwnCase(ctx, ref, OpCaseDo)
+	if err != nil || district == "" || c.Check(ctx, auth.OpCaseDo, district, "") != nil || c.districts.ContinuedBy(ctx, district) != "" {
+		return c.FindOwnCase(ctx, ref, auth.OpCaseDo)
 	}
 	k.District, err = c.districts.LogOfCase(ctx, district, k.Case)
 	return k, err

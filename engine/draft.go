@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -40,7 +41,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	k, err := q.FindOwnCase(ctx, ref, OpCaseDo)
+	k, err := q.FindOwnCase(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -55,7 +56,7 @@ func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	if _, err := c.Within("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
-	if district, err := c.Operator().Resolve(t.Context(), engine.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {
+	if district, err := c.Operator().Resolve(t.Context(), errs.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {
 		t.Errorf("find: %q, %v", district, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -50,13 +51,13 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 // that are loaded later. An external case has no journal, so the register records the erasure. Whoever may read the
 // values may erase them.
 func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
-	found, err := c.findCase(ctx, ref, OpCaseDo)
+	found, err := c.findCase(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
 	d, erasable := found.externalCase, match.Candidates{}
 	if may, err := c.mayReadExternalCase(ctx, d); err != nil || !may {
-		return Result{}, cmp.Or(err, c.Denied(OpCasePersonal))
+		return Result{}, cmp.Or(err, c.Denied(auth.OpCasePersonal))
 	}
 	erasable.Add(Applicant, false, i18n.T("Applicant"))
 	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
@@ -97,8 +98,8 @@ func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *pres
 
 // externalOptions returns what the caller can do to an external case.
 func (c *call) externalOptions(ctx context.Context, d *presenter.ExternalCase) ([]view.Option, error) {
-	reach, err := c.Reach(ctx, OpCaseDo, d.Register.District)
-	if reach == ReachNothing || slices.Contains(c.config.disabledBuiltins(), Remind) { // without reach, their id means nobody here, or somebody else
+	reach, err := c.Reach(ctx, auth.OpCaseDo, d.Register.District)
+	if reach == auth.ReachNothing || slices.Contains(c.config.disabledBuiltins(), Remind) { // without reach, their id means nobody here, or somebody else
 		return []view.Option{}, err
 	}
 	return d.Options(c.client.who.Officer), err
@@ -107,7 +108,7 @@ func (c *call) externalOptions(ctx context.Context, d *presenter.ExternalCase) (
 // remindExternal records a leader's reminder of an external case in the register, because the case has no journal.
 // While a reminder is open, another one on the same day changes nothing.
 func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Result, error) {
-	found, err := c.findCase(ctx, ref, OpCaseDo)
+	found, err := c.findCase(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
@@ -136,7 +137,7 @@ func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Resu
 
 // describeExternal is [Client.Describe] for the result of a command on an external case.
 func (c *call) describeExternal(ctx context.Context, r *Result) (view.Answer, error) {
-	found, err := c.findCase(ctx, r.Case, OpCaseShow)
+	found, err := c.findCase(ctx, r.Case, auth.OpCaseShow)
 	if err != nil {
 		return view.Answer{}, err
 	}

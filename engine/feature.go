@@ -57,7 +57,7 @@ type callFacts = struct {
 // Facts returns what the client asks, the engine as of the call's time, and the engine of today.
 func (c *call) Facts() (facts callFacts, then, today *Engine) {
 	client := c.client
-	return callFacts{client.who, client.isOperator, client.lang, client.district, client.isConfined, client.isRewound(), client.at, c.now}, c.Engine, client.engine
+	return callFacts{client.who.Identity, client.isOperator, client.lang, client.district, client.isConfined, client.isRewound(), client.at, c.now}, c.Engine, client.engine
 }
 
 // Assume makes the call describe a district as d, instead of reading it.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -27,7 +28,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.DistrictFor(ctx, OpFeed)
+	district, err := q.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +91,7 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	district, err := q.DistrictFor(ctx, OpFeed)
+	district, err := q.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return view.FeedID{}, err
 	}

@@ -29,10 +29,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
+// LookupIn returns a function for Config.Procedures that finds the procedures among files. NAME is the first file that
 // declares it. The files are read once, on first use, because a folder may hold those of a
 // whole province.
-func LookupIn(files iter.Seq[File]) Lookup {
+func LookupIn(files iter.Seq[File]) source.Lookup {
 	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
 	read := sync.OnceFunc(func() {
 		for f := range files {
@@ -341,12 +341,8 @@ func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o d
 	return o, err
 }
 
-type (
-	// File is a procedure file or a district file, with a way to find the files that it refers to.
-	File = source.File
-	// Lookup finds a file by the name of what it declares; see [LookupIn].
-	Lookup = source.Lookup
-)
+// File is a procedure file or a district file, with a way to find the files that it refers to.
+type File = source.File
 
 // keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
 // heads and leave, and the units and bindings that the file does not mention.

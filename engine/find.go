@@ -12,7 +12,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -39,7 +41,7 @@ func (f foundCase) id() string {
 // findCase returns the case that ref names, and checks the right to perform op on it. It is
 // the only way from a ref to a case, so that a case which the caller may not see cannot be
 // told from one that does not exist.
-func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCase, error) {
+func (c *call) findCase(ctx context.Context, ref string, op auth.Operation) (foundCase, error) {
 	ref = strings.TrimSpace(ref)
 	scopes := []string{c.client.district}
 	if !c.client.isConfined {
@@ -83,15 +85,15 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 
 // isTyped reports whether a person typed the refs of a call.
 func (c *call) isTyped() bool {
-	who := &c.client.who
-	return c.isResolving || who.Service == nil && (who.Channel == SignedIn || who.Channel == CommandLine)
+	who := c.client.who
+	return c.isResolving || who.Service == nil && (who.Channel == auth.SignedIn || who.Channel == auth.CommandLine)
 }
 
 // casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's token in a
 // district without keys. A program's key that no case has must not lead to somebody else's case.
 func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
-	if who := &c.client.who; !c.isTyped() {
-		if who.Channel != WithToken || who.Service != nil {
+	if who := c.client.who; !c.isTyped() {
+		if who.Channel != auth.WithToken || who.Service != nil {
 			return nil, nil
 		}
 		if hasKeys, err := c.client.engine.usesKeys(ctx, cmp.Or(c.client.district, who.District)); err != nil || hasKeys {
@@ -103,7 +105,7 @@ func (c *call) casesByAbbreviation(ctx context.Context, ref string, logs func() 
 
 // FindOwnCase is findCase for a case that is to be changed or read with its journal. It refuses an external case,
 // which only its official system can change.
-func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store.Key, error) {
+func (c *call) FindOwnCase(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
 	found, err := c.findCase(ctx, ref, op)
 	if err != nil || found.externalCase == nil {
 		return found.Key, err
@@ -138,11 +140,11 @@ func (c *call) visibleMatches(ctx context.Context, find caseFinder, ref, distric
 		return nil, err
 	}
 	for _, m := range matches {
-		reach, err := c.Reach(ctx, OpCaseShow, m.District)
+		reach, err := c.Reach(ctx, auth.OpCaseShow, m.District)
 		if err != nil {
 			return nil, err
 		}
-		isHidden := reach == ReachNothing
+		isHidden := reach == auth.ReachNothing
 		if !isHidden && m.externalCase == nil {
 			if isHidden, err = c.Hides(ctx, m.Key); err != nil {
 				return nil, err
@@ -343,7 +345,7 @@ func (c *call) visibleLogs(ctx context.Context, logs func() ([]string, error)) (
 	if err != nil {
 		return nil, err
 	}
-	return c.allowed(ctx, OpCaseShow, names)
+	return c.allowed(ctx, auth.OpCaseShow, names)
 }
 
 // minIDLength is the fewest characters with which a part of a case's id or number is searched.
@@ -424,9 +426,9 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 	}
 	err := &Error{Kind: ErrInvalid, Message: i18n.T("«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
 	if strings.HasPrefix(labels[0], ref+" ") {
-		return err.WithHint("name the district").About(NounDistrict)
+		return err.WithHint("name the district").About(errs.NounDistrict)
 	}
-	return err.WithHint("specify one by its full number").About(NounCase)
+	return err.WithHint("specify one by its full number").About(errs.NounCase)
 }
 
 // unknownCase returns the error for a ref that fits no case, with the nearest codes of external cases.
@@ -444,5 +446,5 @@ func (c *call) unknownCase(ctx context.Context, ref string) error {
 			codes.Add(code, false, i18n.Text{})
 		}
 	}
-	return codes.Unknown(NounCase, ref)
+	return codes.Unknown(errs.NounCase, ref)
 }

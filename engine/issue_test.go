@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
@@ -24,7 +25,7 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: new(memory.Attachments)}, releasing)
 	Must(t, c.Advance(ctx, Monday))
-	applicant := c.As(engine.Identity{District: "ward", Applicant: "citizen", Service: &engine.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}})
+	applicant := c.As(engine.Identity{District: "ward", Applicant: "citizen", Service: &auth.Service{Name: "portal", Procedures: []string{"permit"}, ForApplicants: true}})
 	form, err := applicant.Upload(ctx, strings.NewReader("form"))
 	Must(t, err)
 	o := PermitOpening("")

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -96,14 +98,14 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
 		}
 	}
-	service := engine.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: engine.WithToken}
+	service := engine.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: auth.WithToken}
 	for _, ref := range []string{"0001", "02-0001", first.Case[:8]} {
 		expect("a program", by(""), ref, engine.ErrNotFound)
 		expect("the operator", c.Operator(), ref, engine.ErrNotFound)
 		expect("a service", c.As(service), ref, engine.ErrNotFound)
 	}
-	expect("a token", by(engine.WithToken), "0001", nil)
-	if id, err := by("").Resolve(ctx, engine.NounCase, engine.Scope{}, "0001"); err != nil || id != first.Case {
+	expect("a token", by(auth.WithToken), "0001", nil)
+	if id, err := by("").Resolve(ctx, errs.NounCase, engine.Scope{}, "0001"); err != nil || id != first.Case {
 		t.Errorf("typed: %s, %v", id, err)
 	}
 
@@ -111,13 +113,13 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	o.At = time.Time{}
 	_, err := c.OpenCase(ctx, o)
 	Must(t, err)
-	expect("a token among keys", by(engine.WithToken), "0001", engine.ErrNotFound)
-	expect("a person", by(engine.SignedIn), "0001", nil)
+	expect("a token among keys", by(auth.WithToken), "0001", engine.ErrNotFound)
+	expect("a person", by(auth.SignedIn), "0001", nil)
 	o.Key = "0001"
 	_, err = c.OpenCase(ctx, o)
 	Must(t, err)
-	expect("a person who may mean either", by(engine.SignedIn), "0001", engine.ErrInvalid)
-	expect("a token with its key", by(engine.WithToken), "0001", nil)
+	expect("a person who may mean either", by(auth.SignedIn), "0001", engine.ErrInvalid)
+	expect("a token with its key", by(auth.WithToken), "0001", nil)
 	expect("a mistyped officer", c.AsOfficer("ward", "ann"), "0001", engine.ErrDenied)
 
 	rival := portal

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -81,7 +82,7 @@ func (p listPosition) compare(o listPosition) int {
 }
 
 // cursor encodes the position, and the order that it belongs to, for Cases.Next.
-func (p listPosition) cursor(o Order) string {
+func (p listPosition) cursor(o view.Order) string {
 	at := ""
 	if !p.at.IsZero() {
 		at = strconv.FormatInt(p.at.UnixMicro(), 10)
@@ -92,7 +93,7 @@ func (p listPosition) cursor(o Order) string {
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
 
-func parseCursor(text string, o Order) (p listPosition, ok bool) {
+func parseCursor(text string, o view.Order) (p listPosition, ok bool) {
 	parts := strings.SplitN(text, ":", 4)
 	if len(parts) != 4 || parts[0] != string(o) {
 		return p, false
@@ -127,6 +128,7 @@ type listItem struct {
 type lister struct {
 	*call
 	q            *Query
+	addsTakenIn  bool // also list what the district's desk took in for others, as its register does
 	after        *listPosition
 	order        store.Order
 	descending   bool
@@ -153,7 +155,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	if err != nil {
 		return err
 	}
-	logs, err = l.allowed(ctx, OpCaseList, logs)
+	logs, err = l.allowed(ctx, auth.OpCaseList, logs)
 	if err != nil {
 		return err
 	}
@@ -190,13 +192,13 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	}
 	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 {
 		if isListed, err := l.districts.ListsOfficer(ctx, logs, q.Mine); !isListed {
-			return cmp.Or[error](err, errs.New(ErrNotFound, "no officer «%s»", q.Mine).About(NounOfficer))
+			return cmp.Or[error](err, errs.New(ErrNotFound, "no officer «%s»", q.Mine).About(errs.NounOfficer))
 		}
 	}
 	if err := l.collectElsewhere(ctx, district, logs); err != nil {
 		return err
 	}
-	if q.Order == ByUrgency {
+	if q.Order == view.ByUrgency {
 		for _, s := range l.streams {
 			if err := l.collectPastDeadline(ctx, s); err != nil {
 				return err
@@ -204,7 +206,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		}
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
-		return !q.matches(&item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
+		return !matchesQuery(q, &item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
 	})
 	slices.SortFunc(l.loaded, func(a, b listItem) int { return l.compare(a.listPosition, b.listPosition) })
 	return l.merge(ctx, yield)
@@ -215,18 +217,18 @@ func (l *lister) parseQuery() error {
 	if l.q.Order == "" {
 		switch {
 		case l.q.Mine != "":
-			l.q.Order = ByUrgency
+			l.q.Order = view.ByUrgency
 		case l.q.Text != "":
-			l.q.Order = "-" + ByOpening
+			l.q.Order = "-" + view.ByOpening
 		default:
-			l.q.Order = ByOpening
+			l.q.Order = view.ByOpening
 		}
 	}
 	by, descending := strings.CutPrefix(string(l.q.Order), "-")
-	if l.q.Order == ByUrgency {
-		by = string(ByDue) // see collectPastDeadline
+	if l.q.Order == view.ByUrgency {
+		by = string(view.ByDue) // see collectPastDeadline
 	}
-	at := slices.Index(Orders[:3], Order(by))
+	at := slices.Index(view.Orders[:3], view.Order(by))
 	if at < 0 {
 		return errs.New(ErrInvalid, "no sort order «%s»", string(l.q.Order)).
 			WithHint("choose urgency, opened, due or changed; put - before a time for the latest first")
@@ -276,7 +278,7 @@ func (l *lister) positionOf(c *view.ListedCase) listPosition {
 		p.log += externalSuffix
 	}
 	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: deref(c.Due), store.ByChange: c.At}[l.order]
-	if l.q.Order == ByUrgency {
+	if l.q.Order == view.ByUrgency {
 		p.at = c.Deadline(l.now)
 		p.isOverdue = c.ResultOverdue
 	}
@@ -377,7 +379,7 @@ func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryS
 		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
-	case l.q.Open || l.q.FollowUp || l.q.isCirculating() || l.q.Task != "":
+	case l.q.Open || l.q.FollowUp || asksForLoops(l.q) || l.q.Task != "":
 		s.Status = store.Open
 	case l.q.Ended:
 		s.Status = store.Ended
@@ -545,7 +547,7 @@ func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 				items[0].workload = item.workload
 				item, items = items[0], items[1:]
 			}
-			if item.view == nil || item.workload != nil && !item.workload.includes(&item) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
+			if item.view == nil || item.workload != nil && !item.workload.includes(&item) || !matchesQuery(l.q, &item.view.Case) || !l.matchesValues(&item) {
 				continue
 			}
 			if l.q.TakenInBy != "" && !slices.Contains(l.receivers, item.view.TakenInBy) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -57,7 +58,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	if err != nil {
 		return view.Migration{}, err
 	}
-	districts, err := q.DistrictsFor(ctx, OpCaseMigrate)
+	districts, err := q.DistrictsFor(ctx, auth.OpCaseMigrate)
 	if err != nil {
 		return view.Migration{}, err
 	}
@@ -141,14 +142,14 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 	if home, officer, ok := strings.Cut(x.By, ":"); ok {
 		who = Identity{District: home, Officer: officer}
 	}
-	if who.Officer, err = x.resolve(ctx, NounOfficer, who.District, "", who.Officer); err != nil {
+	if who.Officer, err = x.resolve(ctx, errs.NounOfficer, who.District, "", who.Officer); err != nil {
 		return "", err
 	}
 	_, named, err := client.engine.As(who).begin(ctx)
 	if err != nil {
 		return "", err
 	}
-	if err := named.Check(ctx, OpCaseMigrate, district, ""); err != nil {
+	if err := named.Check(ctx, auth.OpCaseMigrate, district, ""); err != nil {
 		return "", err
 	}
 	return named.AuthorIn(ctx, district)
@@ -160,7 +161,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	if err != nil {
 		return err
 	}
-	reach, err := x.Reach(ctx, OpCaseList, district)
+	reach, err := x.Reach(ctx, auth.OpCaseList, district)
 	if err != nil {
 		return err
 	}
@@ -174,7 +175,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 				return err
 			}
 			if l.Procedure == x.Procedure && l.Version == x.From {
-				if err := x.migrateCase(ctx, l, by, reach > ReachNothing); err != nil {
+				if err := x.migrateCase(ctx, l, by, reach > auth.ReachNothing); err != nil {
 					return err
 				}
 			}

@@ -239,7 +239,7 @@ func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string)
 	if l.q.Open || l.q.Mine != "" {
 		filter.Status = store.Open
 	}
-	isFiltered := filter.Status == store.Open || l.q.Opened != Span{}
+	isFiltered := filter.Status == store.Open || l.q.Opened != view.TimeRange{}
 	for _, receiver := range receivers {
 		text := record.TakenInSearchText(receiver)
 		found, err := l.store.Search(ctx, log, text, math.MaxInt32)
@@ -281,7 +281,7 @@ func (l *lister) asksForTakenIn(logs []string) bool {
 		return false
 	case q.TakenInBy != "":
 		return slices.Contains(logs, q.TakenInBy)
-	case q.Mine != "" || q.addsTakenIn:
+	case q.Mine != "" || l.addsTakenIn:
 		return true
 	case l.client.isOperator:
 		return false
@@ -427,7 +427,7 @@ func (l *lister) addFollowUps(ctx context.Context, item *listItem) (bool, error)
 	if c == nil || c.File.Ended() {
 		return false, nil
 	}
-	who := &l.client.who
+	who := l.client.who
 	if who.District != c.File.District && who.District != c.Organisation().ContinuedBy() {
 		return false, nil // an officer with the same id there is somebody else
 	}

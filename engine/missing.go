@@ -50,7 +50,7 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 }
 
 // onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
-func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
+func (e *Engine) onlyLogsOf(ctx context.Context, who caller) ([]string, error) {
 	home, org, err := e.districts.LineageOf(ctx, who.District)
 	switch {
 	case errors.Is(err, ErrNotFound):

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -147,7 +148,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					}
 					namesWhatItLacks(t, c.Operator())
 					namesWhatItLacks(t, c.As(engine.Identity{District: "ward", Officer: "em"}).Within(""))
-					if _, err := c.Operator().Resolve(ctx, engine.NounCase, engine.Scope{}, "0002"); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
+					if _, err := c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002"); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
 						t.Errorf("the end of a number, which may be the police's too: %v", err)
 					}
 					short, cancel := context.WithTimeout(ctx, time.Second)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
@@ -111,7 +112,7 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 	c.CheckAudit()
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
-		found, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, number)
+		found, err := c.Resolve(t.Context(), errs.NounCase, engine.Scope{}, number)
 		if err != nil || cases[found] {
 			t.Fatalf("number %s: case %s, %v", number, found, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
@@ -80,7 +81,7 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string, at, 
 	if err != nil {
 		return nil, err
 	}
-	err = q.Each(ctx, district, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}}, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
+	err = q.Each(ctx, district, Query{Procedure: procedure, Open: true, Own: true, Opened: view.TimeRange{Until: openedBefore}}, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
 		open = append(open, d.File)
 		return true
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -98,7 +99,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 // beginOpening checks the right to open a case in the client's district, makes the request that of an opening there,
 // and returns the district.
 func (c *call) beginOpening(ctx context.Context, r *request, o *Opening) (district string, err error) {
-	district, err = c.DistrictFor(ctx, OpCaseOpen)
+	district, err = c.DistrictFor(ctx, auth.OpCaseOpen)
 	if errors.Is(err, ErrDenied) && c.client.admitsDesks {
 		err = c.actAsOtherDesk(ctx, r, district, err)
 	}
@@ -180,7 +181,7 @@ func (c *call) link(ctx context.Context, r *request) (err error) {
 func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.StoredCase, err error) {
 	inDistrict := *c
 	inDistrict.client = c.client.Within(r.key.District)
-	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
+	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, auth.OpCaseShow)
 	if err != nil {
 		return earlier, err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -40,7 +41,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if ref == "" {
 		d, err = q.caseToOpen(ctx, r, &o)
 	} else {
-		d, err = q.findAndRead(ctx, ref, OpCaseShow)
+		d, err = q.findAndRead(ctx, ref, auth.OpCaseShow)
 	}
 	if err != nil {
 		return doc, err
@@ -123,18 +124,18 @@ func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []
 	if tookIn || r.isFromOtherDesk() && !d.Machine.Confidential {
 		return c.otherDesksOptions(ctx, r, d)
 	}
-	reach, err := c.Reach(ctx, OpCaseDo, r.key.District)
+	reach, err := c.Reach(ctx, auth.OpCaseDo, r.key.District)
 	if err != nil {
 		return nil, err
 	}
-	if reach == ReachNothing { // their id means nobody here, or somebody else
+	if reach == auth.ReachNothing { // their id means nobody here, or somebody else
 		r.cmd.Actor, r.cmd.For = casefile.Engine, ""
 		auditor, err := c.AuthorIn(ctx, r.key.District)
 		if err != nil {
 			return nil, err
 		}
 		if casefile.MayAdmit(d.Machine, d.Register.Timeline, d.File, auditor, r.now) {
-			r.cmd.Actor, reach = auditor, ReachAsProcedure
+			r.cmd.Actor, reach = auditor, auth.ReachAsProcedure
 		}
 	}
 	isInside := d.File.Started() && !c.client.who.isOutsider()
@@ -167,7 +168,7 @@ func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []
 		if o.Title.IsZero() && o.Refusal != nil {
 			return nil, c.refusalError(ctx, r, d.Machine, o.Refusal)
 		}
-		if reach == ReachNothing && !o.IsSpent {
+		if reach == auth.ReachNothing && !o.IsSpent {
 			o.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: o.Event, Reason: noPartInCases}
 		}
 		if o.Refusal != nil {

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -284,7 +285,7 @@ func (c *call) ReadCase(ctx context.Context, k store.Key) (*presenter.Case, erro
 }
 
 // findAndRead is ReadCase for the case that ref names, if the caller may perform op on it.
-func (c *call) findAndRead(ctx context.Context, ref string, op Operation) (*presenter.Case, error) {
+func (c *call) findAndRead(ctx context.Context, ref string, op auth.Operation) (*presenter.Case, error) {
 	k, err := c.FindOwnCase(ctx, ref, op)
 	if err != nil {
 		return nil, err
@@ -330,11 +331,11 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		return doc, errmap.Wrap(err)
 	}
 	for _, d := range all {
-		reach, err := c.Reach(ctx, OpDistrictShow, d.Name)
+		reach, err := c.Reach(ctx, auth.OpDistrictShow, d.Name)
 		if err != nil {
 			return doc, err
 		}
-		if reach == ReachNothing {
+		if reach == auth.ReachNothing {
 			continue
 		}
 		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {

@@ -60,7 +60,7 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 // foreseePredecessor gives an opening that will not be sent the case that it would follow, on which its version and
 // its due date depend.
 func (c *call) foreseePredecessor(ctx context.Context, r *request) error {
-	if who := &c.client.who; who.isOutsider() && !who.isApplicant() {
+	if who := c.client.who; who.isOutsider() && !who.isApplicant() {
 		return nil // a service may read the form before it knows for whom it acts
 	}
 	if err := c.nameApplicant(r.opening); err != nil {

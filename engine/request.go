@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -42,14 +43,14 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 		return nil, err
 	}
 	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
-	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, OpCaseDo, "") == nil
+	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, auth.OpCaseDo, "") == nil
 	if isTrusted && c.districts.ApplyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
 		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
 	}
 	c.now = r.now
-	switch who := &c.client.who; {
+	switch who := c.client.who; {
 	case cmd.ID == "":
 		r.id, err = node.NewID(r.now, r.random)
 	case c.client.isOperator:
@@ -64,7 +65,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 
 // draftRequest is newRequest for a command that will not be sent, and so needs no id.
 func (c *call) draftRequest(cmd Command) (*request, error) {
-	who := &c.client.who
+	who := c.client.who
 	base, isBase := record.ParseBase(cmd.Base)
 	switch {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
@@ -77,7 +78,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 			Code: casefile.CodeNotYours, Event: cmd.Event,
 			Reason: i18n.T("nobody can act as the parent case"),
 		})
-	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
+	case !slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
 		return nil, errs.New(ErrInvalid, "unknown channel").WithHint("leave Channel empty")
 	}
 	cmd.Actor = cmp.Or(cmd.Actor, who.actor())
@@ -194,7 +195,7 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
 			return errs.New(ErrInvalid, "«%s» is a document, not a field", name).
-				WithHint("attach its file").About(NounDocument)
+				WithHint("attach its file").About(errs.NounDocument)
 		case name == procedure.VisitClock || m.Clock(name) != nil:
 			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
 			maps.Copy(amounts, c.Amounts)

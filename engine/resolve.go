@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -38,7 +39,7 @@ type Scope struct {
 //
 // If no district is typed, Resolve returns the one that is implied: that of in.Case, that of
 // in.Officer, or the one that a method of the client would take.
-func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string) (string, error) {
+func (c *Client) Resolve(ctx context.Context, noun errs.Noun, in Scope, typed string) (string, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err != nil {
 		return "", err
@@ -46,23 +47,23 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	q.isResolving = true
 	q.ActAs(in.Actor)
 	switch typed = strings.TrimSpace(typed); {
-	case noun == NounDistrict:
-		if err := q.Check(ctx, OpDistrictList, "", ""); err != nil {
+	case noun == errs.NounDistrict:
+		if err := q.Check(ctx, auth.OpDistrictList, "", ""); err != nil {
 			return "", err
 		}
 		if typed == "" {
 			return q.impliedDistrict(ctx, in)
 		}
 		return q.resolveDistrict(ctx, typed)
-	case noun == NounCase:
-		found, err := q.findCase(ctx, typed, OpCaseShow)
+	case noun == errs.NounCase:
+		found, err := q.findCase(ctx, typed, auth.OpCaseShow)
 		if err != nil {
 			return "", err
 		}
 		return found.id(), nil
-	case noun == NounMove || noun == NounFinding:
+	case noun == errs.NounMove || noun == errs.NounFinding:
 		return q.resolveInCase(ctx, noun, in.Case, typed)
-	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):
+	case !slices.Contains([]errs.Noun{errs.NounUnit, errs.NounOfficer, errs.NounProcedure, errs.NounState}, noun):
 		return "", errs.New(ErrInvalid, "cannot resolve a «%s»", string(noun))
 	}
 	district := cmp.Or(c.district, c.who.District)
@@ -72,7 +73,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	if err != nil {
 		return "", err
 	}
-	if err := q.Check(ctx, OpDistrictShow, district, ""); err != nil {
+	if err := q.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
 		return "", err
 	}
 	return q.resolve(ctx, noun, district, in.Procedure, typed)
@@ -82,7 +83,7 @@ func (c *call) impliedDistrict(ctx context.Context, in Scope) (district string, 
 	switch {
 	case in.Case != "":
 		var found foundCase
-		found, err = c.findCase(ctx, in.Case, OpCaseShow)
+		found, err = c.findCase(ctx, in.Case, auth.OpCaseShow)
 		district = found.District
 	case in.Officer != "":
 		district, _, err = c.resolveOfficer(ctx, in.Officer)
@@ -123,19 +124,19 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	for _, n := range plans { // the command that names a planned district may be the one that creates it
 		all.Add(n.District, false, i18n.Text{})
 	}
-	return all.Find(NounDistrict, typed)
+	return all.Find(errs.NounDistrict, typed)
 }
 
 // resolveInCase resolves a move or a finding.
-func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) (_ string, err error) {
+func (c *call) resolveInCase(ctx context.Context, noun errs.Noun, ref, typed string) (_ string, err error) {
 	if c.now, err = c.Now(ctx); err != nil {
 		return "", err
 	}
-	d, err := c.findAndRead(ctx, ref, OpCaseShow)
+	d, err := c.findAndRead(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return "", err
 	}
-	if noun == NounMove {
+	if noun == errs.NounMove {
 		return moveCandidates(d).Find(noun, typed)
 	}
 	id, err := findingCandidates(d).Find(noun, typed)
@@ -148,7 +149,7 @@ func (c *call) resolveInCase(ctx context.Context, noun Noun, ref, typed string) 
 
 // resolve resolves a unit, officer, procedure or state in a district or, for "", in all districts that the caller may
 // see.
-func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, typed string) (string, error) {
+func (c *call) resolve(ctx context.Context, noun errs.Noun, district, procedure, typed string) (string, error) {
 	if isID, err := c.isID(ctx, noun, district, typed); err != nil || isID {
 		return typed, err
 	}
@@ -156,12 +157,12 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 	if err != nil {
 		return "", err
 	}
-	logs, err = c.allowed(ctx, OpDistrictShow, logs)
+	logs, err = c.allowed(ctx, auth.OpDistrictShow, logs)
 	if err != nil {
 		return "", err
 	}
 	var all match.Candidates
-	isStaff := noun == NounUnit || noun == NounOfficer
+	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
 		if isStaff {
 			err = c.addStaff(ctx, &all, noun, log)
@@ -187,8 +188,8 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 }
 
 // isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
-func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (bool, error) {
-	if noun == NounProcedure {
+func (c *call) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
+	if noun == errs.NounProcedure {
 		stored, _ := procedure.SplitOpinion(typed)
 		if versions, err := c.node.Machines.Versions(ctx, stored); err != nil || len(versions) > 0 {
 			return true, errmap.Wrap(err)
@@ -206,7 +207,7 @@ func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (boo
 		return false, err
 	}
 	org := state.Timeline.Latest()
-	return noun == NounUnit && org.Unit(typed) != nil || noun == NounOfficer && org.IsServing(typed), nil
+	return noun == errs.NounUnit && org.Unit(typed) != nil || noun == errs.NounOfficer && org.IsServing(typed), nil
 }
 
 // resolveOfficer resolves an officer of the client's district, or finds the district that has the officer. An id
@@ -214,10 +215,10 @@ func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (boo
 // lists them.
 func (c *call) resolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
 	if district = cmp.Or(c.client.district, c.client.who.District); district != "" {
-		if err := c.Check(ctx, OpDistrictShow, district, ""); err != nil {
+		if err := c.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
 			return "", "", err
 		}
-		officer, err = c.resolve(ctx, NounOfficer, district, "", typed)
+		officer, err = c.resolve(ctx, errs.NounOfficer, district, "", typed)
 		return district, officer, err
 	}
 	districts, err := c.districts.Lineages(ctx)
@@ -226,7 +227,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	}
 	var matches match.Candidates // districts, each named after its matching officer
 	for _, candidate := range districts {
-		id, err := c.resolve(ctx, NounOfficer, candidate, "", typed)
+		id, err := c.resolve(ctx, errs.NounOfficer, candidate, "", typed)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
@@ -242,19 +243,19 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions
-		_, err := c.resolve(ctx, NounOfficer, "", "", typed)
-		return "", "", cmp.Or(err, match.Candidates{}.Unknown(NounOfficer, typed))
+		_, err := c.resolve(ctx, errs.NounOfficer, "", "", typed)
+		return "", "", cmp.Or(err, match.Candidates{}.Unknown(errs.NounOfficer, typed))
 	case 1:
 		return district, officer, nil
 	}
 	return "", "", &Error{
 		Kind: ErrInvalid, Message: i18n.T("«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
-		Hint: i18n.T("name the district"), Noun: NounDistrict,
+		Hint: i18n.T("name the district"), Noun: errs.NounDistrict,
 	}
 }
 
 // OfficerFor is resolveOfficer for an officer on whose work the caller may perform op.
-func (c *call) OfficerFor(ctx context.Context, op Operation, typed string) (district, officer string, err error) {
+func (c *call) OfficerFor(ctx context.Context, op auth.Operation, typed string) (district, officer string, err error) {
 	if err := c.Check(ctx, op, cmp.Or(c.client.district, c.client.who.District), ""); err != nil { // before any name is revealed
 		return "", "", err
 	}
@@ -268,9 +269,9 @@ func (c *call) OfficerFor(ctx context.Context, op Operation, typed string) (dist
 func (c *call) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
 	ofProcedure := ""
 	for _, f := range []struct {
-		noun  Noun
+		noun  errs.Noun
 		typed *string
-	}{{NounProcedure, procedure}, {NounState, state}, {NounUnit, unit}, {NounOfficer, officer}} {
+	}{{errs.NounProcedure, procedure}, {errs.NounState, state}, {errs.NounUnit, unit}, {errs.NounOfficer, officer}} {
 		if *f.typed == "" {
 			continue
 		}
@@ -286,5 +287,5 @@ func (c *call) ResolveFilters(ctx context.Context, district string, procedure, s
 
 // findOfficer implements [districts.Above].Officer.
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
-	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
+	return e.Operator().Within(district).Resolve(ctx, errs.NounOfficer, Scope{}, typed)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -27,7 +28,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
-		err = q.checkCase(ctx, OpCaseShow, node.CaseKey(r.after.District, r.after.ID))
+		err = q.checkCase(ctx, auth.OpCaseShow, node.CaseKey(r.after.District, r.after.ID))
 	}
 	if err != nil {
 		return doc, err
@@ -79,7 +80,7 @@ func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
 func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
 	k := node.CaseKey(r.District, r.Case)
-	if err := c.checkCase(ctx, OpCaseShow, k); err != nil {
+	if err := c.checkCase(ctx, auth.OpCaseShow, k); err != nil {
 		return node.StoredCase{}, err
 	}
 	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -18,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Can returns nil if the caller may perform op in the client's district, and otherwise an
@@ -27,7 +29,7 @@ import (
 // Every method checks its own right, so Can is for showing or hiding a link, and for packages
 // that keep data of their own. Whether a move is allowed is the procedure's decision; see
 // [Client.Options].
-func (c *Client) Can(ctx context.Context, op Operation, officer string) error {
+func (c *Client) Can(ctx context.Context, op auth.Operation, officer string) error {
 	ctx, q, err := c.begin(ctx)
 	if err != nil {
 		return err
@@ -36,7 +38,7 @@ func (c *Client) Can(ctx context.Context, op Operation, officer string) error {
 }
 
 // Check is [Client.Can] for any district.
-func (c *call) Check(ctx context.Context, op Operation, district, officer string) error {
+func (c *call) Check(ctx context.Context, op auth.Operation, district, officer string) error {
 	if c.client.isOperator {
 		return nil
 	}
@@ -44,9 +46,9 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 	switch {
 	case r == nil:
 		return errmap.Denied(i18n.Verbatim(string(op)))
-	case c.client.who.Service != nil && !IsOpenToServices(op):
+	case c.client.who.Service != nil && !auth.IsOpenToServices(op):
 		return errs.New(ErrDenied, "no service has this right: %s", r.Title)
-	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
+	case (op == auth.OpTokenNew || op == auth.OpPasswordReset) && c.client.who.Channel == auth.WithToken: // the result would outlive the token
 		return errs.New(ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
 	}
 	districts, err := c.districtsConcerned(ctx, r, district, officer)
@@ -66,12 +68,12 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 }
 
 // Denied returns the error for a caller who may not perform op.
-func (c *call) Denied(op Operation) error { return errmap.Denied(findRight(op).Title) }
+func (c *call) Denied(op auth.Operation) error { return errmap.Denied(findRight(op).Title) }
 
 // checkServing returns ErrDenied if the caller's own district has no such officer, as after a typing error
 // in a program. For them no case exists, but that would not tell them why.
 func (c *call) checkServing(ctx context.Context) error {
-	who := &c.client.who
+	who := c.client.who
 	if c.client.isOperator || who.Service != nil {
 		return nil
 	}
@@ -87,18 +89,18 @@ func (c *call) checkServing(ctx context.Context) error {
 }
 
 // districtsConcerned returns the districts in each of which the caller needs a right.
-func (c *call) districtsConcerned(ctx context.Context, r *Right, district, officer string) ([]string, error) {
+func (c *call) districtsConcerned(ctx context.Context, r *auth.Right, district, officer string) ([]string, error) {
 	home := c.client.who.District
 	switch {
-	case r.Officer == ReachEverywhere:
+	case r.Officer == auth.ReachEverywhere:
 		return []string{home}, nil
-	case district == "" || r.Administrator == ReachAllDistricts:
+	case district == "" || r.Administrator == auth.ReachAllDistricts:
 		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other district is read
 			return []string{home}, err
 		}
 		all, err := c.client.engine.districts.Logs(ctx, "")
 		return append(all, home), err // never none, in which anybody would have every right
-	case (r.Operation == OpPasswordReset || r.Operation == OpDistrictErase) && officer != "": // their sign-in is good in these too
+	case (r.Operation == auth.OpPasswordReset || r.Operation == auth.OpDistrictErase) && officer != "": // their sign-in is good in these too
 		others, err := c.client.engine.districts.DelegatingDistricts(ctx, district, officer)
 		return append(others, district), err
 	}
@@ -106,22 +108,22 @@ func (c *call) districtsConcerned(ctx context.Context, r *Right, district, offic
 }
 
 // Reach returns how far the caller's right to perform op goes in a district.
-func (c *call) Reach(ctx context.Context, op Operation, district string) (Reach, error) {
+func (c *call) Reach(ctx context.Context, op auth.Operation, district string) (auth.Reach, error) {
 	if c.client.isOperator {
-		return ReachEverywhere, nil
+		return auth.ReachEverywhere, nil
 	}
 	p, err := c.post(ctx, district)
 	return p.reach(findRight(op)), err
 }
 
 // allowed returns those districts in which the caller may perform op.
-func (c *call) allowed(ctx context.Context, op Operation, districts []string) (allowed []string, err error) {
+func (c *call) allowed(ctx context.Context, op auth.Operation, districts []string) (allowed []string, err error) {
 	for _, district := range districts {
 		reach, err := c.Reach(ctx, op, district)
 		if err != nil {
 			return nil, err
 		}
-		if reach > ReachNothing {
+		if reach > auth.ReachNothing {
 			allowed = append(allowed, district)
 		}
 	}
@@ -130,7 +132,7 @@ func (c *call) allowed(ctx context.Context, op Operation, districts []string) (a
 
 // DistrictsFor returns the districts that a call is about, if the caller may perform op there: the client's district
 // or, if it has none, all in which they may.
-func (c *call) DistrictsFor(ctx context.Context, op Operation) ([]string, error) {
+func (c *call) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.client.district; district != "" {
 		return []string{district}, c.Check(ctx, op, district, "")
 	}
@@ -154,7 +156,7 @@ func (c *call) DistrictsFor(ctx context.Context, op Operation) ([]string, error)
 }
 
 // DistrictFor returns the one district that a call is about, if the caller may perform op there.
-func (c *call) DistrictFor(ctx context.Context, op Operation) (string, error) {
+func (c *call) DistrictFor(ctx context.Context, op auth.Operation) (string, error) {
 	district, err := c.OneDistrict(ctx)
 	if err != nil {
 		return "", err
@@ -165,7 +167,7 @@ func (c *call) DistrictFor(ctx context.Context, op Operation) (string, error) {
 // DistrictsToReport is DistrictsFor for a report. As of a date before the client's district existed, it
 // returns the districts that it has continued since.
 func (c *call) DistrictsToReport(ctx context.Context) ([]string, error) {
-	districts, err := c.DistrictsFor(ctx, OpReport)
+	districts, err := c.DistrictsFor(ctx, auth.OpReport)
 	if err != nil || c.client.district == "" {
 		return districts, err
 	}
@@ -190,7 +192,7 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	case len(all) == 1:
 		return all[0], nil
 	case len(all) == 0:
-		return "", errs.New(ErrNotFound, "no district is loaded").About(NounDistrict)
+		return "", errs.New(ErrNotFound, "no district is loaded").About(errs.NounDistrict)
 	}
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
@@ -205,7 +207,7 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	}
 	return "", &Error{
 		Kind: ErrInvalid, Message: i18n.T("there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: i18n.T("name the district"), Noun: NounDistrict,
+		Hint: i18n.T("name the district"), Noun: errs.NounDistrict,
 	}
 }
 
@@ -236,14 +238,14 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	case tookIn:
 		return casefile.MemberAccess, nil
 	}
-	switch reach, err := c.Reach(ctx, OpCasePersonal, f.District); {
-	case err != nil || reach == ReachNothing:
+	switch reach, err := c.Reach(ctx, auth.OpCasePersonal, f.District); {
+	case err != nil || reach == auth.ReachNothing:
 		return casefile.NoAccess, err
 	case c.client.who.isOutsider():
 		return c.outsidersAccess(ctx, m, f)
 	case c.actor != "" && m.Confidential:
 		return c.accessOf(ctx, m, f, c.actorIn(ctx, f.District))
-	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
+	case c.client.isOperator || reach >= auth.ReachDistrict && !m.Confidential:
 		return casefile.MemberAccess, nil
 	}
 	if p, err := c.post(ctx, f.District); err != nil || p.Organisation == nil { // in another district their id may be somebody else's
@@ -284,8 +286,8 @@ func (c *call) mayReadExternalCase(ctx context.Context, d *presenter.ExternalCas
 	district := d.Register.District
 	officer := c.client.who.Officer
 	last := d.Last()
-	if reach, err := c.Reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
-		return reach >= ReachDistrict, err
+	if reach, err := c.Reach(ctx, auth.OpCasePersonal, district); err != nil || reach != auth.ReachUnits {
+		return reach >= auth.ReachDistrict, err
 	}
 	p, err := c.post(ctx, district)
 	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.Organisation.Units(), func(u organisation.Unit) bool {
@@ -315,4 +317,24 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	}
 	c.posts[district] = p
 	return p, nil
+}
+
+// DescribeRights returns [auth.Rights] as a response in the given language.
+func DescribeRights(lang i18n.Lang) (doc view.Rights) {
+	for _, r := range auth.Rights {
+		doc.Rights = append(doc.Rights, view.Right{
+			Operation: string(r.Operation), Title: r.Title.In(lang),
+			Officer: r.Officer.String(), Head: r.Head.String(), Auditor: r.Auditor.String(), Administrator: r.Administrator.String(),
+		})
+	}
+	return doc
+}
+
+// findRight returns the row of Rights for op, or nil.
+func findRight(op auth.Operation) *auth.Right {
+	i := slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == op })
+	if i < 0 {
+		return nil
+	}
+	return &auth.Rights[i]
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -24,16 +25,16 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 	c := StaffedCity(t)
 	people := []struct {
 		district, officer string
-		reach             func(*engine.Right) engine.Reach
+		reach             func(*auth.Right) auth.Reach
 		led, colleague    string
 	}{
-		{"ward", "chi", func(r *engine.Right) engine.Reach { return r.Officer }, "", "binh"},
-		{"ward", "an", func(r *engine.Right) engine.Reach { return r.Head }, "chi", "em"},
-		{"ward", "em", func(r *engine.Right) engine.Reach { return r.Auditor }, "", "an"},
-		{"ward", "gam", func(r *engine.Right) engine.Reach { return r.Administrator }, "", "an"},
+		{"ward", "chi", func(r *auth.Right) auth.Reach { return r.Officer }, "", "binh"},
+		{"ward", "an", func(r *auth.Right) auth.Reach { return r.Head }, "chi", "em"},
+		{"ward", "em", func(r *auth.Right) auth.Reach { return r.Auditor }, "", "an"},
+		{"ward", "gam", func(r *auth.Right) auth.Reach { return r.Administrator }, "", "an"},
 	}
-	for i := range engine.Rights {
-		r := &engine.Rights[i]
+	for i := range auth.Rights {
+		r := &auth.Rights[i]
 		try := func(want bool, who engine.Identity, district, officer string) {
 			t.Helper()
 			err := c.As(who).Within(district).Can(t.Context(), r.Operation, officer)
@@ -41,24 +42,24 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 				t.Errorf("%s, %s, of %q in %q: %v, want %v", r.Operation, who.Officer, officer, district, err, want)
 			}
 		}
-		everywhere := r.Officer == engine.ReachEverywhere
+		everywhere := r.Officer == auth.ReachEverywhere
 		for _, p := range people {
 			who, reach := engine.Identity{District: p.district, Officer: p.officer}, p.reach(r)
-			if reach == engine.ReachAllDistricts { // nobody has the post in every district
-				reach = engine.ReachNothing
+			if reach == auth.ReachAllDistricts { // nobody has the post in every district
+				reach = auth.ReachNothing
 			}
-			try(reach >= engine.ReachOwn, who, "ward", "")
-			try(reach >= engine.ReachOwn, who, "ward", p.officer)
-			try(reach >= engine.ReachDistrict, who, "ward", p.colleague)
+			try(reach >= auth.ReachOwn, who, "ward", "")
+			try(reach >= auth.ReachOwn, who, "ward", p.officer)
+			try(reach >= auth.ReachDistrict, who, "ward", p.colleague)
 			if p.led != "" {
-				try(reach >= engine.ReachUnits, who, "ward", p.led)
+				try(reach >= auth.ReachUnits, who, "ward", p.led)
 			}
 			for _, elsewhere := range []string{"province", "nowhere", ""} {
 				try(everywhere, who, elsewhere, "")
 				try(everywhere, who, elsewhere, p.officer)
 			}
 		}
-		try(r.Auditor >= engine.ReachDistrict, engine.Identity{District: "province", Officer: "huong"}, "ward", "")
+		try(r.Auditor >= auth.ReachDistrict, engine.Identity{District: "province", Officer: "huong"}, "ward", "")
 		try(everywhere, engine.Identity{District: "province", Officer: "khoa"}, "ward", "")
 		try(false, engine.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
 		if err := c.As(engine.Identity{}).Within("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
@@ -71,22 +72,22 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 func TestWhatConcernsAllDistricts(t *testing.T) {
 	c := StaffedCity(t)
 	gam := c.AsOfficer("ward", "gam")
-	if err := gam.Can(t.Context(), engine.OpProcedurePublish, ""); !errors.Is(err, engine.ErrDenied) {
+	if err := gam.Can(t.Context(), auth.OpProcedurePublish, ""); !errors.Is(err, engine.ErrDenied) {
 		t.Error("an administrator of one district publishes for all:", err)
 	}
 	c.Load(Replaced(Inspectorate, "roles: {}", `roles: {administrator: ["ward:control"]}`))
-	Must(t, gam.Can(t.Context(), engine.OpProcedurePublish, ""))
+	Must(t, gam.Can(t.Context(), auth.OpProcedurePublish, ""))
 }
 
 // Every operation has a row, and every row admits someone.
 func TestEveryOperationHasItsRow(t *testing.T) {
 	var rows []string
-	for _, r := range engine.Rights {
+	for _, r := range auth.Rights {
 		rows = append(rows, string(r.Operation))
-		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == engine.ReachNothing {
+		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == auth.ReachNothing {
 			t.Errorf("the row of %s is not filled in", r.Operation)
 		}
-		if changes := r.Administrator == engine.ReachAsProcedure || r.Auditor == engine.ReachAsProcedure; changes {
+		if changes := r.Administrator == auth.ReachAsProcedure || r.Auditor == auth.ReachAsProcedure; changes {
 			t.Errorf("%s: auditors and administrators move no case", r.Operation)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -199,7 +200,7 @@ func TestConfigIsChecked(t *testing.T) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
 	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
-	if known, ok := errors.AsType[*engine.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != engine.NounDistrict {
+	if known, ok := errors.AsType[*engine.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != errs.NounDistrict {
 		t.Errorf("no district: %v", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -21,8 +22,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// bounded returns a copy of the sample that has the sizes of its seals in UpTo.
-func (s Sample) bounded() *Sample {
+// withSealedBounds returns a copy of a sampling that has the sizes of its seals in UpTo.
+func withSealedBounds(s view.Sampling) *view.Sampling {
 	upTo := map[string]int64{}
 	maps.Copy(upTo, s.UpTo)
 	for _, sealed := range s.Seals {
@@ -34,8 +35,8 @@ func (s Sample) bounded() *Sample {
 
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
 func (c *call) checkSample(q *Query) error {
-	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != Span{} || q.Changed != Span{} ||
-		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || q.isCirculating()
+	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != view.TimeRange{} || q.Changed != view.TimeRange{} ||
+		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || asksForLoops(q)
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
 		return errs.New(ErrInvalid, "a sample needs a size and a seed")
@@ -54,13 +55,13 @@ type lot struct {
 	rank [sha256.Size]byte
 }
 
-func (s *Sample) lotOf(item listItem) lot {
+func lotOf(s *view.Sampling, item listItem) lot {
 	return lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(s.Seed + "\n" + item.view.Number))}
 }
 
 // draw returns the cases of a query's sample, and how it was drawn.
 func (c *call) draw(ctx context.Context, district string, q *Query) (page []listItem, doc *view.Sample, err error) {
-	q.Sample = q.Sample.bounded()
+	q.Sample = withSealedBounds(*q.Sample)
 	if err := c.checkSample(q); err != nil {
 		return nil, nil, err
 	}
@@ -94,7 +95,7 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 func (c *call) listedLots(ctx context.Context, district string, q *Query, bounds map[string]int64) (lots []lot, err error) {
 	l := lister{call: c, q: q}
 	err = l.list(ctx, district, func(item listItem) bool {
-		lots = append(lots, q.Sample.lotOf(item))
+		lots = append(lots, lotOf(q.Sample, item))
 		return true
 	})
 	if err != nil {
@@ -126,7 +127,7 @@ func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64)
 			l := lister{call: sealed, q: &q}
 			err := l.list(ctx, log, func(item listItem) bool {
 				if item.log == log {
-					lots = append(lots, q.Sample.lotOf(item))
+					lots = append(lots, lotOf(q.Sample, item))
 				}
 				return true
 			})
@@ -207,7 +208,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 	if err != nil {
 		return nil, err
 	}
-	logs, err = c.allowed(ctx, OpCaseList, logs)
+	logs, err = c.allowed(ctx, auth.OpCaseList, logs)
 	if err != nil {
 		return nil, err
 	}

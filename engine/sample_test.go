@@ -28,7 +28,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	slices.SortFunc(want, func(a, b string) int { return strings.Compare(rank(a), rank(b)) })
 	draw := func(from *engine.Client, upTo map[string]int64) (numbers []string, how *view.Sample) {
 		t.Helper()
-		doc, err := from.Cases(ctx, engine.Query{Sample: &engine.Sample{Size: 5, Seed: "xổ số 48213", UpTo: upTo}})
+		doc, err := from.Cases(ctx, engine.Query{Sample: &view.Sampling{Size: 5, Seed: "xổ số 48213", UpTo: upTo}})
 		Must(t, err)
 		for _, drawn := range doc.Cases {
 			numbers = append(numbers, drawn.Number)
@@ -55,9 +55,9 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		}
 	}
 	for name, q := range map[string]engine.Query{
-		"without a seed":       {Sample: &engine.Sample{Size: 5}},
-		"of what can be moved": {Sample: &engine.Sample{Size: 5, Seed: "x", UpTo: sealed.UpTo}, Overdue: true},
-		"beyond the log":       {Sample: &engine.Sample{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}},
+		"without a seed":       {Sample: &view.Sampling{Size: 5}},
+		"of what can be moved": {Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: sealed.UpTo}, Overdue: true},
+		"beyond the log":       {Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}},
 	} {
 		if _, err := c.Within("ward").Cases(ctx, q); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("a sample %s: %v", name, err)

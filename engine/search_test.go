@@ -51,7 +51,7 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 			all = append(all, v.Case)
 		}
 	}
-	for _, o := range engine.Orders {
+	for _, o := range view.Orders {
 		if got, want := paged(c, engine.Query{Text: "van AN", Order: o}, 150), sortNaively(o, all); !slices.Equal(got, want) {
 			t.Errorf("by %s: %d cases, want %d, or in another order", o, len(got), len(want))
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -24,7 +25,7 @@ import (
 // applicantsCommandID returns the id for the Command.ID of an applicant. It differs from that of any other.
 // The journal has it, so the district's secret keeps it from telling who they are.
 func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, error) {
-	who := &c.client.who
+	who := c.client.who
 	secret, err := c.secret(ctx, who.District)
 	if err != nil {
 		return uuid.Nil, errmap.NotFound(err, errmap.NoDistrict(who.District))
@@ -47,7 +48,7 @@ func (c *Client) admitOutsiders() *Client {
 
 // checkService returns ErrDenied unless the caller's service may act for whom it names.
 func (c *call) checkService(ctx context.Context) error {
-	who, s := &c.client.who, c.client.who.Service
+	who, s := c.client.who, c.client.who.Service
 	switch {
 	case who.Officer != "" && who.Applicant != "":
 		return errs.New(ErrInvalid, "a service acts for one person at a time")
@@ -68,7 +69,7 @@ func (c *call) checkService(ctx context.Context) error {
 
 // checkServedOfficer is checkService for an officer.
 func (c *call) checkServedOfficer(ctx context.Context) error {
-	who := &c.client.who
+	who := c.client.who
 	p, err := c.post(ctx, who.District)
 	if err != nil {
 		return err
@@ -89,23 +90,31 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 }
 
 // servicePost is PostOf for a service.
-func (e *Engine) servicePost(ctx context.Context, who Identity, district string) (post, error) {
+func (e *Engine) servicePost(ctx context.Context, who caller, district string) (post, error) {
 	home, org, err := e.districts.LineageOf(ctx, who.District)
 	switch {
 	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
 		return post{}, err
 	case who.isApplicant():
-		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, only: opsForApplicants}, nil
+		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToApplicants}, nil
 	case who.isOutsider():
-		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, only: opsForTasks}, nil
+		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
 	p, err := e.districts.PostOf(ctx, home, who.Officer, district)
-	return post{Post: districts.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, only: opsForOfficers}, err
+	return post{Post: districts.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, isOpen: auth.IsOpenToServices}, err
 }
+
+// isOpenToWorkers reports whether a service that acts for nobody can have the right to an operation.
+func isOpenToWorkers(op auth.Operation) bool {
+	return slices.Contains([]auth.Operation{auth.OpProcedureShow, auth.OpCaseList, auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}, op)
+}
+
+// isOpenToApplicants reports whether a service that acts for an applicant can have the right to an operation.
+func isOpenToApplicants(op auth.Operation) bool { return op == auth.OpCaseOpen || isOpenToWorkers(op) }
 
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
 func (c *call) checkOpening(m *procedure.Machine) error {
-	if s := c.client.who.Service; s != nil && !s.covers(m) {
+	if c.client.who.Service != nil && !c.client.who.covers(m) {
 		return errs.New(ErrDenied, "this service may not open cases of that procedure")
 	}
 	return nil
@@ -132,12 +141,12 @@ func (c *call) nameApplicant(o *Opening) error {
 
 // isServed reports whether a case exists for the caller, who is a service.
 func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	switch who := &c.client.who; {
-	case !who.Service.covers(m):
+	switch who := c.client.who; {
+	case !who.covers(m):
 		return false, nil
 	case who.isApplicant():
 		return c.isApplicants(ctx, f)
-	case !who.isOutsider() || who.Service.does(f.Task(m)):
+	case !who.isOutsider() || who.hasTask(f.Task(m)):
 		return true, nil
 	}
 	// It must still learn that its move has landed, or has come too late.
@@ -153,13 +162,13 @@ func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.C
 	}
 	return slices.ContainsFunc(visited, func(name string) bool {
 		s := m.State(name)
-		return s != nil && c.client.who.Service.does(s.Task)
+		return s != nil && c.client.who.hasTask(s.Task)
 	}), nil
 }
 
 // outsidersAccess is access for a service that acts for no officer.
 func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
-	if who := &c.client.who; !who.isApplicant() && !who.Service.does(f.Task(m)) {
+	if who := c.client.who; !who.isApplicant() && !who.hasTask(f.Task(m)) {
 		return casefile.NoAccess, nil
 	}
 	if isServed, err := c.isServed(ctx, m, f); err != nil || !isServed {
@@ -171,7 +180,7 @@ func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *cas
 // isApplicants reports whether the caller's service opened a case for the caller's applicant. What
 // others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
 func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error) {
-	who, k := &c.client.who, node.CaseKey(f.District, f.ID)
+	who, k := c.client.who, node.CaseKey(f.District, f.ID)
 	for opening, err := range c.journal(ctx, k, 0) {
 		if err != nil || opening.Service != who.Service.Name {
 			return false, err

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -19,10 +20,10 @@ import (
 )
 
 // portal may act for everybody whom an administrator can grant.
-var portal = engine.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
+var portal = auth.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
 
 // through returns the client of a service of the ward that acts for an officer, or for "applicant:ID".
-func through(c *City, s engine.Service, whom string) *engine.Client {
+func through(c *City, s auth.Service, whom string) *engine.Client {
 	who := engine.Identity{District: "ward", Service: &s, Officer: whom}
 	if id, ok := strings.CutPrefix(whom, "applicant:"); ok {
 		who.Officer, who.Applicant = "", id
@@ -51,7 +52,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 	elsewhere, trusted := portal, portal
 	elsewhere.Procedures, trusted.ForHeads = []string{"certified-copy"}, true
 	for name, c := range map[string]struct {
-		service engine.Service
+		service auth.Service
 		whom    string
 		city    func(*testing.T, bool) *probed
 	}{
@@ -275,7 +276,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false
 	opened, err := apply(t, through(p.City, portal, "binh"), "1")
 	Must(t, err)
-	do := func(s engine.Service, whom, event string) error {
+	do := func(s auth.Service, whom, event string) error {
 		_, err := through(p.City, s, whom).Do(t.Context(), opened.Case, engine.Command{Event: event})
 		return err
 	}
@@ -284,7 +285,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
 		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.Applicant, "withdraw"),
 		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": do(narrow, "applicant:pat", "withdraw"),
-		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), engine.OpAudit, ""),
+		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", name, err)
@@ -318,7 +319,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 // The officers of a ward that continues the service's district were never entrusted to it.
 func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 	c := StaffedCity(t)
-	Must(t, through(c, portal, "binh").Can(t.Context(), engine.OpCaseList, ""))
+	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
 	for _, whom := range []string{"binh", "applicant:pat"} {
 		if _, err := through(c, portal, whom).Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -56,7 +57,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		return s, err
 	}
 	noSlip := errs.New(ErrNotFound, "this case has no such slip")
-	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
+	found, err := q.findCase(ctx, sq.Case, auth.OpCaseShow)
 	if err != nil {
 		return s, err
 	}
@@ -134,7 +135,7 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	if err != nil {
 		return s, err
 	}
-	name, err := q.DistrictFor(ctx, OpCaseList)
+	name, err := q.DistrictFor(ctx, auth.OpCaseList)
 	if err != nil {
 		return s, err
 	}
@@ -145,8 +146,8 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	if err != nil {
 		return s, err
 	}
-	opened := Span{From: d.Calendar().Midnight(sq.From), Until: d.Calendar().Midnight(sq.Until)}
-	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true, addsTakenIn: true})
+	opened := view.TimeRange{From: d.Calendar().Midnight(sq.From), Until: d.Calendar().Midnight(sq.Until)}
+	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true}, true)
 	s = d.RegisterSlip(sq.From)
 	for _, item := range page {
 		if item.view.Parent == nil && !item.own.Machine.Confidential {
@@ -171,7 +172,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.findAndRead(ctx, ref, OpCasePersonal)
+	d, err := q.findAndRead(ctx, ref, auth.OpCasePersonal)
 	if err != nil {
 		return doc, err
 	}

@@ -62,13 +62,13 @@ const (
 //
 // After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
 // entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: a [RejectedError] pauses the subscription.
+// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the subscription.
 //
 // The handler's result decides what happens next:
 //
 //   - nil accepts the event.
-//   - An [UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
-//   - A [RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
+//   - An [errs.UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
+//   - An [errs.RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
 //   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
 //
 // The event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never dropped.

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -135,7 +136,7 @@ func TestAFailingCaseIsParkedAndHoldsUpNoOther(t *testing.T) {
 
 func TestAHandlerCanPauseItsSubscriptionOrRejectAnEvent(t *testing.T) {
 	c, ctx, calls := VirtualCity(t), t.Context(), 0
-	var answer error = &engine.UnreachableError{Err: errors.New("down"), RetryAfter: time.Minute}
+	var answer error = &errs.UnreachableError{Err: errors.New("down"), RetryAfter: time.Minute}
 	b := c.Subscribe("mail", func(context.Context, view.Event) error {
 		calls++
 		return answer
@@ -145,7 +146,7 @@ func TestAHandlerCanPauseItsSubscriptionOrRejectAnEvent(t *testing.T) {
 	if Must(t, c.Advance(ctx, Monday.Add(59*time.Second))); calls != 1 || len(c.Parked()) != 2 {
 		t.Fatalf("%d calls, and parked: %+v", calls, c.Parked())
 	}
-	answer = &engine.RejectedError{Err: errors.New("never")}
+	answer = &errs.RejectedError{Err: errors.New("never")}
 	Must(t, c.Advance(ctx, Monday.Add(time.Hour)))
 	if h, err := c.Health(ctx); err != nil || calls != 3 || len(h.Parked) != 0 || len(h.DeadLetters) != 2 || h.DeadLetters[0].Error != "never" {
 		t.Fatalf("%d calls, and %+v, %v", calls, h, err)

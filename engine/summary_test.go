@@ -43,14 +43,14 @@ func paged(c *City, q engine.Query, limit int) (ids []string) {
 }
 
 // sortNaively sorts cases as a list must.
-func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
+func sortNaively(o view.Order, cases []view.Case) (ids []string) {
 	by, latest := strings.CutPrefix(string(o), "-")
 	key := func(c view.Case) string {
-		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: Deref(c.Due), engine.ByChange: c.At}[engine.Order(by)]
+		at := map[view.Order]time.Time{view.ByOpening: c.Opened, view.ByDue: Deref(c.Due), view.ByChange: c.At}[view.Order(by)]
 		switch {
-		case o == engine.ByUrgency && c.ResultOverdue:
+		case o == view.ByUrgency && c.ResultOverdue:
 			at = c.ResultDue.AddDate(-100, 0, 0)
-		case o == engine.ByUrgency:
+		case o == view.ByUrgency:
 			at = Deref(c.Due)
 		}
 		if at.IsZero() {
@@ -83,7 +83,7 @@ func checkLists(c *City, when string) {
 	for i := range rows {
 		all = append(all, c.CaseOf("ward", rows[i].Case.String()).Case)
 	}
-	later := engine.Span{From: Monday.Add(time.Minute)}
+	later := view.TimeRange{From: Monday.Add(time.Minute)}
 	for name, x := range map[string]struct {
 		q    engine.Query
 		keep func(view.Case) bool
@@ -104,8 +104,8 @@ func checkLists(c *City, when string) {
 		"external":          {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
-		for i, o := range engine.Orders {
-			if x.q.Order = o; i != len(name)%len(engine.Orders) && name != "all" && o != engine.ByUrgency {
+		for i, o := range view.Orders {
+			if x.q.Order = o; i != len(name)%len(view.Orders) && name != "all" && o != view.ByUrgency {
 				continue // a filter is tried by urgency and in one other order
 			}
 			want := sortNaively(o, kept)

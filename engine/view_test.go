@@ -87,10 +87,10 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: engine.Forward, Actor: "an", Unit: "office", At: Monday.Add(3 * time.Hour), Values: reason}); err != nil {
 		t.Fatal(err)
 	}
-	if due := c.CaseIDs(engine.Query{Unit: "office", Due: engine.Span{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
+	if due := c.CaseIDs(engine.Query{Unit: "office", Due: view.TimeRange{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
 		t.Errorf("due: %v", due)
 	}
-	if due := c.CaseIDs(engine.Query{Due: engine.Span{Until: Monday}}); len(due) != 0 {
+	if due := c.CaseIDs(engine.Query{Due: view.TimeRange{Until: Monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
 	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "put", Actor: "chi", Unit: "desk", At: Monday.Add(4 * time.Hour)}); err != nil {

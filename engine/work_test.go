@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -222,7 +223,7 @@ func TestAWorkerNeedsItsTask(t *testing.T) {
 
 func TestALaterSuccessEndsAWorkersDeadLetter(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
-	var answer error = &engine.RejectedError{Err: errors.New("no such person")}
+	var answer error = &errs.RejectedError{Err: errors.New("no such person")}
 	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, answer }))
 	id, other := c.Open("").Case, c.Open("").Case
 	c.MustDo(id, "verify", "an", Monday)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,7 +25,7 @@ func (c *call) createToken(in *struct {
 	account := c.Access.As(c.caller, c.lang)
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
 	if s := in.Body.Service; s != nil {
-		return account.NewServiceToken(c.ctx(), in.Body.District, engine.Service(*s), life)
+		return account.NewServiceToken(c.ctx(), in.Body.District, auth.Service(*s), life)
 	}
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")

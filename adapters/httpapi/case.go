@@ -76,7 +76,7 @@ func (c *call) queryCases(in *wire.ListParams, q engine.Query) (doc view.Cases, 
 	q.Suspended = in.Suspended
 	q.External = in.External
 	q.WaitsFor = procedure.WaitsFor(in.WaitsFor)
-	q.Order = engine.Order(in.Order)
+	q.Order = view.Order(in.Order)
 	q.Limit = in.Limit
 	q.After = in.After
 	q.Task, q.Circulating = in.Task, in.Circulating
@@ -113,7 +113,7 @@ func (c *call) listCases(in *struct {
 }) (doc view.Cases, err error) {
 	var q engine.Query
 	if in.Sample != 0 || in.Seed+in.UpTo != "" {
-		q.Sample = &engine.Sample{Size: in.Sample, Seed: in.Seed}
+		q.Sample = &view.Sampling{Size: in.Sample, Seed: in.Seed}
 		if q.Sample.UpTo, err = view.ParsePositions(in.UpTo); err != nil {
 			return doc, err
 		}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -280,5 +281,5 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 // the right to follow the district.
 func (c *call) mayFollow(district string) bool {
 	who, err := c.identify(c.r)
-	return err == nil && who == c.caller && c.within(district).Can(c.ctx(), engine.OpFeed, "") == nil
+	return err == nil && who == c.caller && c.within(district).Can(c.ctx(), auth.OpFeed, "") == nil
 }

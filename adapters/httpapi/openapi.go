@@ -18,7 +18,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -157,7 +157,7 @@ func (s *server) serveOpenAPI() error {
 	for i := range operations {
 		o := &operations[i]
 		s.addExample(o, examples[o.id])
-		if op := s.humaOperation(o); engine.IsOpenToServices(o.right) {
+		if op := s.humaOperation(o); auth.IsOpenToServices(o.right) {
 			op.Parameters = append(op.Parameters, actingForParam())
 		}
 	}
@@ -250,7 +250,7 @@ func (s *server) renderDocs(examples map[string]example) (map[i18n.Lang][]byte, 
 		if o.right == anybody {
 			doc.Right = i18n.T("none; no sign-in is needed")
 		}
-		for _, r := range engine.Rights {
+		for _, r := range auth.Rights {
 			if r.Operation == o.right {
 				doc.Right = r.Title
 			}

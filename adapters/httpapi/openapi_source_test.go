@@ -20,9 +20,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // This file generates descriptions.json from the source code.
@@ -91,7 +91,7 @@ func (s *sourceCode) closedSets() []closedSet {
 			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"wire.InvalidInput.Code"}},
 		{"NationalStatus", "The status of a case on the national public service portal.", statuses, []string{"view.State.NationalStatus"}},
 		{"OnPause", "What a count does after a pause.", s.untyped("calendar.onPause*"), []string{"calendar.Proof.OnPause"}},
-		{"Order", "The order of a list of cases.", membersOf(engine.Orders), []string{"?order"}},
+		{"Order", "The order of a list of cases.", membersOf(view.Orders), []string{"?order"}},
 		{"ProblemCode", "The kind of a problem, with its HTTP status.", problems, []string{"wire.Problem.Code"}},
 		{"ReadingKind", "A calculation that an indicator can ask for.", membersOf(finding.ReadingNames()), []string{"view.Reading.Reading"}},
 		{"RegisterKind", "What a record of a district's register is about.",

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -54,7 +55,7 @@ func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signIn
 	if err != nil || info.By.Officer == "" {
 		return page, err
 	}
-	rosters, err := s.engine.Officers(r.Context(), info.By.District)
+	rosters, err := signin.ReadOfficers(r.Context(), s.engine, info.By.District)
 	page.InvitedBy, _ = displayNames(rosters, info.By, web.PageLanguage(r))
 	return page, err
 }
@@ -99,7 +100,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.writeError(w, r, err)
 		return
 	}
-	rosters, err := s.engine.Officers(r.Context(), invitation.District)
+	rosters, err := signin.ReadOfficers(r.Context(), s.engine, invitation.District)
 	if err != nil {
 		s.writeError(w, r, err)
 		return
@@ -161,7 +162,7 @@ func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engi
 	err := s.Access.ChangePassword(r.Context(), who, signin.Credentials{
 		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr, Device: s.device(r),
 	}, newPassword)
-	if err != nil || who.Channel != engine.SignedIn {
+	if err != nil || who.Channel != auth.SignedIn {
 		return err
 	}
 	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)

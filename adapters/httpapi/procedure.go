@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -72,7 +73,7 @@ func (c *call) adopt(in *struct {
 		}
 	}
 	if b.Calendar != "" {
-		if err := c.client.Can(c.ctx(), engine.OpProcedureAdopt, ""); err != nil { // before the file is parsed, which costs more
+		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil { // before the file is parsed, which costs more
 			return doc, err
 		}
 		if a.Calendar, err = source.Calendar("calendar.yaml", []byte(b.Calendar)); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
@@ -134,11 +135,11 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	}
 	digest := w.listDigest(t, "xa-c")
 	receipt := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases/"+elsewhere+"/receipt", "").Body.String()
-	roles := map[string]func(*engine.Right) engine.Reach{
-		"mai":  func(r *engine.Right) engine.Reach { return r.Officer },
-		"lan":  func(r *engine.Right) engine.Reach { return r.Head },
-		"oanh": func(r *engine.Right) engine.Reach { return r.Auditor },
-		"phuc": func(r *engine.Right) engine.Reach { return r.Administrator },
+	roles := map[string]func(*auth.Right) auth.Reach{
+		"mai":  func(r *auth.Right) auth.Reach { return r.Officer },
+		"lan":  func(r *auth.Right) auth.Reach { return r.Head },
+		"oanh": func(r *auth.Right) auth.Reach { return r.Auditor },
+		"phuc": func(r *auth.Right) auth.Reach { return r.Administrator },
 	}
 	for id, right := range httpapi.RightsOf() {
 		q, there := sampleRequests[id]
@@ -152,7 +153,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 			continue
 		}
-		row := &engine.Rights[slices.IndexFunc(engine.Rights, func(r engine.Right) bool { return r.Operation == right })]
+		row := &auth.Rights[slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
@@ -168,9 +169,9 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 		}
 		for who, reachOf := range roles {
-			reach := func(r *engine.Right) engine.Reach {
-				if reachOf(r) == engine.ReachAllDistricts { // they are that in one
-					return engine.ReachNothing
+			reach := func(r *auth.Right) auth.Reach {
+				if reachOf(r) == auth.ReachAllDistricts { // they are that in one
+					return auth.ReachNothing
 				}
 				return reachOf(r)
 			}
@@ -181,13 +182,13 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 				}
 			}
 			_, id := token(who, time.Hour)
-			expect("their own", reach(row) >= engine.ReachOwn, subject{"xa-c", who, ours, id})
+			expect("their own", reach(row) >= auth.ReachOwn, subject{"xa-c", who, ours, id})
 			if strings.Contains(q.path+q.body, "{district}") || strings.Contains(q.path, "{case}") {
-				expect("another district's", row.Officer == engine.ReachEverywhere, subject{"xa-b", "an", elsewhere, "1"})
+				expect("another district's", row.Officer == auth.ReachEverywhere, subject{"xa-b", "an", elsewhere, "1"})
 			}
 			if strings.Contains(q.path+q.body, "{officer}") || strings.Contains(q.path, "{case}") || strings.Contains(q.path, "{token}") {
 				_, id := token("nga", time.Hour)
-				expect("another's", reach(row) >= engine.ReachDistrict, subject{"xa-c", "nga", theirs, id})
+				expect("another's", reach(row) >= auth.ReachDistrict, subject{"xa-c", "nga", theirs, id})
 			}
 		}
 	}

@@ -181,7 +181,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	}
 	lang := web.PageLanguage(r)
 	if who, signedIn := Caller(r.Context()); signedIn && (page.Error == "" || page.PasswordSetAt != "") {
-		rosters, err := s.engine.Officers(r.Context(), who.District)
+		rosters, err := signin.ReadOfficers(r.Context(), s.engine, who.District)
 		page.Name, page.District = displayNames(rosters, who, lang)
 		return err
 	}
@@ -192,9 +192,9 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	if err == nil && len(titles) == 0 && s.Pages != nil {
 		page.NeedsSetup, _ = admin.IsEmpty(r.Context(), s.engine) // in doubt, the form is shown
 	}
-	var rosters engine.Officers
+	var rosters signin.Officers
 	if page.CanImpersonate = s.canImpersonate(r) && len(titles) > 0; page.CanImpersonate {
-		rosters, err = s.engine.Officers(r.Context(), "")
+		rosters, err = signin.ReadOfficers(r.Context(), s.engine, "")
 	}
 	if err != nil {
 		return err
@@ -210,7 +210,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 }
 
 // personas returns the officers of a district, each under the first unit they belong to.
-func personas(roster engine.Roster, lang i18n.Lang) (all []unitChoice) {
+func personas(roster signin.Roster, lang i18n.Lang) (all []unitChoice) {
 	seen := map[string]bool{}
 	for _, u := range roster.Organisation.Units() {
 		t := unitChoice{Title: u.Title.In(lang)}
@@ -228,7 +228,7 @@ func personas(roster engine.Roster, lang i18n.Lang) (all []unitChoice) {
 }
 
 // displayNames returns the display names of an officer and their district.
-func displayNames(rosters engine.Officers, who engine.Identity, lang i18n.Lang) (name, district string) {
+func displayNames(rosters signin.Officers, who engine.Identity, lang i18n.Lang) (name, district string) {
 	roster := rosters[who.District]
 	return cmp.Or(roster.People[who.Officer].Name, who.Officer), roster.Title.In(lang)
 }

@@ -30,7 +30,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -137,8 +137,8 @@ func (s *Sender) Check(address string) error {
 // contain no dot. secret is "whsec_" followed by the signing key in base64.
 //
 // Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. The statuses
-// 400, 409, 413 and 422 concern the message, and give an *engine.RejectedError. Any other failure of the post gives an
-// *engine.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may not
+// 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
+// *errs.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may not
 // be reached. An error never quotes the response, nor the path and query of the address, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -161,14 +161,14 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	req.Header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
 	transport, err := s.transportFor(req)
 	if err != nil {
-		return &engine.UnreachableError{Err: explain(err)}
+		return &errs.UnreachableError{Err: explain(err)}
 	}
 	response, err := transport.RoundTrip(req)
 	if err != nil {
 		if transport == s.proxied && ctx.Err() == nil { // the details would tell what listens behind the proxy
 			err = errProxy
 		}
-		return &engine.UnreachableError{Err: explain(err)}
+		return &errs.UnreachableError{Err: explain(err)}
 	}
 	defer response.Body.Close()
 	_, _ = io.CopyN(io.Discard, response.Body, maxResponse) // only the status counts
@@ -178,9 +178,9 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	err = i18n.NewError("the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	switch response.StatusCode {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
-		return &engine.RejectedError{Err: err}
+		return &errs.RejectedError{Err: err}
 	}
-	return &engine.UnreachableError{Err: err, RetryAfter: retryAfter(response.Header.Get("Retry-After"))}
+	return &errs.UnreachableError{Err: err, RetryAfter: retryAfter(response.Header.Get("Retry-After"))}
 }
 
 // retryAfter returns the wait that a header Retry-After asks for, in seconds or as a date, or 0 if it is malformed.

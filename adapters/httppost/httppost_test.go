@@ -18,7 +18,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 	"golang.org/x/net/dns/dnsmessage"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
@@ -141,12 +141,12 @@ func TestAnAnswerConcernsTheReceiverOrTheMessage(t *testing.T) {
 	send := func(query string) error {
 		return NewSender(loopback).Send(t.Context(), receiver.URL+"?status="+query, secret, "1", nil)
 	}
-	if _, ok := errors.AsType[*engine.RejectedError](send("422")); !ok {
+	if _, ok := errors.AsType[*errs.RejectedError](send("422")); !ok {
 		t.Error("422 is no rejection")
 	}
 	inAnHour := url.QueryEscape(time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
 	for query, want := range map[string]time.Duration{"404": 0, "500": 0, "429&wait=600": 10 * time.Minute, "503&wait=" + inAnHour: time.Hour, "429&wait=-5": 0} {
-		if e, ok := errors.AsType[*engine.UnreachableError](send(query)); !ok || e.RetryAfter.Round(time.Minute) != want {
+		if e, ok := errors.AsType[*errs.UnreachableError](send(query)); !ok || e.RetryAfter.Round(time.Minute) != want {
 			t.Errorf("%s: %#v", query, e)
 		}
 	}

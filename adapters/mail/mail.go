@@ -22,7 +22,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -94,13 +94,13 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 // SendNotification makes one attempt to send a notification by e-mail. Its Message-ID is the same at every
 // attempt. An error names no recipient, and quotes only the code of the server's reply to a message.
 //
-// The error is an *engine.RejectedError if the server has refused the recipient or the message permanently, and a plain
-// error if it has deferred only this one. Any other failure is an *engine.UnreachableError.
+// The error is an *errs.RejectedError if the server has refused the recipient or the message permanently, and a plain
+// error if it has deferred only this one. Any other failure is an *errs.UnreachableError.
 func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
 	if strings.Contains(n.To.Email, `"`) || m.To(n.To.Email) != nil { // quotes could hide parameters of the SMTP command
-		return &engine.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
+		return &errs.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
 	}
 	m.Subject(n.Subject)
 	m.SetMessageIDWithValue(n.ID + "@" + s.domain())
@@ -113,7 +113,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return &engine.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
+		return &errs.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Text.Close() })()
@@ -125,7 +125,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
 		return classify(failure, n.To.Email)
 	}
-	return &engine.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
+	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 
 var (
@@ -161,9 +161,9 @@ func classify(failure *mail.SendError, recipient string) error {
 	}
 	switch {
 	case !isAddress && !isMessage:
-		return &engine.UnreachableError{Err: err}
+		return &errs.UnreachableError{Err: err}
 	case code >= 500:
-		return &engine.RejectedError{Err: err, IsAddress: isAddress}
+		return &errs.RejectedError{Err: err, IsAddress: isAddress}
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/adapters/mail/mailtest"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -75,7 +75,7 @@ func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: c.to}})
 		}
 		got := fmt.Sprintf("%T", err)
-		if rejected, ok := errors.AsType[*engine.RejectedError](err); ok && rejected.IsAddress {
+		if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && rejected.IsAddress {
 			got += " of the address"
 		}
 		if got != c.want {
@@ -91,7 +91,7 @@ func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, to := range []string{"lan@home.example, x@home.example", "lan@home.example\nBcc: x@home.example", `"x@home.example> ORCPT=rfc822;lan"@home.example`} {
-		if _, ok := errors.AsType[*engine.RejectedError](sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: to}})); !ok {
+		if _, ok := errors.AsType[*errs.RejectedError](sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: to}})); !ok {
 			t.Errorf("%q is not rejected", to)
 		}
 	}

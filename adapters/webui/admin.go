@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
@@ -185,7 +186,7 @@ func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 	elsewhere, isCut := map[string]int{}, false
 	for _, alert := range a.Alerts(a.ctx()) {
 		isElsewhere := alert.District != "" && alert.District != a.district.District
-		if !alert.IsDue() || isElsewhere && !a.can(engine.OpDistrictLoad, alert.District) {
+		if !alert.IsDue() || isElsewhere && !a.can(auth.OpDistrictLoad, alert.District) {
 			continue
 		}
 		if hasApprovalForm && alert.What == "approval" && !isElsewhere {
@@ -233,7 +234,7 @@ func (a *administration) othersAdministered() (links []link, err error) {
 	}
 	all, err := a.client.Within("").Districts(a.ctx())
 	for _, d := range all.Districts {
-		if d.District != a.district.District && a.can(engine.OpDistrictLoad, d.District) {
+		if d.District != a.district.District && a.can(auth.OpDistrictLoad, d.District) {
 			links = append(links, link{d.Title, buildURL("/admin", url.Values{"district": {d.District}})})
 		}
 	}

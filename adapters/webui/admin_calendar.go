@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
@@ -78,7 +79,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 
 // warnOfLists stands in for [change.findListed] if the user sees no dossiers.
 func (c *change) warnOfLists() error {
-	if !c.can(engine.OpCaseExternal, c.district.District) {
+	if !c.can(auth.OpCaseExternal, c.district.District) {
 		return nil
 	}
 	listed, err := external.For(c.client).CheckLists(c.ctx(), "", nil)

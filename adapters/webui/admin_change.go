@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -200,7 +201,7 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 	}
 	var all []touchedCase
 	index := map[string]int{}
-	maySee := c.can(engine.OpCaseShow, c.district.District)
+	maySee := c.can(auth.OpCaseShow, c.district.District)
 	touch := func(number, effect string) {
 		if _, isKnown := index[number]; !isKnown {
 			if index[number], all = len(all), append(all, touchedCase{Number: number}); maySee {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,7 +35,7 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 // It leaves out the daily lists of official systems, which would bury the rest.
 func (a *administration) history(n int, before int64) (h history, err error) {
 	doc, err := admin.For(a.client).DistrictHistory(a.ctx())
-	mayCancel := a.can(engine.OpDistrictLoad, a.district.District)
+	mayCancel := a.can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.cal.Zone().FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
 		if mayCancel && plan.ID != "" {

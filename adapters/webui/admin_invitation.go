@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -49,7 +50,7 @@ func (a *administration) invite() error {
 
 // inviteAll is invite for everybody who has a post and no password.
 func (a *administration) inviteAll() error {
-	rosters, err := a.engine.Officers(a.ctx(), a.district.District)
+	rosters, err := signin.ReadOfficers(a.ctx(), a.engine, a.district.District)
 	if err != nil {
 		return err
 	}

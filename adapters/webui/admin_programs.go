@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -88,7 +88,7 @@ func (a *administration) tokens() error {
 }
 
 // askService asks what a program may do, and for how long.
-func (a *administration) askService(form *inputs) (s engine.Service, life time.Duration) {
+func (a *administration) askService(form *inputs) (s auth.Service, life time.Duration) {
 	s.Name = form.ask("name", "text", a.say("Name of the program"), "").hint(a.say("In lower case, such as: portal")).Value()
 	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Days of validity"), "90").Value(), 10, 16) // 0 is refused
 	whom := form.tick("for", a.say("It may act for"), nil, []view.Choice{

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -72,7 +73,7 @@ func (req *request) showAudit() error {
 	}
 	job, err := audit.For(req.client.Within(district)).Latest(req.ctx())
 	if errors.Is(err, engine.ErrNotFound) { // either the audit or the district
-		err = req.client.Within(district).Can(req.ctx(), engine.OpAudit, "")
+		err = req.client.Within(district).Can(req.ctx(), auth.OpAudit, "")
 	}
 	if err != nil {
 		return err
@@ -95,7 +96,7 @@ func (req *request) showAudit() error {
 		return err
 	}
 	for _, d := range all.Districts {
-		if req.can(engine.OpAudit, d.District) {
+		if req.can(auth.OpAudit, d.District) {
 			p.Districts = append(p.Districts, view.Choice{Value: d.District, Title: d.Title})
 		}
 		if d.District == district {
@@ -109,8 +110,8 @@ func (req *request) showAudit() error {
 			}
 		}
 	}
-	if p.IsAuditor = req.can(engine.OpAuditExport, district); p.IsAuditor && req.Export != nil {
-		p.Exports = req.exportLinks(district, len(p.Districts) > 1 && req.can(engine.OpAuditExport, ""))
+	if p.IsAuditor = req.can(auth.OpAuditExport, district); p.IsAuditor && req.Export != nil {
+		p.Exports = req.exportLinks(district, len(p.Districts) > 1 && req.can(auth.OpAuditExport, ""))
 	}
 	return req.render(http.StatusOK, "audit.html", p)
 }
@@ -168,10 +169,10 @@ func (req *request) export() error {
 	if err != nil {
 		return err
 	}
-	if format == "db" && !req.r.URL.Query().Has("district") && req.can(engine.OpAuditExport, "") {
+	if format == "db" && !req.r.URL.Query().Has("district") && req.can(auth.OpAuditExport, "") {
 		district = ""
 	}
-	if err := req.client.Within(district).Can(req.ctx(), engine.OpAuditExport, ""); err != nil { // Export knows no caller
+	if err := req.client.Within(district).Can(req.ctx(), auth.OpAuditExport, ""); err != nil { // Export knows no caller
 		return err
 	}
 	extension, ok := exportExtensions[format]

@@ -84,7 +84,7 @@ func (req *request) showSample() error {
 		return err
 	}
 	params := req.r.URL.Query()
-	sample := engine.Sample{Seed: params.Get("seed")}
+	sample := view.Sampling{Seed: params.Get("seed")}
 	size, _ := strconv.Atoi(params.Get("sample")) // the client refuses 0
 	sample.Size = min(size, maxSample)
 	if entries := params.Get("entries"); entries != "" {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/view"
@@ -47,7 +47,7 @@ func (req *request) renderJournal(p casePage, c *view.CaseDetail) error {
 	p.layout = req.newLayout(req.say("Full journal")+" "+p.Number, "")
 	p.Journal = req.newJournal(c)
 	p.Journal.ControlSheetURL = p.CaseURL + "/" + string(view.SlipControl)
-	p.Journal.CanAudit = req.can(engine.OpAudit, c.District)
+	p.Journal.CanAudit = req.can(auth.OpAudit, c.District)
 	return req.render(http.StatusOK, "case_journal.html", p)
 }
 

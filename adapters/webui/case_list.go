@@ -112,9 +112,9 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	}
 	switch {
 	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true, Order: engine.ByUrgency}, req.say("Cases in a loop"), total.Circulating
+		return engine.Query{Circulating: true, Own: true, Order: view.ByUrgency}, req.say("Cases in a loop"), total.Circulating
 	case params.Get("between") != "":
-		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true, Order: engine.ByUrgency}
+		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true, Order: view.ByUrgency}
 		if l := doc.Loop; l != nil && l.Units == q.Between {
 			return q, req.say("In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
 		}
@@ -122,14 +122,14 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	case !params.Has("settled"):
 		q.Open = true
 		q.Overdue = true
-		q.Order = engine.ByUrgency
+		q.Order = view.ByUrgency
 		return q, req.say("Late cases") + source, n.Overdue
 	}
 	q.Settled = doc.Period
 	q.SettledBy = params.Get("by")
 	q.Late = params.Has("late")
 	q.OnTime = params.Has("on-time")
-	q.Order = engine.ByChange
+	q.Order = view.ByChange
 	results := n.Punctuality
 	when := doc.Period.Title().In(req.lang) + source
 	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
@@ -147,7 +147,7 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 
 // showCasesOf lists the open cases of an officer of the user's district.
 func (req *request) showCasesOf(officer string) error {
-	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer, Order: engine.ByUrgency})
+	found, err := req.listCases(req.home.District, engine.Query{Open: true, Officer: officer, Order: view.ByUrgency})
 	if err != nil {
 		return err
 	}
@@ -162,7 +162,7 @@ func (req *request) showCasesOf(officer string) error {
 
 // showFollowUps lists the unanswered findings that go to the user, as a head. It has one page, so that all loops come first.
 func (req *request) showFollowUps() error {
-	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: engine.ByUrgency, Applicants: true})
+	found, err := req.client.Within(req.home.District).Cases(req.ctx(), engine.Query{FollowUp: true, Order: view.ByUrgency, Applicants: true})
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -101,7 +102,7 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 	showsDetails := params.Has("details") || lists.Notice != nil // an upload returns to the page that has the lists
 	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: showsDetails, Findings: !showsDetails}
 	doc, err := req.overview(district, query)
-	mayLoad := req.can(engine.OpCaseExternal, req.user.District)
+	mayLoad := req.can(auth.OpCaseExternal, req.user.District)
 	onlyLoads := errors.Is(err, engine.ErrDenied) && mayLoad && cmp.Or(district, req.user.District) == req.user.District
 	if err != nil && !onlyLoads {
 		return err

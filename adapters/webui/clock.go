@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +17,7 @@ type clockPage struct {
 }
 
 func (req *request) showClock() error {
-	if err := req.client.Within("").Can(req.ctx(), engine.OpClockConfirm, ""); err != nil {
+	if err := req.client.Within("").Can(req.ctx(), auth.OpClockConfirm, ""); err != nil {
 		return err
 	}
 	if req.hold == nil {

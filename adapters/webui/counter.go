@@ -209,7 +209,7 @@ func (req *request) countReceived() (map[string]int, error) {
 	if last, ok := stored.(intake); ok && req.now.Sub(last.at).Abs() < time.Hour {
 		return last.counts, nil
 	}
-	recent, err := req.counterCases(engine.Query{Own: true, Opened: engine.Span{From: req.now.AddDate(0, 0, -frequentDays)}})
+	recent, err := req.counterCases(engine.Query{Own: true, Opened: view.TimeRange{From: req.now.AddDate(0, 0, -frequentDays)}})
 	if err != nil {
 		return nil, err
 	}

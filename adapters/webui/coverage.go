@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -74,7 +75,7 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 		return render.CoverageCSV(req.w, doc, req.lang)
 	}
 	req.missing = doc.Missing
-	c := coverage{request: req, doc: &doc, mayAdopt: req.can(engine.OpProcedureAdopt, "")}
+	c := coverage{request: req, doc: &doc, mayAdopt: req.can(auth.OpProcedureAdopt, "")}
 	differing, waiting, common := c.procedureRows()
 	p := coveragePage{
 		layout: req.newLayout(req.say("Procedures across districts"), "/coverage"), Notice: notice,

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -202,7 +203,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	p := editorPage{
 		layout:      req.newLayout(req.say("Write a procedure"), "/editor"),
 		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
-		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(engine.OpProcedurePublish, ""),
+		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(auth.OpProcedurePublish, ""),
 	}
 	if draft := doc.Files[0].Compiled; draft != nil {
 		p.Diagram = new(req.describeSteps(draft))

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -53,10 +54,10 @@ type annexWording struct {
 }
 
 func (req *request) showAnnex() error {
-	if err := req.client.Can(req.ctx(), engine.OpProcedureLint, ""); err != nil {
+	if err := req.client.Can(req.ctx(), auth.OpProcedureLint, ""); err != nil {
 		return err
 	}
-	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/editor/annex"), CanPublish: req.can(engine.OpProcedurePublish, "")}
+	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/editor/annex"), CanPublish: req.can(auth.OpProcedurePublish, "")}
 	form := inputs{language: req.lang}
 	var err error
 	if req.r.Method == http.MethodPost {

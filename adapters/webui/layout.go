@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -62,16 +62,16 @@ func (req *request) addNavigation(l *layout, current string) {
 	district := req.user.District
 	audit := link("/audit", req.say("Audit"))
 	switch {
-	case req.can(engine.OpDistrictLoad, district):
+	case req.can(auth.OpDistrictLoad, district):
 		l.Tabs = append(l.Tabs, link("/admin", req.say("Admin")))
-	case req.can(engine.OpAuditExport, district):
+	case req.can(auth.OpAuditExport, district):
 		l.Tabs = append(l.Tabs, audit)
 	}
 
-	if len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, district) {
+	if len(req.home.Procedures) > 0 && req.can(auth.OpCaseList, district) {
 		l.Menu = append(l.Menu, link("/register", req.say("Case register")))
 	}
-	if req.can(engine.OpAudit, district) && !slices.Contains(l.Tabs, audit) {
+	if req.can(auth.OpAudit, district) && !slices.Contains(l.Tabs, audit) {
 		l.Menu = append(l.Menu, audit)
 	}
 	l.Menu = append(l.Menu, link("/history", req.say("History of changes")))
@@ -89,7 +89,7 @@ func (req *request) newLayout(title, tab string) layout {
 	}
 	if req.hold != nil {
 		l.Hold = render.Text(*req.hold, req.lang)
-		l.MayConfirmClock = req.can(engine.OpClockConfirm, "")
+		l.MayConfirmClock = req.can(auth.OpClockConfirm, "")
 	}
 	l.Epoch = req.epochNotice()
 	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/view"
@@ -41,7 +42,7 @@ func (req *request) leaveLists() error { return req.redirect("/city?details#list
 
 // postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
 func (req *request) postLists() error {
-	if err := req.client.Can(req.ctx(), engine.OpCaseExternal, ""); err != nil {
+	if err := req.client.Can(req.ctx(), auth.OpCaseExternal, ""); err != nil {
 		return err
 	}
 	var p listsPart
@@ -89,8 +90,8 @@ func (req *request) loadLists(p *listsPart) error {
 func (req *request) completeLists(p *listsPart, district string) error {
 	client := external.For(req.client.Within(district))
 	isHome := district == req.user.District
-	p.MayLoad = isHome && req.can(engine.OpCaseExternal, district)
-	p.MayMatch = req.can(engine.OpDistrictLoad, district)
+	p.MayLoad = isHome && req.can(auth.OpCaseExternal, district)
+	p.MayMatch = req.can(auth.OpDistrictLoad, district)
 	var latest calendar.Date
 	if p.MayLoad {
 		doc, err := client.CheckLists(req.ctx(), "", nil)

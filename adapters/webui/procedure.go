@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -97,7 +97,7 @@ func (req *request) showProcedure() error {
 	p := procedurePage{
 		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(&doc),
 		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
-		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified, CanAdopt: req.can(engine.OpProcedureAdopt, req.user.District),
+		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified, CanAdopt: req.can(auth.OpProcedureAdopt, req.user.District),
 	}
 	for _, k := range doc.Clocks {
 		p.Clocks = append(p.Clocks, clockRule{k.Title.In(req.lang), k.Allowance.In(req.lang)})

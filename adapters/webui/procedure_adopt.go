@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,7 +53,7 @@ type wardRefusal struct {
 }
 
 func (req *request) adopt() error {
-	if err := req.client.Can(req.ctx(), engine.OpProcedureAdopt, ""); err != nil {
+	if err := req.client.Can(req.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 		return err
 	}
 	query := req.r.URL.Query()
@@ -116,7 +117,7 @@ func (req *request) askAdoption(p *adoptPage, form *inputs) (admin.Adoption, err
 		p.Where = req.askWards(p, form, wards)
 		a.Districts = p.Where.Values
 	}
-	if len(a.Districts) == 0 && (!req.can(engine.OpProcedurePublish, "") || len(wards) == 1 && p.Undo == "") {
+	if len(a.Districts) == 0 && (!req.can(auth.OpProcedurePublish, "") || len(wards) == 1 && p.Undo == "") {
 		for _, w := range wards {
 			a.Districts = append(a.Districts, w.District)
 		}
@@ -198,7 +199,7 @@ func (req *request) askWards(p *adoptPage, form *inputs, wards []view.District) 
 // administeredWards returns the wards in which the user may adopt, by title.
 func (req *request) administeredWards() ([]view.District, error) {
 	all, err := req.client.Within("").Districts(req.ctx())
-	wards := slices.DeleteFunc(slices.Clone(all.Districts), func(d view.District) bool { return !req.can(engine.OpProcedureAdopt, d.District) })
+	wards := slices.DeleteFunc(slices.Clone(all.Districts), func(d view.District) bool { return !req.can(auth.OpProcedureAdopt, d.District) })
 	slices.SortFunc(wards, func(a, b view.District) int { return compareTitles(a.Title, b.Title) })
 	return wards, err
 }

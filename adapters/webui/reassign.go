@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -30,7 +31,7 @@ func reassignURL(from string) string { return buildURL("/reassign", url.Values{"
 // leads reports whether to offer the user the reassignment of an officer's cases.
 func (req *request) leads(officer string) bool {
 	return slices.ContainsFunc(req.home.Units, func(u view.Unit) bool { return deref(u.Head) == req.user.Officer }) &&
-		req.client.Can(req.ctx(), engine.OpWorkList, officer) == nil
+		req.client.Can(req.ctx(), auth.OpWorkList, officer) == nil
 }
 
 // reassign previews a reassignment or, for a POST, makes it. The officers are in the URL, so an

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -74,7 +75,7 @@ func (req *request) ctx() context.Context { return req.r.Context() }
 func (req *request) say(msg i18n.Msg, args ...any) string { return say(req.lang, msg, args...) }
 
 // can reports whether to offer the user a link to an operation in a district, or in all for "".
-func (req *request) can(op engine.Operation, district string) bool {
+func (req *request) can(op auth.Operation, district string) bool {
 	return req.client.Within(district).Can(req.ctx(), op, "") == nil
 }
 

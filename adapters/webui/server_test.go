@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/signin"
@@ -166,7 +167,7 @@ func (act *fixture) fileCase(owner string) string {
 
 func (act *fixture) id(number string) string {
 	act.t.Helper()
-	id, err := act.Operator().Resolve(act.t.Context(), engine.NounCase, engine.Scope{}, number)
+	id, err := act.Operator().Resolve(act.t.Context(), errs.NounCase, engine.Scope{}, number)
 	act.check(err)
 	return id
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -130,7 +131,7 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 			c.steps = append(c.steps, visit)
 		}
 		if e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue {
-			rosters, err := eng.Officers(t.Context(), c.District)
+			rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
 			check(t, err)
 			vacancies := rosters[c.District].Timeline.Vacancies(c.Holder.Unit, c.Holder.Role, c.Visit.Started, e.At)
 			c.wasVacant = c.wasVacant || len(vacancies) > 0

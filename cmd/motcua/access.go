@@ -7,17 +7,18 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/signin"
 )
 
 // withAccess returns the RunE of a command that works on the access control of --db.
 func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *signin.Client, []string) error) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
-		auth, err := signin.New(s.engine, signin.Config{})
+		access, err := signin.New(s.engine, signin.Config{})
 		if err != nil {
 			return err
 		}
-		return run(ctx, s, auth.Operator(a.Lang), args)
+		return run(ctx, s, access.Operator(a.Lang), args)
 	})
 }
 
@@ -30,9 +31,9 @@ func (f *officerFlags) add(a *app, c *cobra.Command) {
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
-	if f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, f.district); err != nil {
+	if f.district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, f.district); err != nil {
 		return err
 	}
-	f.as, err = s.Within(f.district).Resolve(ctx, engine.NounOfficer, engine.Scope{}, f.as)
+	f.as, err = s.Within(f.district).Resolve(ctx, errs.NounOfficer, engine.Scope{}, f.as)
 	return err
 }

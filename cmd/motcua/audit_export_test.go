@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -214,7 +215,7 @@ func openThroughAService(t *testing.T, db string) {
 	defer st.Close()
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)
-	portal := &engine.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true}
+	portal := &auth.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true}
 	_, err = eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "em", Service: portal}).OpenCase(t.Context(), engine.Opening{
 		Procedure: "certified-copy",
 		Command: engine.Command{

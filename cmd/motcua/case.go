@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -65,7 +66,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 		return arg, nil
 	}
 	if !isPath(arg) {
-		return s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, arg)
+		return s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, arg)
 	}
 	b, err := cli.ReadFile(arg)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -76,9 +77,9 @@ func (f *commandFlags) completeForEach(ctx context.Context, s *session, typed []
 	}
 	scope := engine.Scope{Actor: f.Actor}
 	for _, ref := range typed[1:] {
-		id, err := s.Resolve(ctx, engine.NounCase, scope, ref)
+		id, err := s.Resolve(ctx, errs.NounCase, scope, ref)
 		if errors.Is(err, engine.ErrNotFound) && !isDistrictTyped {
-			if _, err := everywhere.Resolve(ctx, engine.NounCase, scope, ref); err == nil {
+			if _, err := everywhere.Resolve(ctx, errs.NounCase, scope, ref); err == nil {
 				return cli.BadInput("cases «%s» and «%s» are in different districts; run the command for each district separately", typed[0], ref)
 			}
 		}
@@ -89,7 +90,7 @@ func (f *commandFlags) completeForEach(ctx context.Context, s *session, typed []
 			continue
 		}
 		// The move was typed as a title. A case that has no such move refuses the command later.
-		event, err := s.Resolve(ctx, engine.NounMove, engine.Scope{Case: id}, f.move)
+		event, err := s.Resolve(ctx, errs.NounMove, engine.Scope{Case: id}, f.move)
 		if err == nil && event != f.Event {
 			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id", f.move, f.Event, typed[0], event, ref)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // commandFlags are the flags from which an [engine.Command] is built.
@@ -171,7 +172,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 	}
 	typedDistrict := f.district
 	if typedCase == "" {
-		f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, "")
+		f.district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, "")
 	} else {
 		f.district, f.ref, err = s.locate(ctx, typedCase, f.Actor)
 	}
@@ -215,16 +216,16 @@ func (f *commandFlags) checkActorsDistrict(ctx context.Context, s *session, type
 // resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because
 // the command may still be a retry, and its refusal may explain more; the nearest names are printed before it.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
-	resolve := func(noun engine.Noun, typed string) string {
-		if err != nil || noun == engine.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an officer of another district
+	resolve := func(noun errs.Noun, typed string) string {
+		if err != nil || noun == errs.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an officer of another district
 			return typed
 		}
 		failure := s.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)
 		switch unknown, ok := errors.AsType[*engine.Error](failure); {
-		case !ok || unknown.Kind != engine.ErrNotFound || noun == engine.NounUnit:
+		case !ok || unknown.Kind != engine.ErrNotFound || noun == errs.NounUnit:
 			err = failure
-		case noun != engine.NounMove:
-			if noun == engine.NounOfficer && (typed == f.Actor || typed == f.For) && typed != casefile.Parent && typed != casefile.Program {
+		case noun != errs.NounMove:
+			if noun == errs.NounOfficer && (typed == f.Actor || typed == f.For) && typed != casefile.Parent && typed != casefile.Program {
 				s.isActorUnknown = true
 			}
 			fmt.Fprintln(s.app.Err, unknown.Text().In(s.app.Lang))
@@ -233,20 +234,20 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error)
 		}
 		return typed
 	}
-	f.Actor, f.For = resolve(engine.NounOfficer, f.Actor), resolve(engine.NounOfficer, f.For)
-	f.Unit = resolve(engine.NounUnit, f.Unit)
+	f.Actor, f.For = resolve(errs.NounOfficer, f.Actor), resolve(errs.NounOfficer, f.For)
+	f.Unit = resolve(errs.NounUnit, f.Unit)
 	for child, unit := range f.ChildUnits {
 		if !strings.Contains(unit, ":") { // otherwise a unit of another district
-			f.ChildUnits[child] = resolve(engine.NounUnit, unit)
+			f.ChildUnits[child] = resolve(errs.NounUnit, unit)
 		}
 	}
-	f.Event = cmp.Or(f.Event, resolve(engine.NounMove, f.move))
-	f.Finding = resolve(engine.NounFinding, f.Finding)
+	f.Event = cmp.Or(f.Event, resolve(errs.NounMove, f.move))
+	f.Finding = resolve(errs.NounFinding, f.Finding)
 	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
 		f.Officer = officer
 		delete(f.Values, "officer")
 	}
-	f.Officer = resolve(engine.NounOfficer, f.Officer)
+	f.Officer = resolve(errs.NounOfficer, f.Officer)
 	return err
 }
 

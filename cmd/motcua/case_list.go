@@ -36,7 +36,7 @@ func caseListCmd(a *app) *cobra.Command {
 				f.Limit = searchLimit
 			}
 			if f.Order == "" && (f.Open || f.Overdue || f.Circulating) {
-				f.Order = engine.ByUrgency
+				f.Order = view.ByUrgency
 			}
 			f.Sample, err = sample.parse(c)
 			return err
@@ -106,7 +106,7 @@ func (f *listFlags) adviseHead(ctx context.Context, s *session) error {
 	if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
 		return err
 	}
-	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: engine.ByDue})
+	found, err := s.Cases(ctx, engine.Query{FollowUp: true, Order: view.ByDue})
 	if errors.Is(err, engine.ErrDenied) {
 		return nil
 	}
@@ -154,7 +154,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add((*string)(&f.Order), "--order ORDER", "Sort by urgency, opened, due or changed; prefix a time with - for the latest first")
 	p.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
 	p.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")
-	cli.Complete(c, "order", engine.Orders...)
+	cli.Complete(c, "order", view.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date", "program")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
 	c.MarkFlagsMutuallyExclusive("mine", "search")
@@ -163,7 +163,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 
 // sampleFlags are the flags with which case list draws a sample.
 type sampleFlags struct {
-	engine.Sample
+	view.Sampling
 	sealFile, upTo string
 }
 
@@ -178,12 +178,12 @@ func (f *sampleFlags) add(a *app, c *cobra.Command) {
 }
 
 // parse returns the sample, or nil if no flag asks for one.
-func (f *sampleFlags) parse(c *cobra.Command) (_ *engine.Sample, err error) {
+func (f *sampleFlags) parse(c *cobra.Command) (_ *view.Sampling, err error) {
 	if !slices.ContainsFunc([]string{"sample", "seed", "seal", "up-to"}, c.Flags().Changed) {
 		return nil, nil
 	}
 	if f.UpTo, err = view.ParsePositions(f.upTo); err != nil || f.sealFile == "" {
-		return &f.Sample, err
+		return &f.Sampling, err
 	}
 	text, err := os.ReadFile(f.sealFile)
 	if err != nil {
@@ -196,5 +196,5 @@ func (f *sampleFlags) parse(c *cobra.Command) (_ *engine.Sample, err error) {
 	for _, s := range seals {
 		f.Seals = append(f.Seals, s.Checkpoint)
 	}
-	return &f.Sample, nil
+	return &f.Sampling, nil
 }

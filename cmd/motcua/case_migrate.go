@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func caseMigrateCmd(a *app) *cobra.Command {
@@ -36,7 +37,7 @@ keeps its version. It is safe to run the command again, including after an inter
 			if m.To, err = parseVersion(to); err != nil {
 				return err
 			}
-			if m.Procedure, err = s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, args[0]); err != nil {
+			if m.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, args[0]); err != nil {
 				return err
 			}
 			return s.migrateCases(ctx, m, district, at)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func caseOptionsCmd(a *app) *cobra.Command {
@@ -29,7 +30,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 			if err := f.complete(ctx, s, args[0]); err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounProcedure, engine.Scope{}, &procedure); err != nil {
+			if err := s.resolve(ctx, errs.NounProcedure, engine.Scope{}, &procedure); err != nil {
 				return err
 			}
 			doc, err := s.Options(ctx, f.ref, engine.Opening{Command: f.Command, Procedure: procedure, Received: received})

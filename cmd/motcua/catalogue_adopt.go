@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -56,7 +57,7 @@ of a decision are adopted together. A new provincial procedure is adopted only b
 
 func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (err error) {
 	for i, typed := range o.Districts {
-		if o.Districts[i], err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed); err != nil {
+		if o.Districts[i], err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, typed); err != nil {
 			return err
 		}
 	}
@@ -117,7 +118,7 @@ func (o *catalogueAdopt) readFiles(args []string) error {
 // readName reads NAME@VERSION of a procedure, or NAME@EDITION of a shipped calendar.
 func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (err error) {
 	name, version, _ := strings.Cut(arg, "@")
-	if o.Procedure, err = s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name); errors.Is(err, engine.ErrNotFound) {
+	if o.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, name); errors.Is(err, engine.ErrNotFound) {
 		if cal, _ := procedures.Calendar(name); cal != nil {
 			if o.Calendar = cal; version == "" || version == cal.Data().Edition {
 				return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -138,7 +139,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 }
 
 func (s *session) publishedVersion(ctx context.Context, name string, version int) (view.Procedure, error) {
-	id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
+	id, err := s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, name)
 	if err != nil {
 		return view.Procedure{}, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func districtCmd(a *app) *cobra.Command {
@@ -97,7 +98,7 @@ func districtEraseCmd(a *app) *cobra.Command {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{}, &args[1]); err != nil {
+			if err := s.resolve(ctx, errs.NounOfficer, engine.Scope{}, &args[1]); err != nil {
 				return err
 			}
 			if err := admin.For(s.Client).ForgetOfficer(ctx, args[1]); err != nil {

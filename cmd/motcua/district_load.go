@@ -68,7 +68,7 @@ func withFoldersExpanded(args []string) (files []string) {
 // readFiles reads all districts, and the procedures given with them, so that a missing file changes nothing.
 func (l *districtLoad) readFiles(args []string) error {
 	var known []string // folders
-	var folders []engine.Lookup
+	var folders []source.Lookup
 	beside := func(name string) ([]byte, error) { return firstOf(folders...)(name) } // in the folders of all files
 	for _, arg := range args {
 		b, err := procedures.District(arg)

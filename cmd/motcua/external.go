@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/external"
 )
 
@@ -37,7 +38,7 @@ example with --column "Chủ hồ sơ=applicant" or --column "Số điện tho�
   motcua external load dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
-			district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district)
+			district, err := s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, district)
 			if err != nil {
 				return err
 			}

@@ -39,7 +39,7 @@ func yamlFiles(folder string) (files []string) {
 }
 
 // lookupInFolder looks a procedure up in a folder: in NAME.yaml, or else in any file that declares that name.
-func lookupInFolder(folder string) engine.Lookup {
+func lookupInFolder(folder string) source.Lookup {
 	others := lookupInFiles(yamlFiles(folder)...)
 	return func(name string) ([]byte, error) {
 		if !strings.Contains(name, "@") {
@@ -52,7 +52,7 @@ func lookupInFolder(folder string) engine.Lookup {
 }
 
 // lookupInFiles looks procedures up in files, of which it skips the unreadable ones.
-func lookupInFiles(names ...string) engine.Lookup {
+func lookupInFiles(names ...string) source.Lookup {
 	return engine.LookupIn(func(yield func(engine.File) bool) {
 		for _, name := range names {
 			if b, err := os.ReadFile(name); err == nil && !yield(engine.File{Name: name, Text: b}) {
@@ -72,7 +72,7 @@ type parsedProcedure struct {
 
 // readProcedureFile reads a procedure. The procedures that it refers to are looked up in its folder, then in given,
 // then in the shipped catalogue.
-func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, error) {
+func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, error) {
 	b, err := cli.ReadFile(file)
 	if err != nil {
 		return parsedProcedure{}, err
@@ -131,7 +131,7 @@ func loadIndicators(name string) (*finding.Framework, error) {
 }
 
 // firstOf returns a lookup that tries each lookup in turn.
-func firstOf(lookups ...engine.Lookup) engine.Lookup {
+func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {
 			if b, err := lookup(name); b != nil {

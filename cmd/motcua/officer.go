@@ -27,14 +27,14 @@ days. Create a new link if the officer forgets the password or loses their phone
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server must be a URL like https://motcua.ward.example")
 			}
 			if err := officer.resolve(ctx, s); err != nil {
 				return err
 			}
-			return a.PrintResult(auth.Invite(ctx, officer.district, officer.as, server))
+			return a.PrintResult(access.Invite(ctx, officer.district, officer.as, server))
 		}),
 	}
 	officer.add(a, c)

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -110,15 +111,15 @@ func (r *reportFindings) run(ctx context.Context, s *session, _ []string) error 
 
 // resolveOwner resolves --not-mine as a unit, or else as an officer, who confines the session to their district.
 func (r *reportFindings) resolveOwner(ctx context.Context, s *session) error {
-	if s.resolve(ctx, engine.NounUnit, engine.Scope{}, &r.Owner) == nil {
+	if s.resolve(ctx, errs.NounUnit, engine.Scope{}, &r.Owner) == nil {
 		return nil
 	}
-	district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: r.Owner}, "")
+	district, err := s.Resolve(ctx, errs.NounDistrict, engine.Scope{Officer: r.Owner}, "")
 	if err != nil {
 		return err
 	}
 	s.Client = s.Within(district)
-	return s.resolve(ctx, engine.NounOfficer, engine.Scope{}, &r.Owner)
+	return s.resolve(ctx, errs.NounOfficer, engine.Scope{}, &r.Owner)
 }
 
 // adviseOnReport names the flags that show what the text of a report lacks.

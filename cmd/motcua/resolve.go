@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // resolve replaces what the user typed with an id. It changes nothing if typed is empty or cannot be resolved.
-func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
+func (s *session) resolve(ctx context.Context, noun errs.Noun, in engine.Scope, typed *string) error {
 	if *typed == "" {
 		return nil
 	}
@@ -27,7 +29,7 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 
 // within resolves the district that the user typed, if any, and confines the session to it.
 func (s *session) within(ctx context.Context, typed *string) error {
-	err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
+	err := s.resolve(ctx, errs.NounDistrict, engine.Scope{}, typed)
 	if err != nil {
 		return err
 	}
@@ -61,10 +63,10 @@ func (s *session) parseInstant(ctx context.Context, typed string) (time.Time, er
 
 // locate returns the district and the id of the case that the user typed. actor is the value of --as, or "".
 func (s *session) locate(ctx context.Context, typed, actor string) (district, id string, err error) {
-	if id, err = s.Resolve(ctx, engine.NounCase, engine.Scope{Actor: actor}, typed); err != nil {
+	if id, err = s.Resolve(ctx, errs.NounCase, engine.Scope{Actor: actor}, typed); err != nil {
 		return "", "", err
 	}
-	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed, Actor: actor}, "")
+	district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{Case: typed, Actor: actor}, "")
 	if err != nil {
 		return district, id, err
 	}
@@ -77,21 +79,21 @@ func (s *session) locate(ctx context.Context, typed, actor string) (district, id
 // "district:officer" says where to look.
 func (s *session) viewAs(ctx context.Context, district, typed string) error {
 	operator := s.engine.Operator()
-	who := engine.Identity{Channel: engine.CommandLine}
+	who := engine.Identity{Channel: auth.CommandLine}
 	var err error
 	if home, officer, ok := strings.Cut(typed, ":"); ok {
 		typed = officer
-		who.District, err = operator.Resolve(ctx, engine.NounDistrict, engine.Scope{}, home)
+		who.District, err = operator.Resolve(ctx, errs.NounDistrict, engine.Scope{}, home)
 	} else {
-		who.District, err = operator.Within(district).Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: typed}, "")
+		who.District, err = operator.Within(district).Resolve(ctx, errs.NounDistrict, engine.Scope{Officer: typed}, "")
 		if errors.Is(err, engine.ErrNotFound) && district != "" {
-			who.District, err = operator.Resolve(ctx, engine.NounDistrict, engine.Scope{Officer: typed}, "")
+			who.District, err = operator.Resolve(ctx, errs.NounDistrict, engine.Scope{Officer: typed}, "")
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if who.Officer, err = operator.Within(who.District).Resolve(ctx, engine.NounOfficer, engine.Scope{}, typed); err != nil {
+	if who.Officer, err = operator.Within(who.District).Resolve(ctx, errs.NounOfficer, engine.Scope{}, typed); err != nil {
 		return err
 	}
 	s.Client = s.engine.As(who).Within(district).At(s.at)

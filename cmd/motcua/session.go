@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
@@ -102,7 +103,7 @@ func plugins(notifications notification.Config, webhooks webhook.Sender) []engin
 // newSession returns a session over a store, which it closes after an error. attachments may be nil.
 func (a *app) newSession(ctx context.Context, st store.Store, attachments store.Attachments) (*session, error) {
 	eng, err := openEngine(ctx, engine.Config{
-		Store: st, Attachments: attachments, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch,
+		Store: st, Attachments: attachments, Language: a.Lang, OperatorChannel: auth.CommandLine, OnEpoch: a.warnOfEpoch,
 		Plugins: plugins(notification.Config{}, nil), // a command leaves the sending to the server
 	})
 	if err != nil {

@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -38,7 +40,7 @@ the service and the user. motcua trusts that header. A service with --acts-for h
 as a head, and act as both people in a move that needs two.`),
 		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants",
 		Args:    cobra.NoArgs,
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
@@ -48,9 +50,9 @@ as a head, and act as both people in a move that needs two.`),
 				return cli.BadInput("give either --as for an officer, or --service and its flags for a service")
 			}
 			if service.name != "" {
-				doc, err = service.issue(ctx, s, auth, officer.district, duration)
+				doc, err = service.issue(ctx, s, access, officer.district, duration)
 			} else if err = officer.resolve(ctx, s); err == nil {
-				doc, err = auth.NewToken(ctx, officer.district, officer.as, duration)
+				doc, err = access.NewToken(ctx, officer.district, officer.as, duration)
 			}
 			if err != nil {
 				return err
@@ -80,8 +82,8 @@ type serviceFlags struct {
 	procedures, tasks, actsFor []string
 }
 
-func (f *serviceFlags) issue(ctx context.Context, s *session, auth *signin.Client, district string, life time.Duration) (doc view.Token, err error) {
-	service := engine.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks}
+func (f *serviceFlags) issue(ctx context.Context, s *session, access *signin.Client, district string, life time.Duration) (doc view.Token, err error) {
+	service := auth.Service{Name: f.name, Procedures: f.procedures, Tasks: f.tasks}
 	grants := map[string]*bool{"applicants": &service.ForApplicants, "officers": &service.ForOfficers, "heads": &service.ForHeads}
 	for _, whom := range f.actsFor {
 		if grants[whom] == nil {
@@ -89,10 +91,10 @@ func (f *serviceFlags) issue(ctx context.Context, s *session, auth *signin.Clien
 		}
 		*grants[whom] = true
 	}
-	if district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
+	if district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, district); err != nil {
 		return doc, err
 	}
-	return auth.NewServiceToken(ctx, district, service, life)
+	return access.NewServiceToken(ctx, district, service, life)
 }
 
 // parseLifetime parses a number of days, such as 90d, or a Go duration.
@@ -113,11 +115,11 @@ func tokenListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("List the tokens that are still valid"),
 		Args:  cobra.NoArgs,
-		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *signin.Client, _ []string) error {
+		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, access *signin.Client, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
-			return a.PrintResult(auth.Tokens(ctx, district))
+			return a.PrintResult(access.Tokens(ctx, district))
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "Filter by district")
@@ -129,11 +131,11 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Use:   "revoke ID",
 		Short: a.Say("Revoke a token at once on all servers"),
 		Args:  cobra.ExactArgs(1),
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *signin.Client, ids []string) error {
-			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, access *signin.Client, ids []string) error {
+			if err := access.RevokeToken(ctx, "", ids[0]); err != nil {
 				return err
 			}
-			left, err := auth.Tokens(ctx, "")
+			left, err := access.Tokens(ctx, "")
 			if err != nil {
 				return err
 			}

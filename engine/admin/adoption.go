@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -65,7 +66,7 @@ type Adoption struct {
 // other change affects the plan, not even the departure of its author, and a district file that would block the plan is
 // rejected.
 //
-// The caller needs [engine.OpProcedureAdopt] in each district. Only a central administrator can cancel or undo what a
+// The caller needs [auth.OpProcedureAdopt] in each district. Only a central administrator can cancel or undo what a
 // central administrator has adopted. Other callers can only catch up with the version that most districts run or, if no
 // district has ever run the procedure, adopt its highest version.
 //
@@ -85,7 +86,7 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	if err != nil {
 		return view.Rollout{}, err
 	}
-	if err := call.Check(checkCtx, engine.OpProcedureAdopt, call.Who.District, ""); err != nil {
+	if err := call.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
 		return view.Rollout{}, err
 	}
 	if err := a.check(); err != nil {

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -23,7 +23,7 @@ import (
 // response has no epochs if nothing awaits approval.
 //
 // It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
-// [engine.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
+// [auth.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
 // Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (view.Approval, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
@@ -92,7 +92,7 @@ const approvalsAtOnce = 8
 // approval returns the response of [Client.Approval], and the registers of the districts that wait.
 func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*register.State, err error) {
 	doc.Epochs = []view.Epoch{}
-	districts, err := c.DistrictsFor(ctx, engine.OpEpochApprove)
+	districts, err := c.DistrictsFor(ctx, auth.OpEpochApprove)
 	if err != nil {
 		return doc, nil, err
 	}

@@ -16,7 +16,7 @@ import (
 // With replace, the attachments of e become the valid ones, also for engines that are already open. Use it after the
 // original attachments were lost.
 //
-// An error that concerns the attachments has the noun [engine.NounDocument]; any other error comes from the store. A
+// An error that concerns the attachments has the noun [errs.NounDocument]; any other error comes from the store. A
 // backup has no mark. Without Config.Attachments, MarkAttachments does nothing.
 func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error {
 	config := feature.HostOf(e).Config

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/feature"
 )
 
@@ -13,7 +14,7 @@ import (
 // Where a method needs one district and the client names none, it takes the caller's own, or else the only district in
 // the store. If that leaves several, the error is [engine.ErrInvalid]. An unknown district is [engine.ErrNotFound].
 //
-// Each method names the right that it needs; [engine.Rights] says who has that right. In addition to the errors that it
+// Each method names the right that it needs; [auth.Rights] says who has that right. In addition to the errors that it
 // lists, a method returns
 //
 //   - [engine.ErrUnauthenticated] if the caller is not known, and [engine.ErrDenied] if they lack the right;
@@ -38,5 +39,5 @@ func (c Client) begin(ctx context.Context, mode feature.Mode) (context.Context, 
 // isCentral reports whether the caller is a central administrator. While any district does not answer, that cannot be
 // established, and the result is false.
 func (c *call) isCentral(ctx context.Context) bool {
-	return c.Check(ctx, engine.OpProcedurePublish, "", "") == nil
+	return c.Check(ctx, auth.OpProcedurePublish, "", "") == nil
 }

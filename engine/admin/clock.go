@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -36,14 +37,14 @@ func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
 // An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
 // unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
-// The caller needs [engine.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
+// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
 // stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return view.ClockConfirmed{}, err
 	}
-	if err := call.Check(ctx, engine.OpClockConfirm, "", ""); err != nil {
+	if err := call.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
 		return view.ClockConfirmed{}, err
 	}
 	hold, err := call.Districts.Hold(ctx)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -23,15 +23,15 @@ import (
 // scheduled. It covers all districts, whichever the client's is, except offices that only oversee others. Districts
 // that do not answer are listed as missing in the response.
 //
-// The caller needs [engine.OpProcedureShow]. The response has figures only for the districts in which the caller also
-// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt].
+// The caller needs [auth.OpProcedureShow]. The response has figures only for the districts in which the caller also
+// has [auth.OpReport]. Open cases are counted there, and also where the caller has [auth.OpProcedureAdopt].
 // Confidential cases are in no figure.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return view.Coverage{}, err
 	}
-	if err := call.Check(ctx, engine.OpProcedureShow, "", ""); err != nil {
+	if err := call.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
 		return view.Coverage{}, err
 	}
 	published, err := call.Districts.Node.Machines.List(ctx)
@@ -109,18 +109,18 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 	withPost := districts.NamesOf(scope)
 	for i := range covered {
 		d := &covered[i]
-		var report, adopt engine.Reach
+		var report, adopt auth.Reach
 		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
 			var reportErr error
-			report, reportErr = c.Reach(ctx, engine.OpReport, d.District)
-			if adopt, err = c.Reach(ctx, engine.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
+			report, reportErr = c.Reach(ctx, auth.OpReport, d.District)
+			if adopt, err = c.Reach(ctx, auth.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
 				return nil, cmp.Or(reportErr, err)
 			}
 		}
-		d.showFigures = report > engine.ReachNothing
+		d.showFigures = report > auth.ReachNothing
 		for _, n := range counts[i] {
 			d.counts[n.Procedure] = d.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
-			if n.Outcome == "" && max(report, adopt) > engine.ReachNothing {
+			if n.Outcome == "" && max(report, adopt) > auth.ReachNothing {
 				d.open[n.Procedure] += int(n.Cases)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
@@ -57,7 +58,7 @@ func loadAs(c *City, by, file string) error {
 
 // auditsGuest reports whether an officer of the host is an auditor of the guest.
 func auditsGuest(c *City, officer string) bool {
-	return c.AsOfficer("host", officer).Within("guest").Can(c.T.Context(), engine.OpAudit, "") == nil
+	return c.AsOfficer("host", officer).Within("guest").Can(c.T.Context(), auth.OpAudit, "") == nil
 }
 
 func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
@@ -129,7 +130,7 @@ func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 	c := newDelegation(t)
 	ich, linh := c.AsOfficer("host", "ich"), c.AsOfficer("host", "linh")
-	for _, op := range []engine.Operation{engine.OpPasswordReset, engine.OpDistrictErase} {
+	for _, op := range []auth.Operation{auth.OpPasswordReset, auth.OpDistrictErase} {
 		for _, officer := range []string{"khue", "linh", "oanh"} {
 			if err := ich.Can(t.Context(), op, officer); errors.Is(err, engine.ErrDenied) == (officer == "oanh") {
 				t.Errorf("%s of %s: %v", op, officer, err)
@@ -159,7 +160,7 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 3, 0)))
 	for _, who := range [][2]string{{"host", "ich"}, {"host", "duc"}, {"guest", "duc"}} {
-		if c.AsOfficer(who[0], who[1]).Can(t.Context(), engine.OpDistrictLoad, "") == nil {
+		if c.AsOfficer(who[0], who[1]).Can(t.Context(), auth.OpDistrictLoad, "") == nil {
 			t.Errorf("%s is an administrator", who)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -59,7 +60,7 @@ type LoadOptions struct {
 // that most districts run, or else in the highest. Only a central administrator can name any other version. A file
 // never undoes [Client.Adopt].
 //
-// The caller needs [engine.OpDistrictLoad] in the file's district, in every district that it continues, in every
+// The caller needs [auth.OpDistrictLoad] in the file's district, in every district that it continues, in every
 // district whose auditors or administrators the file changes, and in every district whose units lose those roles. No
 // file may take the administration of its district away from its own author.
 //
@@ -77,13 +78,13 @@ func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) 
 // DistrictFile returns the client's district as a file. Loading that file unchanged records nothing. To change a
 // district, edit the file and pass it to [Client.LoadDistrict]. The file names its base.
 //
-// The file contains logins and addresses, so the caller needs [engine.OpDistrictLoad].
+// The file contains logins and addresses, so the caller needs [auth.OpDistrictLoad].
 func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	district, err := call.DistrictFor(checkCtx, engine.OpDistrictLoad)
+	district, err := call.DistrictFor(checkCtx, auth.OpDistrictLoad)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
@@ -106,13 +107,13 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 // DistrictHistory returns every change in the register of the client's district, in order, each with its author and the
 // value that it replaced. Unless the client asks about another time, the response also lists the district's plans.
 //
-// The caller needs [engine.OpDistrictHistory].
+// The caller needs [auth.OpDistrictHistory].
 func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
 	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
-	name, err := call.DistrictFor(ctx, engine.OpDistrictHistory)
+	name, err := call.DistrictFor(ctx, auth.OpDistrictHistory)
 	if err != nil {
 		return doc, err
 	}
@@ -177,7 +178,7 @@ func countConfidentialLifts(adjusted []node.Adjustment) int {
 }
 
 // onlyCalendars restricts a lookup to the files of calendars.
-func onlyCalendars(find engine.Lookup) engine.Lookup {
+func onlyCalendars(find source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		if text, err := find(name); err == nil && source.KindOf(text) == source.KindCalendar {
 			return text, nil
@@ -192,7 +193,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 		return cmp.Or(by, register.CommandLine), nil
 	}
 	if c.IsConfined { // before parsing the file, which costs more
-		if err := c.Check(ctx, engine.OpDistrictLoad, c.Within, ""); err != nil {
+		if err := c.Check(ctx, auth.OpDistrictLoad, c.Within, ""); err != nil {
 			return "", err
 		}
 	}
@@ -207,7 +208,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 		return "", errmap.ImpersonationError()
 	}
 	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
-		if err := c.Check(ctx, engine.OpDistrictLoad, d, ""); err != nil {
+		if err := c.Check(ctx, auth.OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
 	}

@@ -27,7 +27,7 @@
 //   - [Client.Adopt] puts the version in force in some or all districts, now or on a later date.
 //   - [Client.Coverage] shows which district runs which version.
 //
-// A central administrator is a caller who has [engine.OpProcedurePublish], which requires the role of administrator in
+// A central administrator is a caller who has [auth.OpProcedurePublish], which requires the role of administrator in
 // every district. The operator is one too. The administrator of a single district cannot undo a central administrator's
 // adoption.
 //

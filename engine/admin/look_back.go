@@ -32,7 +32,7 @@ const lookBackDays = 90
 //
 // Voided and confidential cases are left out.
 //
-// The caller needs [engine.OpReport] in the client's district. If the client has no district, LookBack covers all in
+// The caller needs [auth.OpReport] in the client's district. If the client has no district, LookBack covers all in
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
 // draft has errors, all of which it carries as a [*source.Error].
 func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (view.LookBack, error) {
@@ -99,7 +99,7 @@ func (c *call) eachOpened(ctx context.Context, district, procedure string, from,
 		return err
 	}
 	cal := state.LatestCalendar()
-	query := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
+	query := engine.Query{Own: true, Procedure: procedure, Opened: view.TimeRange{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
 	listErr := c.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
 		if d.File.Voided {
 			return true

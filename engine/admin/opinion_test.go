@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -116,7 +117,7 @@ func TestTheOfficeThatWasAskedAnswersForItsOwnDelay(t *testing.T) {
 	if err != nil || inVietnamese.Title != "Ý kiến của Giao thông về «Giấy phép»" {
 		t.Errorf("in Vietnamese: %q, %v", inVietnamese.Title, err)
 	}
-	if name, err := c.Resolve(t.Context(), engine.NounProcedure, engine.Scope{}, "permit--roads"); name != "permit--roads" {
+	if name, err := c.Resolve(t.Context(), errs.NounProcedure, engine.Scope{}, "permit--roads"); name != "permit--roads" {
 		t.Errorf("a filter by its procedure becomes %q, %v", name, err)
 	}
 

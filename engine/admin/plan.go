@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -16,14 +16,14 @@ import (
 // CancelPlan discards a district file that waits for its date in the client's district. id is the ID of a [view.Plan]
 // from [Client.DistrictHistory]. To cancel a scheduled adoption, use [Client.Adopt].
 //
-// The caller needs [engine.OpDistrictLoad] in the client's district, and in every other district in which the file's
+// The caller needs [auth.OpDistrictLoad] in the client's district, and in every other district in which the file's
 // author needed it. The error is [engine.ErrNotFound] if no planned file has that id.
 func (c Client) CancelPlan(ctx context.Context, id string) error {
 	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return err
 	}
-	district, err := call.DistrictFor(ctx, engine.OpDistrictLoad)
+	district, err := call.DistrictFor(ctx, auth.OpDistrictLoad)
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 		return errs.New(errs.ErrNotFound, "no such change is scheduled")
 	}
 	for _, other := range plans[i].Rights {
-		if err := call.Check(ctx, engine.OpDistrictLoad, other, ""); err != nil {
+		if err := call.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -21,7 +22,7 @@ import (
 //
 // A published version must not change under its cases, so only its wording can be replaced.
 //
-// The caller needs [engine.OpProcedurePublish] in every district. The error is [engine.ErrInvalid] if the files have
+// The caller needs [auth.OpProcedurePublish] in every district. The error is [engine.ErrInvalid] if the files have
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
 // the store has the version with another identity (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
@@ -49,7 +50,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 
 // checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the catalogue.
 func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source.Faults, error) {
-	if err := c.Check(ctx, engine.OpProcedurePublish, "", ""); err != nil {
+	if err := c.Check(ctx, auth.OpProcedurePublish, "", ""); err != nil {
 		return nil, err
 	}
 	return missingStatuses(slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return c.IsOperator && !f.IsNational })), nil
@@ -58,13 +59,13 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 // Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for children in the store
 // and with Config.Procedures, not beside the file, and does not require national statuses.
 //
-// The caller needs [engine.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
+// The caller needs [auth.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
 func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
-	if err := call.Check(ctx, engine.OpProcedureLint, "", ""); err != nil {
+	if err := call.Check(ctx, auth.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
 	found, err := call.Districts.Node.Machines.Check(ctx, f, call.Config.Procedures)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -198,7 +199,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		if t.isAllowed {
 			continue
 		}
-		err := r.call.Check(ctx, engine.OpProcedureAdopt, t.district, "")
+		err := r.call.Check(ctx, auth.OpProcedureAdopt, t.district, "")
 		t.isAllowed = err == nil
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{

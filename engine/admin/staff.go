@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -37,7 +38,7 @@ type Staff struct {
 // An officer who is left out loses their rights immediately, and their cases return to their unit. A vacant role gives
 // only a warning, and its cases wait until an officer gets the role.
 //
-// The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
+// The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
 	if _, _, err := c.begin(ctx, feature.Change); err != nil {
@@ -86,7 +87,7 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 // login and the address. If they cannot be sent, nothing is erased and the error is [engine.ErrUnavailable], unless the
 // caller is the operator. The unsent alerts of an officer without a post are deleted.
 //
-// The caller needs [engine.OpDistrictErase] in the district, and in every other district in which the officer is an
+// The caller needs [auth.OpDistrictErase] in the district, and in every other district in which the officer is an
 // auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
 func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	ctx, call, err := c.begin(ctx, feature.Change)
@@ -97,7 +98,7 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
-	if err := call.Check(ctx, engine.OpDistrictErase, district, officer); err != nil {
+	if err := call.Check(ctx, auth.OpDistrictErase, district, officer); err != nil {
 		return err
 	}
 	by, err := call.AuthorIn(ctx, district)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -33,14 +34,14 @@ import (
 //   - Other districts that may receive child cases do not reveal their officers. Each of their units has two invented
 //     officers.
 //
-// The caller needs [engine.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
+// The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return nil, err
 	}
-	district, err := call.DistrictFor(checkCtx, engine.OpDistrictShow)
+	district, err := call.DistrictFor(checkCtx, auth.OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}

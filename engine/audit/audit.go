@@ -6,7 +6,7 @@ import (
 	"errors"
 	"reflect"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -26,7 +26,7 @@ import (
 // meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
 // It checks confidential cases for every caller, but counts them only for an auditor.
 //
-// It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
+// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
 func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
@@ -50,7 +50,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
-	k, err := c.FindOwnCase(ctx, ref, engine.OpAudit)
+	k, err := c.FindOwnCase(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return doc, err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -36,7 +37,7 @@ type ProofOptions struct {
 // Prove returns a proof of a case as it is written now, whatever the client's time. ref names the case, as for
 // [engine.Client.Case]. [VerifyProof] checks the JSON encoding of the proof.
 //
-// It needs the right [engine.OpAuditExport] and, to disclose values, [engine.OpCasePersonal] for the case. It returns
+// It needs the right [auth.OpAuditExport] and, to disclose values, [auth.OpCasePersonal] for the case. It returns
 //
 //   - [engine.ErrNotFound] if ref names no case that the caller may see;
 //   - an [*engine.RefusedError] if ref names an external case;
@@ -47,7 +48,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 	if err != nil {
 		return doc, err
 	}
-	k, err := call.FindOwnCase(ctx, ref, engine.OpAuditExport)
+	k, err := call.FindOwnCase(ctx, ref, auth.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
@@ -133,7 +134,7 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 		return values, nil
 	}
 	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
-		return nil, cmp.Or(err, c.Denied(engine.OpCasePersonal))
+		return nil, cmp.Or(err, c.Denied(auth.OpCasePersonal))
 	}
 	private, err := c.Districts.Store.Private(ctx, k.District, k.Case)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -16,7 +17,7 @@ import (
 // Request asks for an audit of the client's district in the background, and returns at once. While one is queued or
 // running, it returns that one. The audit is that of [Client.Audit], and [Client.Latest] reports on it.
 //
-// It needs the right [engine.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
+// It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
@@ -50,7 +51,7 @@ func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
 // of auditors tell of confidential cases, so auditors share one latest audit, and all other callers share another.
 // The stored result is a convenience, not evidence: no seal covers it.
 //
-// It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if no audit has been requested since the
+// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if no audit has been requested since the
 // district was last restored or merged.
 func (c Client) Latest(ctx context.Context) (view.AuditJob, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
@@ -86,12 +87,12 @@ func (s scope) name() string {
 
 // scope checks that the caller may audit the client's district, and returns the scope of that audit.
 func (c *call) scope(ctx context.Context) (scope, error) {
-	district, err := c.DistrictFor(ctx, engine.OpAudit)
+	district, err := c.DistrictFor(ctx, auth.OpAudit)
 	if err != nil {
 		return scope{}, err
 	}
-	reach, err := c.Reach(ctx, engine.OpAuditExport, district)
-	return scope{District: district, ForAuditors: reach != engine.ReachNothing}, err
+	reach, err := c.Reach(ctx, auth.OpAuditExport, district)
+	return scope{District: district, ForAuditors: reach != auth.ReachNothing}, err
 }
 
 // storedJob is an item of [kv.AuditQueue] or [kv.AuditResult].

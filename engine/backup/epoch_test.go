@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/signin"
@@ -455,7 +456,7 @@ func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 func TestARequestEndsWithItsEpoch(t *testing.T) {
 	c := VirtualCity(t)
 	request := engine.WithRegisterCache(t.Context())
-	_, err := c.Engine.Officers(request, "ward")
+	_, err := signin.ReadOfficers(request, c.Engine, "ward")
 	Must(t, err)
 	_, err = backup.BeginEpoch(t.Context(), AnotherNode(t, c.Store, nil).Engine, "ward")
 	Must(t, err)
@@ -554,12 +555,12 @@ func TestALostChildKeepsItsNumber(t *testing.T) {
 		Must(t, x.RunOnce(ctx))
 		child := x.CaseOf("police", x.Rows("police")[0].ID)
 		for _, ref := range []string{child.Number, strings.ToLower(child.Number), strings.TrimPrefix(child.Number, "ward-260302-")} {
-			if found, err := x.Engine.Operator().Resolve(ctx, engine.NounCase, engine.Scope{}, ref); err != nil || found != child.ID {
+			if found, err := x.Engine.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, ref); err != nil || found != child.ID {
 				t.Errorf("%s finds %s, %v", ref, found, err)
 			}
 		}
 		for _, number := range lost {
-			if found, err := x.Engine.Operator().Resolve(ctx, engine.NounCase, engine.Scope{}, number); !errors.Is(err, engine.ErrNotFound) {
+			if found, err := x.Engine.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, number); !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the lost number %s finds %s, %v", number, found, err)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // Where a method needs one district and the client names none, it takes the caller's own, or else the only district in
 // the store. If that leaves several, the error is [engine.ErrInvalid]. An unknown district is [engine.ErrNotFound].
 //
-// Each method names the right that it needs in the client's district; [engine.Rights] says who has that right. In
+// Each method names the right that it needs in the client's district; [auth.Rights] says who has that right. In
 // addition to the errors that it lists, a method returns
 //
 //   - [engine.ErrUnauthenticated] if the caller is not known, and [engine.ErrDenied] if they lack the right;

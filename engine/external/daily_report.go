@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
@@ -19,13 +19,13 @@ import (
 // stalled. Like every query it is as of the client's time, so a case whose due date has passed since the latest list is
 // overdue. A system that has no list for the day of the latest one is left out, and the report says so. The report names no applicant.
 //
-// The caller needs [engine.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
+// The caller needs [auth.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
 	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
-	name, err := call.DistrictFor(ctx, engine.OpReport)
+	name, err := call.DistrictFor(ctx, auth.OpReport)
 	if err != nil {
 		return doc, err
 	}

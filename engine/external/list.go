@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -34,7 +34,7 @@ import (
 // The response gives the effect of each list, with the warnings of [Client.CheckLists], and the counts of all external
 // cases of the district. A warning does not prevent a list from being stored.
 //
-// The caller needs [engine.OpCaseExternal]. Load returns
+// The caller needs [auth.OpCaseExternal]. Load returns
 //
 //   - [engine.ErrInvalid] if a row has no code, or if the client asks about another time;
 //   - [engine.ErrInvalid] if a list has a future date, which would make cases look late until then. Only the operator
@@ -52,7 +52,7 @@ func (c Client) Load(ctx context.Context, system string, lists []externallist.Li
 // already stored. It warns of a list that seems to belong to another district, is incomplete, or repeats an earlier
 // day. lists may be empty.
 //
-// The caller needs [engine.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
+// The caller needs [auth.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
 func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
@@ -64,14 +64,14 @@ func (c Client) CheckLists(ctx context.Context, system string, lists []externall
 // ExternalList returns a list as it was loaded, but without its applicants, even if the list has been replaced since.
 // digest is the digest that the district's register records for the list, or at least its first 12 digits.
 //
-// The caller needs [engine.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
+// The caller needs [auth.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
 // [engine.ErrCorrupt] if the stored list no longer matches its digest.
 func (c Client) ExternalList(ctx context.Context, digest string) (doc view.StoredList, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, engine.OpAudit)
+	district, err := call.DistrictFor(ctx, auth.OpAudit)
 	if err != nil {
 		return doc, err
 	}
@@ -110,7 +110,7 @@ func unpackList(item store.Item) (districts.List, error) {
 
 // load checks lists, and stores them if stores is set.
 func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc view.ExternalLists, err error) {
-	name, err := c.DistrictFor(ctx, engine.OpCaseExternal)
+	name, err := c.DistrictFor(ctx, auth.OpCaseExternal)
 	if err != nil {
 		return doc, err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/external"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -42,7 +43,7 @@ func TestExternalCasesStandBesideOurCases(t *testing.T) {
 	if v.External.System != "H47" || Deref(v.Holder.Officer) != "Lan" || !v.Due.Equal(time.Date(2026, 3, 5, 3, 0, 0, 0, time.UTC)) || v.AgeDays != 5 {
 		t.Errorf("%+v", v)
 	}
-	if district, err := c.Operator().Resolve(t.Context(), engine.NounDistrict, engine.Scope{Case: last}, ""); district != "ward" || err != nil {
+	if district, err := c.Operator().Resolve(t.Context(), errs.NounDistrict, engine.Scope{Case: last}, ""); district != "ward" || err != nil {
 		t.Errorf("find: %q %v", district, err)
 	}
 	for _, id := range []string{"H47.2-260303-0009", "ward"} {

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
@@ -262,7 +263,7 @@ type failsFor struct {
 
 func (g *failsFor) SendNotification(ctx context.Context, n view.Notification) error {
 	if n.To.Officer == g.officer {
-		return &engine.UnreachableError{Err: errors.New("an internal error")}
+		return &errs.UnreachableError{Err: errors.New("an internal error")}
 	}
 	return g.Outbox.SendNotification(ctx, n)
 }

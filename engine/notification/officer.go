@@ -250,7 +250,7 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 // itemsOfHead returns the findings that go to a head, and then the late cases that no finding reports. Of those, only an
 // external case is repeated every morning.
 func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
-	cases, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: engine.ByDue})
+	cases, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
 	if err != nil {
 		return nil, err
 	}
@@ -261,7 +261,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
 		}
 	}
-	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: engine.ByUrgency})
+	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: view.ByUrgency})
 	if err != nil {
 		return nil, err
 	}

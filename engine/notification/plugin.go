@@ -93,7 +93,7 @@ func (c *Config) reaches(to view.Recipient) bool {
 type Sender interface {
 	// SendNotification makes one attempt to send a notification. The context ends after the engine's HandlerTimeout.
 	//
-	// An *engine.UnreachableError pauses the sender for all recipients. After an *engine.RejectedError this notification
+	// An *errs.UnreachableError pauses the sender for all recipients. After an *errs.RejectedError this notification
 	// is not tried again, nor any other to the same address if IsAddress is set.
 	// After any other error only this notification is tried again. The error is stored and logged, so
 	// it must not name the recipient.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -19,14 +19,14 @@ import (
 // Settings returns the topics, language and addresses of an officer's notifications. officer is an id or a name, or ""
 // for the caller. By default an officer gets all topics, in the Language of [engine.Config].
 //
-// It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
+// It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (view.NotificationSettings, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return view.NotificationSettings{}, err
 	}
-	district, officer, err := call.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return view.NotificationSettings{}, err
 	}
@@ -38,7 +38,7 @@ func (c Client) Settings(ctx context.Context, officer string) (view.Notification
 // Language means the default. It ignores the other fields. An officer's e-mail address is set in the district's file.
 // If that address was rejected, it is tried again from now on.
 //
-// It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
+// It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
@@ -47,7 +47,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := call.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}

@@ -3,7 +3,7 @@ package report
 import (
 	"context"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -18,14 +18,14 @@ import (
 // Inspect returns the cases of the client's district that had one kind of finding in a period, or that looped between
 // two units in that period. Like [Client.Report], it reads the journals of the period's cases.
 //
-// It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
+// It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
 // indicator or two different known units, or if the period is malformed or ends before it starts.
 func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc view.Inspection, err error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, engine.OpReport)
+	district, err := call.DistrictFor(ctx, auth.OpReport)
 	if err != nil {
 		return doc, err
 	}

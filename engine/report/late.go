@@ -48,7 +48,7 @@ func (o *overview) addLate(ctx context.Context) error {
 // lateCases returns the late cases of a district, the most urgent first. It reads no journal.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
-	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: engine.ByDue}
+	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: view.ByDue}
 	err := o.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
 		if own != nil {
 			cases = append(cases, &lateCase{Case: own.Summary(), own: own})

@@ -62,7 +62,7 @@ type OverviewQuery struct {
 //   - Office habits in a busy district may be a quarter of an hour old. In an overview of more than four districts, so may
 //     the other findings, and the division of the late cases into overdue and step late.
 //
-// It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
+// It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
@@ -255,7 +255,7 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 	}
 	today := cal.DateOf(o.At)
 	o.doc.NextWorkingDay = after(today)
-	query := engine.Query{Open: true, Order: engine.ByDue, Due: engine.Span{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
+	query := engine.Query{Open: true, Order: view.ByDue, Due: view.TimeRange{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
 	return o.Each(ctx, o.districts[0], query, func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
 		var c view.Case
 		if own != nil {
@@ -301,7 +301,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 		}
 		return err == nil
 	}
-	since := engine.Span{From: o.described[o.districts[0]].Calendar().Midnight(first)}
+	since := view.TimeRange{From: o.described[o.districts[0]].Calendar().Midnight(first)}
 	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
 		if listErr := o.Each(ctx, o.districts[0], query, add); listErr != nil || err != nil {
 			return cmp.Or(listErr, err)

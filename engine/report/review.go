@@ -140,7 +140,7 @@ func (o *overview) review(ctx context.Context, district string) (reviews []prese
 		return nil, 0, err
 	}
 	from, to := o.bounds(district)
-	query := engine.Query{IDs: []string{}, Own: true, Order: engine.ByDue}
+	query := engine.Query{IDs: []string{}, Own: true, Order: view.ByDue}
 	for _, log := range logs {
 		ids, n, err := o.casesToReview(ctx, log, from, to)
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -94,13 +94,13 @@ const progressInterval = 1000
 
 // surveyLog feeds one log to a survey. An auditor's survey of one procedure has its confidential cases too.
 func (c *call) surveyLog(ctx context.Context, s *presenter.Survey, district string, progress func(int)) error {
-	reach, err := c.Reach(ctx, engine.OpAuditExport, district)
+	reach, err := c.Reach(ctx, auth.OpAuditExport, district)
 	if err != nil {
 		return err
 	}
 	q := logQueryOf(s, district)
 	q.withLater = true
-	q.withConfidential = s.Query.Procedure != "" && reach > engine.ReachNothing
+	q.withConfidential = s.Query.Procedure != "" && reach > auth.ReachNothing
 	n := 0
 	err = c.readLog(ctx, q, func(id uuid.UUID, entry *casefile.Entry) error {
 		if n++; progress != nil && n%progressInterval == 0 {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -21,7 +21,7 @@ import (
 // WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
 // month has the form "2026-12", or is "" for the current month.
 //
-// It needs the right [engine.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
+// It needs the right [auth.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
 // month is malformed.
 func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.WorkLog, err error) {
@@ -29,7 +29,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := call.OfficerFor(ctx, engine.OpWorkLog, cmp.Or(officer, call.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, auth.OpWorkLog, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 )
@@ -98,7 +99,7 @@ func TestWrongCodesGetAGrowingDelay(t *testing.T) {
 
 func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 	o := newOffice(t)
-	binh := o.As(engine.Identity{District: "ward", Officer: "binh", Channel: engine.SignedIn}, i18n.EN)
+	binh := o.As(engine.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}, i18n.EN)
 	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("a token for ten years:", err)
 	}

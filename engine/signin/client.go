@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
@@ -47,7 +49,7 @@ const idLength = 12
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
-	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
+	if err := c.engine.Within(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
 	g := grant{district: district, Officer: officer, By: c.who}
@@ -77,7 +79,7 @@ func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (v
 	return doc, err
 }
 
-func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
+func (c *Client) describe(g *grant, roster Roster) view.Token {
 	name := cmp.Or(roster.People[g.Officer].Name, g.Officer)
 	if g.Service != nil {
 		name = g.Service.Name
@@ -96,7 +98,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 	if err != nil {
 		return doc, err
 	}
-	grants, err := c.tokens(ctx, engine.OpTokenList, district)
+	grants, err := c.tokens(ctx, auth.OpTokenList, district)
 	if err != nil {
 		return doc, err
 	}
@@ -122,7 +124,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 }
 
 // tokens returns the tokens of a lineage on which the caller may perform op, expired ones included.
-func (c *Client) tokens(ctx context.Context, op engine.Operation, district string) (allowed []grant, err error) {
+func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) (allowed []grant, err error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
 	if err := client.Can(ctx, op, ""); err != nil {
@@ -132,7 +134,7 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 	for _, g := range all {
 		needed := op
 		if g.Service != nil { // it is nobody's own
-			needed = engine.OpTokenService
+			needed = auth.OpTokenService
 		}
 		if err := client.Can(ctx, needed, g.Officer); err == nil {
 			allowed = append(allowed, g)
@@ -146,7 +148,7 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 // RevokeToken ends a token at once on every node. A token that the caller may not revoke is
 // ErrNotFound.
 func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
-	grants, err := c.tokens(ctx, engine.OpTokenRevoke, district)
+	grants, err := c.tokens(ctx, auth.OpTokenRevoke, district)
 	if err != nil {
 		return err
 	}
@@ -158,14 +160,14 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 }
 
 // NounToken is the Noun of the error for an unknown token.
-const NounToken engine.Noun = "token"
+const NounToken errs.Noun = "token"
 
 // Invite returns a link, at the address server, with which an officer can set a password once,
 // within three days. It cancels their earlier invitations; their old password stays valid until
 // they use it.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
-	if err := c.engine.Within(district).Can(ctx, engine.OpPasswordReset, officer); err != nil {
+	if err := c.engine.Within(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
 		return view.Invitation{}, err
 	}
 	secret, g, err := c.access.issue(ctx, kv.Invitation, grant{district: district, Officer: officer, By: c.who}, invitationLife)

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -42,12 +44,12 @@ type grant struct {
 
 // identity returns as whom a grant lets somebody in.
 func (g *grant) identity() engine.Identity {
-	return engine.Identity{District: g.district, Officer: g.Officer, Service: (*engine.Service)(g.Service)}
+	return engine.Identity{District: g.district, Officer: g.Officer, Service: (*auth.Service)(g.Service)}
 }
 
 // hasHolder reports whether the officer of a grant has served since it was issued or, for a service,
 // whether its district still stands alone.
-func (g *grant) hasHolder(roster engine.Roster) bool {
+func (g *grant) hasHolder(roster Roster) bool {
 	if g.Service != nil {
 		return roster.Organisation != nil && roster.Organisation.ContinuedBy() == ""
 	}
@@ -104,7 +106,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		return "", g, &engine.Error{
 			Kind:    engine.ErrNotFound,
 			Message: i18n.T("«%s» has no post in %s", officer, title),
-			Noun:    engine.NounOfficer,
+			Noun:    errs.NounOfficer,
 		}
 	}
 	secret = secretOf(table, district, random)
@@ -298,7 +300,7 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Ide
 	if err := a.checkFactor(ctx, &g); err != nil {
 		return who, seen, err
 	}
-	return engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}, seen, nil
+	return engine.Identity{District: g.district, Officer: g.Officer, Channel: auth.SignedIn}, seen, nil
 }
 
 // checkFactor returns ErrUnauthenticated for a grant that a password alone has earned, if its
@@ -333,7 +335,7 @@ func (a *Access) startSession(ctx context.Context, district, officer string, pas
 	if err != nil {
 		return "", who, err
 	}
-	return secret, engine.Identity{District: g.district, Officer: officer, Channel: engine.SignedIn}, nil
+	return secret, engine.Identity{District: g.district, Officer: officer, Channel: auth.SignedIn}, nil
 }
 
 // SignOut ends a session. It is not an error if the session has already ended.
@@ -359,7 +361,7 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.I
 		return engine.Identity{}, err
 	}
 	who := g.identity()
-	who.Channel = engine.WithToken
+	who.Channel = auth.WithToken
 	return who, nil
 }
 

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
@@ -266,7 +267,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
 	}
 	if g.By.Officer != "" {
-		err := a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpPasswordReset, g.Officer)
+		err := a.engine.As(g.By).Within(g.district).Can(ctx, auth.OpPasswordReset, g.Officer)
 		if errors.Is(err, engine.ErrDenied) {
 			err = errUnauthenticated()
 		}
@@ -340,7 +341,7 @@ func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, er
 // their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
 // or if the new password is weak or unchanged.
 func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Credentials, password string) error {
-	if err := a.engine.As(who).Can(ctx, engine.OpPasswordChange, ""); err != nil {
+	if err := a.engine.As(who).Can(ctx, auth.OpPasswordChange, ""); err != nil {
 		return err
 	}
 	if err := checkStrength(password); err != nil {
@@ -474,7 +475,7 @@ func deriveFactor(seed, invitation string) []byte {
 // needsFactor reports whether the officer's post requires a second factor. Those of heads,
 // auditors and administrators do: the posts that may audit or load a district.
 func (a *Access) needsFactor(ctx context.Context, who engine.Identity) (bool, error) {
-	for _, op := range []engine.Operation{engine.OpAudit, engine.OpDistrictLoad} {
+	for _, op := range []auth.Operation{auth.OpAudit, auth.OpDistrictLoad} {
 		if err := a.engine.As(who).Can(ctx, op, ""); !errors.Is(err, engine.ErrDenied) {
 			return true, err
 		}

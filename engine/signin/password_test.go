@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 )
@@ -60,7 +61,7 @@ func TestAPasswordSignsIn(t *testing.T) {
 	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "binh"})
 	o.accept("binh", "")
 	secret, who, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password})
-	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: engine.SignedIn}); err != nil || who != want {
+	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}); err != nil || who != want {
 		t.Fatalf("%+v, %v", who, err)
 	}
 	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
@@ -253,7 +254,7 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 	}
 	who, err := o.AuthenticateSession(t.Context(), session)
 	must(t, err)
-	must(t, o.engine.As(who).Within("merged").Can(t.Context(), engine.OpCaseList, ""))
+	must(t, o.engine.As(who).Within("merged").Can(t.Context(), auth.OpCaseList, ""))
 
 	invitation := o.invite(o.operator(), "merged", "binh")
 	_, err = o.SetPassword(t.Context(), invitation, "", password, "")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -25,13 +26,13 @@ import (
 // operator may grant ForHeads; for anybody else it is ErrDenied. A name cannot be used by both the operator and an
 // administrator; that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or
 // confidential, an unknown task, or a service that could do nothing.
-func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.Service, life time.Duration) (view.Token, error) {
+func (c *Client) NewServiceToken(ctx context.Context, district string, s auth.Service, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
-	if err := client.Can(ctx, engine.OpTokenService, ""); err != nil {
+	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return view.Token{}, err
 	}
-	if err := c.engine.Can(ctx, engine.OpTokenNew, ""); err != nil { // no token makes another
+	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil { // no token makes another
 		return view.Token{}, err
 	}
 	s.Procedures = slices.Compact(slices.Sorted(slices.Values(s.Procedures)))
@@ -56,7 +57,7 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
-func checkService(ctx context.Context, client *engine.Client, s *engine.Service) error {
+func checkService(ctx context.Context, client *engine.Client, s *auth.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
 	}
@@ -135,7 +136,7 @@ func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
 	if !hasServed {
 		return errIssuerGone()
 	}
-	err = a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpTokenService, "")
+	err = a.engine.As(g.By).Within(g.district).Can(ctx, auth.OpTokenService, "")
 	if errors.Is(err, engine.ErrDenied) {
 		return errIssuerGone()
 	}

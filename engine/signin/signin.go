@@ -67,11 +67,11 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 }
 
 // roster returns who serves in a district. It is zero for an unknown one.
-func (a *Access) roster(ctx context.Context, district string) (engine.Roster, error) {
+func (a *Access) roster(ctx context.Context, district string) (Roster, error) {
 	if district == "" {
-		return engine.Roster{}, nil
+		return Roster{}, nil
 	}
-	all, err := a.engine.Officers(ctx, district)
+	all, err := ReadOfficers(ctx, a.engine, district)
 	return all[district], err
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -30,7 +31,7 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 	secret := made.Secret
 	made.Secret = "" // it is shown only once
 	who, err := o.AuthenticateToken(t.Context(), secret)
-	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: engine.WithToken}); err != nil || who != want {
+	if want := (engine.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}); err != nil || who != want {
 		t.Fatalf("%+v, %v", who, err)
 	}
 	if kept := o.tokens("ward"); len(kept) != 1 || kept[0] != made || strings.Contains(secret, made.ID) {
@@ -82,9 +83,9 @@ func TestWhoManagesTokens(t *testing.T) {
 		issues, sees, invites bool
 	}{
 		{binh, true, true, false},
-		{engine.Identity{District: "ward", Officer: "binh", Channel: engine.WithToken}, false, true, false},
+		{engine.Identity{District: "ward", Officer: "binh", Channel: auth.WithToken}, false, true, false},
 		{gam, false, true, true},
-		{engine.Identity{District: "ward", Officer: "gam", Channel: engine.WithToken}, false, true, false},
+		{engine.Identity{District: "ward", Officer: "gam", Channel: auth.WithToken}, false, true, false},
 		{engine.Identity{District: "ward", Officer: "an"}, false, false, false},
 		{engine.Identity{District: "ward", Officer: "em"}, false, false, false},
 		{engine.Identity{District: "province", Officer: "huong"}, false, false, false},

@@ -194,3 +194,13 @@ func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
 	}
 	visit(reflect.TypeFor[view.CaseDetail]())
 }
+
+// A program must be able to name every stored kind without importing package casefile.
+func TestEveryKindOfEntryHasAConstant(t *testing.T) {
+	constants := matches(`Entry\w+ += casefile\.(\w+)`, readAll(t, "entry_kind.go"))
+	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../casefile/*.go")) {
+		if kind != "Observed" && !slices.Contains(constants, kind) {
+			t.Errorf("entry_kind.go lacks casefile.%s", kind)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -141,7 +142,7 @@ func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (boo
 	if !home.Timeline.HasServedSince(author.Officer, since) {
 		return true, nil
 	}
-	return asSuspension(h.Engine.As(author).Within(hook.district).Can(ctx, engine.OpWebhookChange, ""))
+	return asSuspension(h.Engine.As(author).Within(hook.district).Can(ctx, auth.OpWebhookChange, ""))
 }
 
 // asSuspension reports whether err means that a webhook's author is gone or has lost the right. It returns any other error.

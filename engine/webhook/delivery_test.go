@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -89,7 +90,7 @@ func isAlertDue(c *City, what string) (isDue bool) {
 }
 
 func unreachable(retryAfter time.Duration) func(post) error {
-	return func(post) error { return &engine.UnreachableError{Err: errors.New("busy"), RetryAfter: retryAfter} }
+	return func(post) error { return &errs.UnreachableError{Err: errors.New("busy"), RetryAfter: retryAfter} }
 }
 
 func TestNothingIsPostedBeforeTheTimeThatAReceiverNames(t *testing.T) {
@@ -135,7 +136,7 @@ func TestOneEventThatBreaksAReceiverHoldsUpNoOther(t *testing.T) {
 func TestARejectedEventIsKeptAndHoldsUpNothing(t *testing.T) {
 	r := &receiver{answer: func(p post) error {
 		if p.Type == "case.opened" {
-			return &engine.RejectedError{Err: errors.New("unknown type")}
+			return &errs.RejectedError{Err: errors.New("unknown type")}
 		}
 		return nil
 	}}
@@ -242,7 +243,7 @@ func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
 	}
 	wait(c, time.Minute)
 	r.take(t, "")
-	failure = &engine.RejectedError{Err: errors.New("unknown type")}
+	failure = &errs.RejectedError{Err: errors.New("unknown type")}
 	wait(c, 2*time.Hour)
 	r.take(t, "")
 	alerts, err := admin.Alerts(t.Context(), c.Engine)

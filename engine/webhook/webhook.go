@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -42,7 +43,7 @@ type Endpoint struct {
 // Add adds a webhook to the client's district, and returns it with its secret. No method returns that secret again, so
 // the caller must keep it. The district's register records who added the webhook, and the host of its address.
 //
-// It needs the right [engine.OpWebhookChange]. It returns [engine.ErrInvalid] if the address is malformed, if this
+// It needs the right [auth.OpWebhookChange]. It returns [engine.ErrInvalid] if the address is malformed, if this
 // engine's [Sender] refuses it, or if a procedure is unknown. It returns [engine.ErrQuota] if the district has 16
 // webhooks already.
 func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, err error) {
@@ -50,7 +51,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, engine.OpWebhookChange)
+	district, err := call.DistrictFor(ctx, auth.OpWebhookChange)
 	if err != nil {
 		return doc, err
 	}
@@ -81,14 +82,14 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 // districts in which the caller has the right. For each webhook it says how many entries wait to be posted, how many
 // cases are parked or have a dead letter, and why. It omits the secret and the query of the address.
 //
-// It needs the right [engine.OpWebhookList].
+// It needs the right [auth.OpWebhookList].
 func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 	doc := view.Webhooks{Webhooks: []view.Webhook{}}
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
-	hooks, err := call.webhooksFor(ctx, engine.OpWebhookList)
+	hooks, err := call.webhooksFor(ctx, auth.OpWebhookList)
 	if err != nil {
 		return doc, err
 	}
@@ -182,7 +183,7 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 // seconds, or that followed a dead letter. No post begins after Remove has returned. The district's register records
 // who removed the webhook.
 //
-// It needs the right [engine.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
+// It needs the right [auth.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
 // [Client.List] returns.
 func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) {
 	ctx, call, hook, err := c.beginChange(ctx, id)
@@ -244,7 +245,7 @@ func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, 
 	if err != nil {
 		return ctx, nil, hook, err
 	}
-	hooks, err := call.webhooksFor(ctx, engine.OpWebhookChange)
+	hooks, err := call.webhooksFor(ctx, auth.OpWebhookChange)
 	if err != nil {
 		return ctx, nil, hook, err
 	}
@@ -367,7 +368,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.We
 
 // webhooksFor returns the webhooks of the districts that a call is about and of their predecessors, if the caller may
 // perform op there. The webhooks of each log are sorted by age, oldest first.
-func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []storedWebhook, err error) {
+func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []storedWebhook, err error) {
 	districts, err := c.DistrictsFor(ctx, op)
 	if err != nil {
 		return nil, err

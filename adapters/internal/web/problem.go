@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 )
@@ -149,5 +150,5 @@ func Title(code string) i18n.Text { return kinds[code].title }
 // failures of the server, it is explained to the caller.
 func IsHold(err error) bool {
 	e, ok := errors.AsType[*engine.Error](err)
-	return ok && e.Noun == engine.NounTime
+	return ok && e.Noun == errs.NounTime
 }

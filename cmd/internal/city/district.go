@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // district is a district as the simulated people know it.
@@ -38,7 +39,7 @@ type district struct {
 
 // refresh reads the calendar and the organisation from the engine.
 func (d *district) refresh(ctx context.Context) error {
-	rosters, err := d.city.Engine.Officers(ctx, d.name)
+	rosters, err := signin.ReadOfficers(ctx, d.city.Engine, d.name)
 	if err != nil {
 		return err
 	}

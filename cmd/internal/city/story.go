@@ -31,7 +31,7 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*view.Story, error
 	if len(overdue) > 0 {
 		return overdue[0], nil
 	}
-	open, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Order: engine.ByOpening})
+	open, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Order: view.ByOpening})
 	if err != nil {
 		return nil, err
 	}

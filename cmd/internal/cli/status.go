@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
@@ -107,7 +108,7 @@ func classify(err error) (status int, message i18n.Text) {
 	switch {
 	case !ok:
 		return status, message
-	case e.Noun == engine.NounTime && status == StatusFailed, // its cause is advice for a program
+	case e.Noun == errs.NounTime && status == StatusFailed, // its cause is advice for a program
 		errors.Is(err, store.ErrNoSpace): // its cause only repeats the message
 		return status, withHint(e.Message, "\n  ", hintFor(err))
 	case status == StatusFailed:
@@ -143,20 +144,20 @@ func hintFor(err error) i18n.Text {
 	e := &engine.Error{}
 	errors.As(err, &e)
 	isUnknown := e.Kind == engine.ErrNotFound
-	isName := e.Noun == engine.NounOfficer || e.Noun == engine.NounUnit // as a filter, an unknown one is ErrInvalid
+	isName := e.Noun == errs.NounOfficer || e.Noun == errs.NounUnit // as a filter, an unknown one is ErrInvalid
 	for _, r := range []struct {
 		is  bool
 		msg i18n.Msg
 	}{
-		{isUnknown && e.Noun == engine.NounCase, "see motcua case list"},
-		{isUnknown && e.Noun == engine.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
-		{e.Noun == engine.NounDistrict, "name the district with --district"},
+		{isUnknown && e.Noun == errs.NounCase, "see motcua case list"},
+		{isUnknown && e.Noun == errs.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
+		{e.Noun == errs.NounDistrict, "name the district with --district"},
 		{isName, "see motcua district show"},
-		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "see motcua case show"},
-		{e.Noun == engine.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
-		{e.Noun == engine.NounCalendar, "see motcua case show --json"},
-		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
-		{e.Noun == engine.NounDocument, "attach it with --doc DOCUMENT=FILE"},
+		{e.Noun == errs.NounClock || e.Noun == errs.NounEntry, "see motcua case show"},
+		{e.Noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
+		{e.Noun == errs.NounCalendar, "see motcua case show --json"},
+		{e.Noun == errs.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
+		{e.Noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
 		{e.Noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -479,7 +480,7 @@ func (w *world) sendBatch(s step) {
 		}
 	}
 	who := identityOf(s.get("by"))
-	who.Channel = engine.SignedIn
+	who.Channel = auth.SignedIn
 	w.reseed("batch")
 	results, err := w.engine.As(who).DoEach(w.ctx, batch)
 	if errors.Is(err, engine.ErrNotFound) { // the officer may not see one of the cases

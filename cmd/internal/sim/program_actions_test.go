@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -41,7 +42,7 @@ func (w *world) sendEmbedded(wr *write) response {
 	})
 	w.check(err)
 	who, sent := identityOf(wr.by), wr.body.(commandBody)
-	who.Channel = engine.SignedIn
+	who.Channel = auth.SignedIn
 	client, rowsBefore := eng.As(who), w.programRows()
 	w.reseed(wr.method + wr.path)
 	result, err := client.Do(w.ctx, wr.seen.ID, engine.Command{

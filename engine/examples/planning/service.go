@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -67,7 +67,7 @@ func (s *service) syncStaff(ctx context.Context) error {
 	return err
 }
 
-var portal = &engine.Service{Name: "portal", Procedures: []string{"planning"}, ForApplicants: true}
+var portal = &auth.Service{Name: "portal", Procedures: []string{"planning"}, ForApplicants: true}
 
 func (s *service) applicant(account string) *engine.Client {
 	return s.engine.As(engine.Identity{District: "borough", Service: portal, Applicant: account})
@@ -102,7 +102,7 @@ func (s *service) checkRegistry(ctx context.Context, c view.CaseDetail) (engine.
 
 func (s *service) sendNotice(ctx context.Context, e view.Event) error {
 	switch e.Entry.Kind {
-	case casefile.Moved, casefile.Warned, casefile.Expired:
+	case view.EntryMoved, view.EntryWarned, view.EntryExpired:
 		return s.notify(ctx, e.ID, e.Key+": "+e.Entry.Message)
 	}
 	return nil

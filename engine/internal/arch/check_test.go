@@ -43,9 +43,6 @@ func mayImport(file, imported string) bool {
 		if only, ok := onlyImports[from]; ok && from != to && !slices.Contains(only, ours) {
 			return false
 		}
-		if in(dir, senders) && to == "engine" {
-			return true
-		}
 		if within(dir, "adapters") && !in(dir, frontEnds) && (to == "engine" || slices.Contains(features, to)) {
 			return false
 		}
@@ -93,9 +90,6 @@ func check(p *pkg) (breaches []string) {
 		}
 		if isPure(file) {
 			checkPurity(p.info, tree, report)
-		}
-		if in(file, senders) {
-			checkSender(p.info, tree, report)
 		}
 		if within(file, districts) {
 			checkNoCaller(p.info, tree, report)
@@ -185,19 +179,6 @@ func nodeMembers(all []*pkg) (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// checkSender reports each use of a name of package engine that is not in senderErrors.
-func checkSender(info *types.Info, tree *ast.File, report reporter) {
-	for n := range ast.Preorder(tree) {
-		id, ok := n.(*ast.Ident)
-		if !ok {
-			continue
-		}
-		if name := qualifiedName(info.Uses[id]); strings.HasPrefix(name, "engine.") && !slices.Contains(senderErrors, name) {
-			report(id, "may not use %s: a sender only returns the engine's errors", name)
-		}
-	}
 }
 
 // checkNoCaller reports each declaration or use of a type that has one of the names in callerTypes.

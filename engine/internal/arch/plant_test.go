@@ -60,12 +60,13 @@ import _ "github.com/motcua/motcua/engine/procedure/source" // may not import
 	"engine/internal/districts/planted.go": `package planted
 
 import "github.com/motcua/motcua/engine" // may not import
+import "github.com/motcua/motcua/engine/auth"
 
 type Client struct{} // knows no caller
 
 var who engine.Identity // knows no caller
 
-func may(op engine.Operation) {} // knows no caller
+func may(op auth.Operation) {} // knows no caller
 `,
 	"engine/planted.go": `package planted
 
@@ -181,11 +182,9 @@ func items(ctx context.Context, s store.Store, m *memory.Store, w writer) {
 	"adapters/mail/planted.go": `package planted
 
 import (
-	"github.com/motcua/motcua/engine"
+	_ "github.com/motcua/motcua/engine" // may not import
 	_ "github.com/motcua/motcua/engine/notification" // may not import
 )
-
-var client *engine.Client // a sender only returns
 `,
 	"adapters/memory/planted.go": `package planted
 

@@ -24,7 +24,7 @@ var layers = [][]string{
 	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
-	{"engine/internal/node", "engine/view", "procedures"},
+	{"engine/auth", "engine/internal/node", "engine/view", "procedures"},
 	{"engine/errs"},
 	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match"},
 	{"engine/internal/plugin", "engine/internal/errmap"},
@@ -62,14 +62,8 @@ var onlyImports = map[string][]string{
 var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
-// import a feature or, apart from the senders, package engine.
+// import a feature or package engine.
 var frontEnds = []string{"adapters/httpapi", "adapters/webui", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
-
-// senders deliver the engine's messages. Of package engine, they may use only senderErrors.
-var (
-	senders      = []string{"adapters/httppost", "adapters/mail"}
-	senderErrors = []string{"engine.RejectedError", "engine.UnreachableError"}
-)
 
 // Package engine stays small. Code that a program does not need to move and read cases belongs in a feature.
 const (
@@ -131,7 +125,7 @@ var bans = []ban{
 	{
 		rule: "a front end checks no right of its own; ask the client",
 		in:   frontEnds, except: []string{"adapters/httpapi/openapi.go"},
-		uses: []string{"engine.Rights", "organisation.View.HasRole", "organisation.View.IsMember", "organisation.View.Leads"},
+		uses: []string{"auth.Rights", "organisation.View.HasRole", "organisation.View.IsMember", "organisation.View.Leads"},
 	},
 	{
 		rule: "a front end on the network asks as its caller",

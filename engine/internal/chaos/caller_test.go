@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -91,7 +92,7 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *r
 	if err != nil {
 		return false
 	}
-	rosters, err := n.engine.Officers(ctx, district)
+	rosters, err := signin.ReadOfficers(ctx, n.engine, district)
 	if err != nil {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -98,24 +99,24 @@ type Caller interface {
 type Rights interface {
 	// Check returns nil if the caller may perform op in a district, or in every district for "". officer is the id
 	// of the officer whose work, token or name op concerns, or "" for the caller.
-	Check(ctx context.Context, op engine.Operation, district, officer string) error
+	Check(ctx context.Context, op auth.Operation, district, officer string) error
 	// Reach returns how far the caller's right to perform op goes in a district.
-	Reach(ctx context.Context, op engine.Operation, district string) (engine.Reach, error)
+	Reach(ctx context.Context, op auth.Operation, district string) (auth.Reach, error)
 	// Denied returns the error for a caller who may not perform op.
-	Denied(op engine.Operation) error
+	Denied(op auth.Operation) error
 	// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
 	// caller's own, or else the only one in the store. It checks no right.
 	OneDistrict(ctx context.Context) (string, error)
 	// DistrictFor is OneDistrict followed by Check.
-	DistrictFor(ctx context.Context, op engine.Operation) (string, error)
+	DistrictFor(ctx context.Context, op auth.Operation) (string, error)
 	// DistrictsFor returns the client's district if the caller may perform op there or, if the client has
 	// none, all current districts in which they may.
-	DistrictsFor(ctx context.Context, op engine.Operation) ([]string, error)
+	DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error)
 	// DistrictsToReport is DistrictsFor with the right to see reports. As of a time before the client's district
 	// existed, it returns the districts that it has continued since.
 	DistrictsToReport(ctx context.Context) ([]string, error)
 	// OfficerFor finds an officer by id or by name, if the caller may perform op on that officer's data.
-	OfficerFor(ctx context.Context, op engine.Operation, typed string) (district, officer string, err error)
+	OfficerFor(ctx context.Context, op auth.Operation, typed string) (district, officer string, err error)
 	// AuthorIn returns the caller as the register of a district records them.
 	AuthorIn(ctx context.Context, district string) (string, error)
 	// MayRead reports whether the caller may read the personal values of a case.
@@ -152,7 +153,7 @@ type Reader interface {
 
 	// FindOwnCase finds the case that a reference names, and checks that the caller may perform op on it.
 	// It does not accept an external case.
-	FindOwnCase(ctx context.Context, ref string, op engine.Operation) (store.Key, error)
+	FindOwnCase(ctx context.Context, ref string, op auth.Operation) (store.Key, error)
 	// ReadCase reads a case with its journal and history, but without personal values.
 	ReadCase(ctx context.Context, k store.Key) (*presenter.Case, error)
 	// AddParts adds the current, open descendants of a case that need something from the applicant.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/feature"
 )
 
@@ -19,7 +20,7 @@ func Example() {
 		if err != nil {
 			return 0, err
 		}
-		name, err := call.DistrictFor(ctx, engine.OpDistrictShow)
+		name, err := call.DistrictFor(ctx, auth.OpDistrictShow)
 		if err != nil {
 			return 0, err
 		}

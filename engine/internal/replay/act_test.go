@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -115,7 +116,7 @@ func (o *office) open(at time.Time, name string, changes ...func(*engine.Opening
 		change(&opening)
 	}
 	o.now = at
-	opened, err := o.as("an", engine.SignedIn).OpenCase(o.Context(), opening)
+	opened, err := o.as("an", auth.SignedIn).OpenCase(o.Context(), opening)
 	must(o, err)
 	o.numbers[name] = opened.Number
 }
@@ -127,7 +128,7 @@ func (o *office) do(at time.Time, name, officer, event string, values ...string)
 }
 
 func (o *office) attempt(at time.Time, name, officer, event string, values ...string) error {
-	cmd, client := engine.Command{Event: event, Values: map[string]string{}}, o.as(officer, engine.SignedIn)
+	cmd, client := engine.Command{Event: event, Values: map[string]string{}}, o.as(officer, auth.SignedIn)
 	for pair := range slices.Chunk(values, 2) {
 		cmd.Values[pair[0]] = pair[1]
 	}
@@ -450,7 +451,7 @@ var acts = []attack{
 		o.open(march(9, 9), "refused")
 		o.do(march(10, 9), "refused", "binh", "refuse")
 		o.lists()
-		o.play(command(march(11, 9), "refused", "an", engine.SignedIn, engine.Command{Event: engine.Erase, Field: engine.Reason, Values: map[string]string{engine.Reason: "asked to"}}))
+		o.play(command(march(11, 9), "refused", "an", auth.SignedIn, engine.Command{Event: engine.Erase, Field: engine.Reason, Values: map[string]string{engine.Reason: "asked to"}}))
 		o.lists("erasure by an: refused")
 	}},
 	{"a correction gives time", func(s *scene) {
@@ -479,7 +480,7 @@ var acts = []attack{
 		o.adopt(march(9, 8), "slow", 2, ", paused_in: [lacking]", "") // no case can migrate to it
 		o.now = march(9, 9)
 		for _, name := range []string{"kept", "prompt"} {
-			opened, err := o.as("binh", engine.SignedIn).OpenCase(o.Context(), engine.Opening{
+			opened, err := o.as("binh", auth.SignedIn).OpenCase(o.Context(), engine.Opening{
 				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Values: map[string]string{"large": "false", engine.Reason: "on paper"}},
 			})
 			must(o, err)
@@ -487,7 +488,7 @@ var acts = []attack{
 		}
 		finish := func(at time.Time, name string, cmd engine.Command) {
 			o.now = at
-			_, err := o.as("an", engine.SignedIn).Do(o.Context(), o.numbers[name], cmd)
+			_, err := o.as("an", auth.SignedIn).Do(o.Context(), o.numbers[name], cmd)
 			must(o, err)
 		}
 		decline := engine.Command{Event: engine.Decline, Values: map[string]string{engine.Reason: "untrue"}}

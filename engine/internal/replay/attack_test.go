@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/replay"
@@ -277,7 +278,7 @@ var attacks = []attack{
 	}},
 	{"a move is back-dated", func(s *scene) {
 		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
-			_, err := w.as("an", engine.SignedIn).OpenCase(w.Context(), engine.Opening{
+			_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), engine.Opening{
 				Procedure: "permit", Applicant: "Lê Văn Giấy", Received: "2026-03-04T10:00",
 				Command: engine.Command{Values: map[string]string{"name": "Lê Văn Giấy", engine.Reason: "the power was out"}},
 			})
@@ -287,7 +288,7 @@ var attacks = []attack{
 
 		s.db.exec(s, "insert into @clock (one) values (1)")
 		virtual := newWard(s, s.db.open(s))
-		virtual.play(command(thursday, "slow clock", "an", engine.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
+		virtual.play(command(thursday, "slow clock", "an", auth.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
 		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
 		s.db.exec(s, "delete from @clock")
 		s.isCaught(s.seals, view.CheckSealTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
@@ -348,7 +349,7 @@ var attacks = []attack{
 		s.play(move(thursday.Add(time.Hour), "idle", "pass", "binh"))
 		s.hasNoFindings()
 
-		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", engine.CommandLine, engine.Command{Event: "sign"}))
+		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", auth.CommandLine, engine.Command{Event: "sign"}))
 		s.passes("entries made from the command line, where anybody can act under any officer's name: 1 (ward-260302-0003)")
 		shown, err := s.engine.Operator().Case(s.Context(), id("idle"))
 		if text := render.Text(shown, i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -265,7 +266,7 @@ var frauds = []attack{
 		withScan := strings.NewReplacer("version: 1", "version: 2", "needs: [name]", "needs: [name, scan]", "clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:")
 		s.play(publish(thursday, withScan.Replace(permit)), load(thursday, "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)))
 		s.play(step{"scan", thursday.Add(time.Hour), func(w *ward) error {
-			an := w.as("an", engine.SignedIn)
+			an := w.as("an", auth.SignedIn)
 			scan, err := an.Upload(w.Context(), strings.NewReader("the true paper"))
 			must(w, err)
 			_, err = an.OpenCase(w.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{

@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/replay"
@@ -209,7 +210,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		return w.store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // the operator acts as an officer
-		return h.then(t, command(h.end, "last", "binh", engine.CommandLine, engine.Command{Event: "pass"})).store
+		return h.then(t, command(h.end, "last", "binh", auth.CommandLine, engine.Command{Event: "pass"})).store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // past days are closed, so that a late case is on time
 		at := march(23, 9) // after every history

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 )
 
 // consultation are the replacements by which the licence can ask for an opinion, as often as the desk likes.
@@ -46,7 +47,7 @@ func newConsultingOffice(s *scene, bound string, names ...string) *office {
 
 func (o *office) consult(at time.Time, name, unit string) {
 	o.Helper()
-	o.play(command(at, name, "an", engine.SignedIn, engine.Command{Event: "consult", ChildUnits: map[string]string{"planning": unit}}), settle(at))
+	o.play(command(at, name, "an", auth.SignedIn, engine.Command{Event: "consult", ChildUnits: map[string]string{"planning": unit}}), settle(at))
 }
 
 // answer answers the nth request of a case.
@@ -57,7 +58,7 @@ func (o *office) answer(at time.Time, name string, nth int, officer, event strin
 	if event == "object" {
 		cmd.Values = map[string]string{engine.Reason: "too tall"}
 	}
-	_, err := o.as(officer, engine.SignedIn).Do(o.Context(), fmt.Sprintf("%s.%d", o.numbers[name], nth), cmd)
+	_, err := o.as(officer, auth.SignedIn).Do(o.Context(), fmt.Sprintf("%s.%d", o.numbers[name], nth), cmd)
 	must(o, err)
 	o.play(settle(at))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // The operator knows the seed, and wants the case "late" out of the samples.
@@ -32,7 +33,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 			db := newSQLite(t)
 			w := newWard(t, db.open(t))
 			w.play(week()...)
-			sample := engine.Sample{Size: 3, Seed: "lottery 48213", Seals: []seal.Checkpoint{w.seals["ward"][2].Checkpoint}}
+			sample := view.Sampling{Size: 3, Seed: "lottery 48213", Seals: []seal.Checkpoint{w.seals["ward"][2].Checkpoint}}
 			draw := func(at time.Time, q engine.Query) (drawn []string, err error) {
 				w.start(w.store)
 				q.Sample = &sample

@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
@@ -145,7 +146,7 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	if _, err := prove("idle", audit.ProofOptions{Values: []string{"name"}}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an erased value: %v", err)
 	}
-	if _, err := audit.For(w.as("an", engine.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := audit.For(w.as("an", auth.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a head is no auditor: %v", err)
 	}
 	w.seals["ward"][1].Log.Hash[0]++

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -177,7 +178,7 @@ func id(name string) string { return node.ParseID("ward/an/" + name).String() }
 
 func open(at time.Time, name string) step {
 	return step{"open " + name, at, func(w *ward) error {
-		_, err := w.as("an", engine.SignedIn).OpenCase(w.Context(), engine.Opening{
+		_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), engine.Opening{
 			Procedure: "permit", Applicant: "Lê Thị " + name, Command: engine.Command{ID: name, Values: map[string]string{"name": "Lê Thị " + name}},
 		})
 		return err
@@ -192,11 +193,11 @@ func command(at time.Time, name, officer string, channel engine.Channel, cmd eng
 }
 
 func move(at time.Time, name, event, officer string) step {
-	return command(at, name, officer, engine.SignedIn, engine.Command{Event: event})
+	return command(at, name, officer, auth.SignedIn, engine.Command{Event: event})
 }
 
 func erase(at time.Time, name, head string) step {
-	return command(at, name, head, engine.SignedIn, engine.Command{Event: engine.Erase, Field: "name", Values: map[string]string{engine.Reason: "asked to"}})
+	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Erase, Field: "name", Values: map[string]string{engine.Reason: "asked to"}})
 }
 
 // settle writes what has fallen due, and the summaries.

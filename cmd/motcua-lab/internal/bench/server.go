@@ -229,8 +229,8 @@ func (c *fixture) queries(w *client, lookup string) []query {
 			_, err := admin.For(c.engine.Operator()).Coverage(ctx)
 			return err
 		}, inspect("/api/v1/coverage")},
-		{"list by due", list(engine.Query{Open: true, Order: engine.ByDue}), get("binh", "/api/v1/cases?open=true&order=due&limit=50")},
-		{"list latest", list(engine.Query{Order: "-" + engine.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
+		{"list by due", list(engine.Query{Open: true, Order: view.ByDue}), get("binh", "/api/v1/cases?open=true&order=due&limit=50")},
+		{"list latest", list(engine.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
 		{"find", list(engine.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
 		{"mine", list(engine.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", func(ctx context.Context) error {

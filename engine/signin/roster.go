@@ -1,18 +1,20 @@
-package engine
+package signin
 
 import (
 	"context"
 	"errors"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
 // Officers holds the roster of each district, by district id. It is for code that signs people
-// in, which has no [Identity] yet.
+// in, which has no [engine.Identity] yet.
 type Officers map[string]Roster
 
 // Roster is the staff of one district. Its values are shared and must not be changed.
@@ -38,12 +40,13 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// Officers returns the roster of a district, or of all reachable districts for "". An unknown
-// district has none. For "" it reads every register; [Engine.DistrictTitles] is cheaper.
-func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
+// ReadOfficers returns the roster of a district, or of all reachable districts for "". An unknown
+// district has none. For "" it reads every register; [engine.Engine.DistrictTitles] is cheaper.
+func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all Officers, err error) {
+	host := feature.HostOf(e)
 	ids := []string{district}
 	if district == "" {
-		lineages, err := e.districts.AnsweringOutlines(ctx)
+		lineages, err := host.Districts.AnsweringOutlines(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -51,18 +54,18 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 	}
 	all = Officers{}
 	for _, name := range ids {
-		state, err := e.districts.Register(ctx, name)
-		if errors.Is(err, ErrNotFound) {
+		state, err := host.Districts.Register(ctx, name)
+		if errors.Is(err, engine.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		names, err := e.districts.DisplayNames(ctx, name)
+		names, err := host.Districts.DisplayNames(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		e.node.Districts.PinEpoch(ctx, state)
+		host.Districts.Node.Districts.PinEpoch(ctx, state)
 		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.LastSignOut().ID, Zone: state.Zone()}
 	}
 	return all, nil

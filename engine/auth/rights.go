@@ -1,10 +1,9 @@
-package engine
+package auth
 
 import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Operation is something that a caller may or may not do.
@@ -47,20 +46,13 @@ const (
 	OpNotificationChoose Operation = "notification.choose"
 )
 
-// What a service may do. An operation that is not listed here is closed to all services.
-var (
-	opsForOfficers = []Operation{
-		OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
-	}
-	opsForApplicants = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo}
-	opsForTasks      = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseDo}
-)
-
-// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
-var opsForReceivingDesks = []Operation{OpCaseShow, OpCasePersonal, OpCaseDo}
+// opsForServices is the most that a service may do, which it may when it acts for an officer.
+var opsForServices = []Operation{
+	OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
+}
 
 // IsOpenToServices reports whether a service can have the right to an operation.
-func IsOpenToServices(op Operation) bool { return slices.Contains(opsForOfficers, op) }
+func IsOpenToServices(op Operation) bool { return slices.Contains(opsForServices, op) }
 
 // Reach is the scope of a right. Reaches are ordered from the narrowest to the widest.
 type Reach uint8
@@ -76,7 +68,7 @@ const (
 	ReachEverywhere         // does not depend on a district
 )
 
-// String returns the name of the reach in [view.Right].
+// String returns the name of the reach in responses.
 func (r Reach) String() string {
 	return [...]string{"none", "own", "units", "district", "districts", "procedure", "everywhere"}[r]
 }
@@ -97,7 +89,7 @@ type Right struct {
 // Rights is the complete table of permissions. In a district where they have no post, an officer
 // may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
 // grants OpCaseExternal. A [Service] has only a part of these rights. A desk that receives for another district has
-// no post there; see [Client.OpenCase] for what it may do. Every check reads this table, so it must not be changed.
+// no post there; Client.OpenCase in package engine says what it may do. Every check reads this table, so it must not be changed.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
@@ -132,24 +124,4 @@ var Rights = []Right{
 	{OpNotificationChoose, i18n.T("See and choose which notifications to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpWebhookList, i18n.T("List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
 	{OpWebhookChange, i18n.T("Add, change, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-}
-
-// DescribeRights returns [Rights] as a response in the given language.
-func DescribeRights(lang i18n.Lang) (doc view.Rights) {
-	for _, r := range Rights {
-		doc.Rights = append(doc.Rights, view.Right{
-			Operation: string(r.Operation), Title: r.Title.In(lang),
-			Officer: r.Officer.String(), Head: r.Head.String(), Auditor: r.Auditor.String(), Administrator: r.Administrator.String(),
-		})
-	}
-	return doc
-}
-
-// findRight returns the row of Rights for op, or nil.
-func findRight(op Operation) *Right {
-	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
-	if i < 0 {
-		return nil
-	}
-	return &Rights[i]
 }

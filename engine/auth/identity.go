@@ -1,0 +1,58 @@
+package auth
+
+import "github.com/motcua/motcua/engine/casefile"
+
+// Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
+// it, so it must come from a sign-in, such as that of package signin. The zero Identity may do nothing.
+type Identity struct {
+	District string
+	// Officer is the id in the district's register.
+	Officer string
+	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
+	Channel Channel
+	// Service is the calling program, or nil. It must not be changed afterwards.
+	Service *Service `json:",omitempty"`
+	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that is
+	// unique to that person in the service. It is personal, and is kept as Opening.Applicant is.
+	Applicant string `json:"-"`
+}
+
+// Service is a program with users of its own, such as a portal. It acts in one district, for one of these at a time,
+// and each of its entries names both:
+//
+//   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
+//   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
+//     only the cases that a service of its name opened for that applicant; see Client.Case in package engine.
+//   - With neither, it is a worker for its Tasks, as the actor "program": it lists them with Query.Task,
+//     and makes their moves. It sees only the cases that have come to one of them, and reads their
+//     personal values only while they wait there.
+//
+// A service cannot see confidential cases, external cases or those of other procedures. It never audits
+// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another
+// district continues its own, because nobody authorised it to act for that district's officers.
+type Service struct {
+	// Name is journalled with its commands, so it must not be personal. It must not be empty.
+	Name string
+	// Procedures names the procedures whose cases the service may access. Empty means none.
+	Procedures []string
+	// Tasks are the names of the tasks that it does.
+	Tasks []string
+	// ForOfficers lets it act for the officers who work on cases, but not for heads or their substitutes.
+	ForOfficers bool
+	// ForHeads lets it also act for the heads of units and their substitutes, and make the moves that
+	// need a second person (not_by). Second factors and the separation of duties then rest on its own
+	// sign-in, so give it only to a program that you trust as you would an identity provider.
+	ForHeads bool
+	// ForApplicants lets it act for applicants.
+	ForApplicants bool
+}
+
+// Channel is the entry point through which a command came. It is a string: one of the constants below, or empty.
+type Channel = casefile.Channel
+
+// The values of Identity.Channel.
+const (
+	SignedIn    = casefile.ChannelSignIn      // a person, at a page of the server
+	WithToken   = casefile.ChannelToken       // a program, on behalf of a person
+	CommandLine = casefile.ChannelCommandLine // anybody who can open the database
+)

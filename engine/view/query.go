@@ -1,0 +1,125 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/seal"
+)
+
+// Query selects and orders cases, for Client.Cases in package engine. An empty field selects all.
+type Query struct {
+	// Text finds cases by a key, by a number or its end, by the beginning or end of the applicant's
+	// name without diacritics, or by an identity or telephone number. A case whose personal
+	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
+	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
+	// It includes the cases that have returned to a colleague, in the same order as the rest; see [ListedCase].
+	// An ended case that awaits an answer or a confirmation is included for 90 days after its last entry.
+	Text string
+	Mine string
+	// Values selects the cases in which each named field has exactly that value now, written as Command.Values takes it
+	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A name
+	// that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
+	Values map[string]string
+	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
+	IDs []string
+
+	// Procedure, State, Unit and Officer (who holds the case) are ids or names, as
+	// Client.Resolve takes them. An unknown one is an ErrInvalid, not a filter that matches
+	// nothing. Mine is resolved in the same way, but an unknown one is an ErrNotFound.
+	Procedure string
+	State     string
+	Outcome   string
+	Unit      string
+	Officer   string
+	// WaitsFor selects the cases that wait for that party.
+	WaitsFor procedure.WaitsFor
+	// Task selects the cases that wait for a program to do that task.
+	Task string
+	// TakenInBy selects the cases that the desk of that district, or of one that it continues, received for other
+	// districts. A query about that very district lists them across its province. An unknown district is an ErrInvalid.
+	//
+	// The cases that the caller's desk took in are also found by Text and IDs, and Mine has those that wait for the
+	// applicant. No other query lists them.
+	TakenInBy string
+	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
+	Open, Ended bool
+	// Overdue selects the cases that are overdue or late in a step, and Suspended the suspended ones.
+	Overdue, Suspended bool
+	// Settled selects the own and external applications that were settled under a time limit in a period, as the
+	// overview of package report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those
+	// that count for a unit, by its id; OnTime and Late to those that met or missed their due date. These three are an
+	// ErrInvalid without Settled.
+	Settled      Period
+	SettledBy    string
+	OnTime, Late bool
+	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
+	// [Loop], by the ids of its units. These filters and Settled each cost one more read for
+	// each case of the page.
+	Circulating bool
+	Between     [2]string
+	// FollowUp selects the open cases with an unanswered finding that goes to the caller, as the head who can act on
+	// it. Each page begins with its loops. The filter costs one more read for each case of the page.
+	FollowUp bool
+	// External selects the external cases, and Own selects the cases that motcua runs.
+	External, Own bool
+	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
+	Due, Opened, Changed TimeRange
+
+	// Order defaults to ByOpening; with Mine to ByUrgency; and with Text to the latest opening first.
+	Order Order
+	// After is Cases.Next of the previous page, or "" for the first. Limit is the size of a
+	// page, or 0 for all cases.
+	After string
+	Limit int
+	// Sample, if set, draws from the matching cases. It overrides Limit.
+	Sample *Sampling
+	// Applicants adds the names of the applicants that the caller may read, as Text does. Details
+	// adds the next moves, the latest entry and the delay of an overdue case. Each costs one more read for
+	// each case of the page.
+	Applicants, Details bool
+}
+
+// TimeRange is a time interval that includes From and excludes Until. A zero bound is open.
+type TimeRange struct{ From, Until time.Time }
+
+// Contains reports whether t is within the range. Only the zero TimeRange contains the zero time.
+func (r TimeRange) Contains(t time.Time) bool {
+	if r == (TimeRange{}) {
+		return true
+	}
+	hasBegun := !t.IsZero() && !t.Before(r.From)
+	hasEnded := !r.Until.IsZero() && !t.Before(r.Until)
+	return hasBegun && !hasEnded
+}
+
+// Order is a sort order of cases. The prefix "-" reverses it.
+type Order string
+
+// The orders.
+const (
+	ByOpening Order = "opened"
+	ByDue     Order = "due" // by Case.Due; cases without one come last
+	ByChange  Order = "changed"
+	// ByUrgency is the order of [CompareUrgency], and cannot be reversed. Each page reads all matching cases that
+	// have passed a deadline, so prefer ByDue for a large list.
+	ByUrgency Order = "urgency"
+)
+
+// Orders lists all orders.
+var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange, ByUrgency}
+
+// Sampling asks for a reproducible random sample of the cases that match a query. The draw ranks them by the
+// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External
+// cases are omitted. A seal covers the numbers, so a sample with a later seed cannot be manipulated.
+type Sampling struct {
+	Size int
+	Seed string
+	// UpTo, unless empty, maps districts to log lengths, as in a seal. The draw then reads those entries,
+	// and takes its cases and what it filters by from them alone. A query may filter by changing data,
+	// such as the state, only if the client asks about the past.
+	UpTo map[string]int64
+	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log or a register
+	// does not match its seal.
+	Seals []seal.Checkpoint
+}
