@@ -13,8 +13,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 const (
@@ -36,7 +36,7 @@ func mountUpload(s *server, op huma.Operation) {
 
 func (c *call) uploadAttachment(in *struct {
 	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
-}) (doc view.UploadedAttachment, err error) {
+}) (doc render.UploadedAttachment, err error) {
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(web.CodeContentType, c.lang)
 		p.Detail = i18n.T("send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
@@ -53,7 +53,7 @@ func (c *call) uploadAttachment(in *struct {
 		in.Name = name
 	}
 	p = p.Named(in.Name)
-	return view.UploadedAttachment{ID: p.ID, Type: p.Type, Size: p.Size}, nil
+	return render.UploadedAttachment{ID: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
 // mountDownload mounts the download of a paper, byte for byte as it was uploaded. A

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,7 +21,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 		"<svg onload='alert(1)'></svg>":       "application/octet-stream attachment",
 		strings.Repeat("a long scan", 300000): "application/octet-stream attachment",
 	} {
-		var sent view.UploadedAttachment
+		var sent render.UploadedAttachment
 		var c view.Answer
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", text).expect(http.StatusCreated, &sent)
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
@@ -43,7 +44,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 
 func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	w := newFixture(t)
-	var first, second view.UploadedAttachment
+	var first, second render.UploadedAttachment
 	var c view.Answer
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "%PDF-1.7").expect(http.StatusCreated, &first)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
@@ -34,7 +35,7 @@ func (c *call) showCalendar(in *struct {
 	wire.DistrictParam
 	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; defaults to the current year" example:"2026"`
 	Version string `query:"version" maxLength:"256" doc:"The calendar version named in an entry; defaults to the one in force"`
-}) (doc view.Year, err error) {
+}) (doc render.Year, err error) {
 	cal, err := c.within(in.District).Calendar(c.ctx(), in.Version)
 	if err != nil {
 		return doc, err
@@ -47,7 +48,7 @@ func (c *call) showCalendar(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	return view.NewYear(cal, year), nil
+	return render.NewYear(cal, year), nil
 }
 
 func (c *call) loadDistrict(in *struct {

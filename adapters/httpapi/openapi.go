@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"path"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -83,14 +84,16 @@ var plainTextFormat = huma.Format{
 	Unmarshal: func([]byte, any) error { return huma.ErrUnknownContentType },
 }
 
-// schemaName names the schema of a type. Types from packages other than view, wire and httpapi
-// get their package name as a prefix.
+// responsePackages declare the requests and responses of the API. No two of them have a schema of the same name.
+var responsePackages = []string{"httpapi", "wire", "view", "render"}
+
+// schemaName names the schema of a type. Types from outside responsePackages get their package name as a prefix.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "view" && pkg != "wire" && pkg != "httpapi" && pkg != "." {
+	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "." && !slices.Contains(responsePackages, pkg) {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
 	return strings.NewReplacer("ExternallistList", "ExternalList", "Externallist", "ExternalList").Replace(name)

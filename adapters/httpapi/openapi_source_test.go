@@ -117,7 +117,7 @@ type sourceCode struct {
 	untypedIn []string // the names of the untyped ones, in the order of the source
 }
 
-// readSource reads the engine, this package and package wire. Pairs of old and new text are replaced first.
+// readSource reads the engine, this package, and packages wire and render. Pairs of old and new text are replaced first.
 func readSource(t *testing.T, replacements ...string) *sourceCode {
 	t.Helper()
 	replacer := strings.NewReplacer(replacements...)
@@ -127,7 +127,7 @@ func readSource(t *testing.T, replacements ...string) *sourceCode {
 		ParseFile: func(set *token.FileSet, name string, text []byte) (*ast.File, error) {
 			return parser.ParseFile(set, name, replacer.Replace(string(text)), parser.ParseComments|parser.SkipObjectResolution)
 		},
-	}, ".", "./internal/wire", "../../engine/...")
+	}, ".", "./internal/wire", "../render", "../../engine/...")
 	check(t, err)
 	s := &sourceCode{packages: loaded, comments: map[string]string{}, constants: map[string][]member{}}
 	for _, p := range loaded {

@@ -5,6 +5,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// UploadedAttachment is an uploaded file that no command has submitted yet.
+type UploadedAttachment struct {
+	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
+	Type string `json:"type"` // the media type, judged by the content
+	Size int64  `json:"size"` // the length of the file in bytes
+}
+
 // answerText confirms the command and summarises the case.
 func answerText(a view.Answer, lang i18n.Lang) string {
 	p := NewPrinter(lang)
@@ -26,4 +33,4 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 }
 
 // receivedAttachmentText returns only the id.
-func receivedAttachmentText(r view.UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }
+func receivedAttachmentText(r UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }

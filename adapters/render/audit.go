@@ -8,6 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Export describes a file to which journals were written as an event log.
+type Export struct {
+	Cases  int    `json:"cases"`
+	Events int    `json:"events"`
+	File   string `json:"file"`
+	Format string `json:"format"`
+}
+
 // auditText returns the verdict, the totals, the fingerprint and the findings, or the first discrepancy.
 func auditText(v view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
@@ -80,7 +88,7 @@ func ShortFingerprint(fingerprint string) string {
 }
 
 // exportText returns one line.
-func exportText(e view.Export, lang i18n.Lang) string {
+func exportText(e Export, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Say("%d {event|events}", e.Events))
 	return p.String()

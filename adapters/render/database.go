@@ -1,12 +1,54 @@
 package render
 
 import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Database describes a database that is ready for use.
+type Database struct {
+	Created      bool            `json:"created"`
+	DB           string          `json:"db"`
+	Now          *time.Time      `json:"now,omitempty"` // of a virtual clock
+	VirtualClock bool            `json:"virtual_clock"`
+	Warnings     []ServerSetting `json:"warnings,omitzero"` // nil if there is no server
+}
+
+// ServerSetting is a setting of a database server that could be better.
+type ServerSetting struct {
+	Setting string    `json:"setting"`
+	Value   string    `json:"value"`
+	Wanted  string    `json:"wanted"`
+	Reason  string    `json:"reason"`
+	Message i18n.Text `json:"-"` // all of the above in one line
+	// IsAlarm marks a fault that cannot wait, such as a worker that does not answer.
+	IsAlarm bool `json:"alarm,omitempty"`
+}
+
+// Backup describes a copy of the database that was written and read back.
+type Backup struct {
+	To        string    `json:"to"`
+	At        time.Time `json:"at"`
+	ForAudit  bool      `json:"for_audit"`
+	Districts int64     `json:"districts"`
+	Cases     int64     `json:"cases"`
+	Entries   int64     `json:"entries"`
+	Missing   int64     `json:"documents_missing"` // documents that cases refer to but that were not found
+	Documents int64     `json:"documents"`         // documents copied, not counting those already there
+	// IsRepeat reports that a restore changed nothing, because it had been done before.
+	IsRepeat bool `json:"repeated,omitempty"`
+	// Epochs are those that a restore has begun.
+	Epochs []view.Epoch `json:"epochs,omitempty"`
+
+	// Zone is the local time in which the text shows times.
+	Zone calendar.Zone `json:"-"`
+}
+
 // databaseText returns one line, and one more for each warning. Alarms come first.
-func databaseText(d view.Database, lang i18n.Lang) string {
+func databaseText(d Database, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	clock := p.Say("real time")
 	if d.VirtualClock {
@@ -38,7 +80,7 @@ func databaseText(d view.Database, lang i18n.Lang) string {
 }
 
 // backupText returns one line, and more for epochs and missing papers.
-func backupText(c view.Backup, lang i18n.Lang) string {
+func backupText(c Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", p.Say("%s: %s, %s, as of %s%s; verified by reading back.", c.To, p.Cases(int(c.Cases)),
 		p.Say("%d {entry|entries}", int(c.Entries)), formatAsOf(c.At, c.Zone),

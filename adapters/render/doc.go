@@ -9,6 +9,9 @@
 //   - [QRCode] encodes a link in SVG.
 //   - [Printer] and [CSV] let a front end write its own tables in the same style.
 //
-// The package only formats the values that it is given. It reads no store and checks no
+// The package also declares the responses that a front end puts together itself, because no method of the engine
+// returns them, such as a [ProcedureDiff], a [Year] of a calendar or a [Demo].
+//
+// The package only uses the values that it is given. It reads no store and checks no
 // permissions, because a response holds only what its reader may see.
 package render

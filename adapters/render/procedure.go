@@ -11,13 +11,13 @@ import (
 // procedurePrinter writes a procedure as text.
 type procedurePrinter struct {
 	*Printer
-	phrases *view.ProcedurePhrases
+	phrases *procedurePhrases
 }
 
 // procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, and each state with
 // its holder, duty, time limit and moves.
 func procedureText(p view.Procedure, lang i18n.Lang) string {
-	w := &procedurePrinter{NewPrinter(lang), view.NewProcedurePhrases(lang, p)}
+	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, p)}
 	w.writeHeader(p)
 	for _, k := range p.Clocks {
 		w.writeClock(k)
@@ -118,20 +118,20 @@ func (w *procedurePrinter) writeState(s view.State) {
 		return
 	}
 	w.line(1, "%s%s", s.Name, textIf(s.Title != *s.Duty, "  "+s.Title.In(w.Lang)))
-	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.Role(s.Owner))
+	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.role(s.Owner))
 	w.line(3, "%s: %s", w.Say("Duty"), s.Duty.In(w.Lang))
 	w.line(3, "%s: %s", w.Say("Within"), s.Allowance.In(w.Lang))
 	w.writeNationalStatus(s)
 	w.writeField(3, "Waits for", w.keyword(s.WaitsFor))
 	w.writeField(3, "Task", s.Task)
 	w.writeField(3, "Warnings", s.WarnAt...)
-	w.writeField(3, "May hand over to", mapSlice(s.ForwardTo, w.phrases.Role)...)
+	w.writeField(3, "May hand over to", mapSlice(s.ForwardTo, w.phrases.role)...)
 	for _, c := range s.Opens {
-		at := textIf(c.At != "", w.Say(" at ")+w.phrases.Role(c.At))
+		at := textIf(c.At != "", w.Say(" at ")+w.phrases.role(c.At))
 		when := textIf(c.When != "", w.Say(" if ")+c.WhenText.In(w.Lang))
 		if c.Within != "" {
 			silence := textIf(c.Silence != "", "; "+w.Say("silence counts as agreement"))
-			w.line(3, "%s%s%s", w.Say("Asks for the opinion of «%s» within %s", w.phrases.Role(c.At), c.WithinText.In(w.Lang)), when, silence)
+			w.line(3, "%s%s%s", w.Say("Asks for the opinion of «%s» within %s", w.phrases.role(c.At), c.WithinText.In(w.Lang)), when, silence)
 			continue
 		}
 		w.line(3, "%s: %s (%s)%s%s", w.Say("Opens child case"), c.Name, c.Procedure, at, when)
@@ -142,7 +142,7 @@ func (w *procedurePrinter) writeState(s view.State) {
 }
 
 func (w *procedurePrinter) writeNationalStatus(s view.State) {
-	w.writeField(3, "Status on the national portal", w.phrases.NationalStatus(s))
+	w.writeField(3, "Status on the national portal", w.phrases.nationalStatus(s))
 }
 
 func (w *procedurePrinter) writeMove(m view.Move) {
@@ -155,22 +155,22 @@ func (w *procedurePrinter) writeMove(m view.Move) {
 	if m.After != nil {
 		note("automatically ", m.After.In(w.Lang))
 	} else {
-		note("by: ", joinMapped(m.By, ", ", w.phrases.Role))
+		note("by: ", joinMapped(m.By, ", ", w.phrases.role))
 	}
-	note("not by the person who did: ", joinMapped(m.NotBy, ", ", w.phrases.Event))
+	note("not by the person who did: ", joinMapped(m.NotBy, ", ", w.phrases.event))
 	note("if ", m.WhenText.In(w.Lang))
-	note("needs: ", joinMapped(m.Needs, ", ", w.phrases.Need))
+	note("needs: ", joinMapped(m.Needs, ", ", w.phrases.need))
 	if m.AtMost > 0 {
 		note("at most: ", fmt.Sprint(m.AtMost))
 	}
 	note("", textIf(m.NoTakeBack, w.Say("cannot be taken back")))
 	note("issues: ", joinMapped(m.Issues, ", ", w.keyword))
-	note("extends: ", strings.Join(w.phrases.Extensions(m), ", "))
+	note("extends: ", strings.Join(w.phrases.extensions(m), ", "))
 	note("suspends: ", deref(m.Suspends).In(w.Lang))
 	w.line(3, "- %s  %s%s (%s)", m.Event, m.Title.In(w.Lang), w.target(m.Branches), strings.Join(notes, "; "))
 	if len(m.Branches) > 1 {
 		for _, b := range m.Branches {
-			w.line(5, "%s", w.phrases.Branch(b))
+			w.line(5, "%s", w.phrases.branch(b))
 		}
 	}
 }
@@ -180,5 +180,5 @@ func (w *procedurePrinter) target(branches []view.Branch) string {
 	if len(branches) != 1 {
 		return ""
 	}
-	return w.phrases.Target(branches[0])
+	return w.phrases.target(branches[0])
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,8 +10,85 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// ProcedureDiff describes the differences between two versions of a procedure in a lawyer's terms.
+type ProcedureDiff struct {
+	Title string           `json:"title"` // of To
+	From  *view.VersionRef `json:"from"`  // null if To is the first version; then there are no differences
+	To    view.VersionRef  `json:"to"`
+	// SameRules reports that cases run the same way in both, even if texts differ.
+	SameRules   bool         `json:"same_rules"`
+	Differences []Difference `json:"differences"`
+	SameSteps   int          `json:"same_steps"` // states without any difference
+	// LookBack counts the limits of To over recorded cases. It is omitted if nothing was counted.
+	LookBack *view.LookBack `json:"look_back,omitempty"`
+}
+
+// The values of Difference.Change.
+const (
+	DifferenceNew     = "new"     // only the later version has the part
+	DifferenceGone    = "gone"    // only the earlier version has it
+	DifferenceChanged = "changed" // both have it, and one of its properties differs
+)
+
+// Difference is one change. Path is its location in the file. Was and Is are empty where there
+// was or is no value.
+type Difference struct {
+	Change string `json:"change"` // new, gone, changed
+	Path   string `json:"path"`
+	Of     string `json:"of"`   // title of the state, move, clock etc.; empty for the procedure itself
+	What   string `json:"what"` // the property that changed; empty if Of is new or gone
+	Was    string `json:"was"`
+	Is     string `json:"is"`
+}
+
+// NewProcedureDiff compares two versions; from is the zero value if to is the first.
+// Differences are in lang, except where only the other language changed.
+func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
+	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
+	if from.Machine == nil {
+		return d
+	}
+	d.From = &from.VersionRef
+	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
+	was, is := outline(from, to, lang), outline(to, to, lang)
+	other := i18n.EN
+	if lang.Known() != i18n.VI {
+		other = i18n.VI
+	}
+	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)
+	d.Differences = append(d.Differences, differences(was, is)...)
+	for _, x := range differences(outline(from, to, other), outline(to, to, other)) {
+		if !slices.ContainsFunc(d.Differences, func(y Difference) bool { return y.Path == x.Path }) {
+			d.Differences = append(d.Differences, x)
+		}
+	}
+	for _, s := range to.States {
+		path := "states." + s.Name
+		if slices.ContainsFunc(from.States, func(o view.State) bool { return o.Name == s.Name }) &&
+			!slices.ContainsFunc(d.Differences, func(x Difference) bool { return x.Path == path || strings.HasPrefix(x.Path, path+".") }) {
+			d.SameSteps++
+		}
+	}
+	return d
+}
+
+// decisionDifference reports that another step decides a case, if both versions have a deciding step. The moves that
+// change with it are reported too, but do not say why.
+func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
+	was, is := from.Definition.Decides, to.Definition.Decides
+	if was == "" || is == "" || was == is {
+		return nil
+	}
+	w := newProcedurePhrases(lang, to, from)
+	w.useTitles = true
+	if w.stateTitle(was) != w.stateTitle(is) {
+		was, is = w.stateTitle(was), w.stateTitle(is)
+	}
+	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
+}
+
 // procedureDiffText lists the differences, then counts the unchanged states, and ends with the look back.
-func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
+func procedureDiffText(d ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	name := func(v view.VersionRef) string {
 		if v.Procedure != d.To.Procedure {
@@ -25,9 +103,9 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 	p.Line("%s, %s → %s", d.Title, name(*d.From), name(d.To))
 	for _, x := range d.Differences {
 		switch x.Change {
-		case view.DifferenceNew:
+		case DifferenceNew:
 			p.Line("  %s: %s", p.Say("new"), x.Is)
-		case view.DifferenceGone:
+		case DifferenceGone:
 			p.Line("  %s: %s", p.Say("removed"), x.Was)
 		default:
 			p.Line("  %s", p.differenceSentence(&x))
@@ -43,7 +121,7 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) differenceSentence(x *view.Difference) string {
+func (p *Printer) differenceSentence(x *Difference) string {
 	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
 		return p.Say("«%s» is now called «%s»", x.Was, x.Is)
 	}

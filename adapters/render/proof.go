@@ -7,8 +7,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// ProofFile describes the file to which a proof was written.
+type ProofFile struct {
+	File    string `json:"file"`
+	Number  string `json:"number"`
+	Entries int    `json:"entries"`
+	Values  int    `json:"values"` // personal values that it discloses
+}
+
 // proofFileText returns one line.
-func proofFileText(f view.ProofFile, lang i18n.Lang) string {
+func proofFileText(f ProofFile, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", p.Say("%s: case %s, %s, %s", f.File, f.Number,
 		p.Say("%d {entry|entries}", f.Entries), p.Say("%d {personal value|personal values}", f.Values)))

@@ -8,6 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Seals are the seals of several districts.
+type Seals struct {
+	Seals []view.Seal `json:"seals"`
+}
+
+// Witnessed is one round of a witness.
+type Witnessed struct {
+	OK    bool                 `json:"ok"` // every seal was taken, and none contradicts an earlier one
+	Seals []view.WitnessedSeal `json:"seals"`
+}
+
 // sealedLogsText returns one id on each line.
 func sealedLogsText(l view.SealedLogs, _ i18n.Lang) string {
 	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
@@ -17,13 +28,13 @@ func sealedLogsText(l view.SealedLogs, _ i18n.Lang) string {
 func sealText(s view.Seal, _ i18n.Lang) string { return s.Signed }
 
 // sealsText returns the seals with an empty line between them.
-func sealsText(s view.Seals, lang i18n.Lang) string {
+func sealsText(s Seals, lang i18n.Lang) string {
 	return joinMapped(s.Seals, "\n", func(s view.Seal) string { return sealText(s, lang) })
 }
 
 // witnessedText returns one line for each district. A witness has no calendars, so times are in the
 // machine's time zone.
-func witnessedText(w view.Witnessed, lang i18n.Lang) string {
+func witnessedText(w Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
 	for _, s := range w.Seals {

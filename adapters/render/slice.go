@@ -23,6 +23,14 @@ func deref[T any](p *T) (v T) {
 	return v
 }
 
+// nonNil returns s, or an empty slice for nil, so that it encodes as a JSON array.
+func nonNil[T any](s []T) []T {
+	if s == nil {
+		return []T{}
+	}
+	return s
+}
+
 // mapSlice applies f to each element. The result is never nil, so it encodes as a JSON array.
 func mapSlice[T, U any](s []T, f func(T) U) []U {
 	out := make([]U, len(s))

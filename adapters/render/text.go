@@ -7,18 +7,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Response lists the types of package view that have a text.
+// Response lists the types that have a text.
 type Response interface {
-	view.Answer | view.Approval | view.AsOf | view.Audit | view.Backup | view.CaseAudit | view.CaseDetail | view.CaseDues |
+	view.Answer | view.Approval | view.AsOf | view.Audit | Backup | view.CaseAudit | view.CaseDetail | view.CaseDues |
 		view.Cases | view.Catalogue | view.City | view.ClockConfirmed | view.ClockHold | view.Coverage |
-		view.Database | view.Demo | view.DistrictFile | view.Districts | view.Due | view.Epoch | view.Epochs |
-		view.Event | view.Export | view.Inspection | view.Invitation | view.Lint | view.LoadResult | view.LookBack |
+		Database | Demo | view.DistrictFile | view.Districts | view.Due | view.Epoch | view.Epochs |
+		view.Event | Export | view.Inspection | view.Invitation | view.Lint | view.LoadResult | view.LookBack |
 		view.Migration | view.Missing | view.DailyReport | view.NotificationSettings | view.Options | view.PersonalValues |
-		view.Procedure | view.ProcedureDiff | view.WorkLog | view.ProofCheck | view.ProofFile | view.Reassignment |
-		view.ReceiptCode | view.UploadedAttachment | view.RegisterHistory | view.Report | view.Rights | view.Rollout |
-		view.Seal | view.SealedLogs | view.Seals | view.Slip | view.StoredList | view.Token | view.Tokens |
-		view.Verification | view.ExternalLists | view.Webhook | view.Webhooks | view.Witnessed | view.WorkingTime |
-		view.Year
+		view.Procedure | ProcedureDiff | view.WorkLog | view.ProofCheck | ProofFile | view.Reassignment |
+		view.ReceiptCode | UploadedAttachment | view.RegisterHistory | view.Report | view.Rights | view.Rollout |
+		view.Seal | view.SealedLogs | Seals | view.Slip | view.StoredList | view.Token | view.Tokens |
+		Verification | view.ExternalLists | view.Webhook | view.Webhooks | Witnessed | WorkingTime |
+		Year
 }
 
 // Text returns a response as the command line prints it. The text is meant for people, so its
@@ -42,7 +42,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return asOfText(v, lang), true
 	case view.Audit:
 		return auditText(v, lang), true
-	case view.Backup:
+	case Backup:
 		return backupText(v, lang), true
 	case view.CaseAudit:
 		return auditText(v.Audit, lang), true
@@ -62,9 +62,9 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return clockHoldText(v, lang), true
 	case view.Coverage:
 		return coverageText(v, lang), true
-	case view.Database:
+	case Database:
 		return databaseText(v, lang), true
-	case view.Demo:
+	case Demo:
 		return demoText(v, lang), true
 	case view.DistrictFile:
 		return districtFileText(v, lang), true
@@ -78,7 +78,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return epochsText(v, lang), true
 	case view.Event:
 		return eventText(v, lang), true
-	case view.Export:
+	case Export:
 		return exportText(v, lang), true
 	case view.Inspection:
 		return inspectionText(v, lang), true
@@ -104,19 +104,19 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return personalValuesText(v, lang), true
 	case view.Procedure:
 		return procedureText(v, lang), true
-	case view.ProcedureDiff:
+	case ProcedureDiff:
 		return procedureDiffText(v, lang), true
 	case view.WorkLog:
 		return workLogText(v, lang), true
 	case view.ProofCheck:
 		return proofCheckText(v, lang), true
-	case view.ProofFile:
+	case ProofFile:
 		return proofFileText(v, lang), true
 	case view.Reassignment:
 		return reassignmentText(v, lang), true
 	case view.ReceiptCode:
 		return receiptCodeText(v, lang), true
-	case view.UploadedAttachment:
+	case UploadedAttachment:
 		return receivedAttachmentText(v, lang), true
 	case view.RegisterHistory:
 		return registerHistoryText(v, lang), true
@@ -130,7 +130,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return sealText(v, lang), true
 	case view.SealedLogs:
 		return sealedLogsText(v, lang), true
-	case view.Seals:
+	case Seals:
 		return sealsText(v, lang), true
 	case view.Slip:
 		return slipText(v, lang), true
@@ -140,7 +140,7 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return tokenText(v, lang), true
 	case view.Tokens:
 		return tokensText(v, lang), true
-	case view.Verification:
+	case Verification:
 		return verificationText(v, lang), true
 	case view.ExternalLists:
 		return externalListsText(v, lang), true
@@ -148,11 +148,11 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return webhookText(v, lang), true
 	case view.Webhooks:
 		return webhooksText(v, lang), true
-	case view.Witnessed:
+	case Witnessed:
 		return witnessedText(v, lang), true
-	case view.WorkingTime:
+	case WorkingTime:
 		return workingTimeText(v, lang), true
-	case view.Year:
+	case Year:
 		return yearText(v, lang), true
 	case interface{ Text(i18n.Lang) string }:
 		return v.Text(lang), true

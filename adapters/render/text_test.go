@@ -29,8 +29,8 @@ func TestTextOfHasACaseForEveryResponse(t *testing.T) {
 			}
 		case *ast.CaseClause:
 			for _, e := range n.List {
-				if name := types.ExprString(e); strings.HasPrefix(name, "view.") {
-					cases = append(cases, name)
+				if _, isInterface := e.(*ast.InterfaceType); !isInterface {
+					cases = append(cases, types.ExprString(e))
 				}
 			}
 		}

@@ -317,9 +317,9 @@ func (c *coverage) changes(procedure string, version int) []string {
 	if usual.Districts == 0 || fromErr != nil || toErr != nil { // the row is complete without them
 		return nil
 	}
-	diff := view.NewProcedureDiff(from, to, c.lang)
+	diff := render.NewProcedureDiff(from, to, c.lang)
 	// Every version has another decision, which is not worth one of so few lines.
-	diff.Differences = slices.DeleteFunc(diff.Differences, func(d view.Difference) bool { return d.Path == "legal.decision" })
+	diff.Differences = slices.DeleteFunc(diff.Differences, func(d render.Difference) bool { return d.Path == "legal.decision" })
 	lines := strings.Split(strings.TrimSpace(render.Text(diff, c.lang)), "\n")[1:] // after the heading
 	return lines[:min(len(lines), len(diff.Differences), maxChanges)]
 }

@@ -6,14 +6,15 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // demoPage is the model of the first screen of a demo.
 type demoPage struct {
 	layout
-	Story   *view.Story
-	Facts   []view.StoryFact
+	Story   *render.Story
+	Facts   []render.StoryFact
 	Picture *picture
 	Holder  demoRole
 	Roles   []demoRole

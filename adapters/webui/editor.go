@@ -50,7 +50,7 @@ type editorPage struct {
 // sinceLast compares a draft with the version that most districts run.
 type sinceLast struct {
 	Version int
-	Changes []view.Difference
+	Changes []render.Difference
 	// The look back, if it was asked for. Headline may also say why there is none.
 	Headline, Period string
 	IsWorse          bool
@@ -248,7 +248,7 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	} else if err != nil {
 		return nil, err
 	}
-	since := &sinceLast{Version: last.Version, Changes: view.NewProcedureDiff(last, *draft, req.lang).Differences}
+	since := &sinceLast{Version: last.Version, Changes: render.NewProcedureDiff(last, *draft, req.lang).Differences}
 	if !req.r.PostForm.Has("look") {
 		return since, nil
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/annex"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
@@ -44,7 +45,7 @@ type annexPage struct {
 type annexDraft struct {
 	annex.Procedure
 	ID, Body string
-	Changes  []view.Difference
+	Changes  []render.Difference
 }
 
 // annexWording is a new wording with its confirmation, which is required if a ticked table has it.
@@ -158,7 +159,7 @@ func (req *request) readAnnex(p *annexPage, form *inputs) error {
 }
 
 // changesOf compares an amending table with the version on which it builds. It leaves out the new legal basis and date.
-func (req *request) changesOf(table *annex.Procedure) ([]view.Difference, error) {
+func (req *request) changesOf(table *annex.Procedure) ([]render.Difference, error) {
 	old, err := req.client.Procedure(req.ctx(), table.Name, table.Amends)
 	if err != nil {
 		return nil, err
@@ -167,10 +168,10 @@ func (req *request) changesOf(table *annex.Procedure) ([]view.Difference, error)
 	if err != nil || doc.Files[0].Compiled == nil {
 		return nil, err
 	}
-	isOfDecision := func(d view.Difference) bool {
+	isOfDecision := func(d render.Difference) bool {
 		return strings.HasPrefix(d.Path, "legal.") || strings.HasSuffix(d.Path, ".basis")
 	}
-	return slices.DeleteFunc(view.NewProcedureDiff(old, *doc.Files[0].Compiled, req.lang).Differences, isOfDecision), nil
+	return slices.DeleteFunc(render.NewProcedureDiff(old, *doc.Files[0].Compiled, req.lang).Differences, isOfDecision), nil
 }
 
 // adoptAnnex previews the adoption of the ticked tables. If the form confirms that preview, it publishes and adopts them.

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
@@ -50,7 +51,7 @@ type Config struct {
 	Demo bool
 	// DemoStory, if set, chooses the case on the first screen of a demo, or returns nil. It is given the operator's
 	// client, and anybody can read the case that it returns.
-	DemoStory func(context.Context, *engine.Client) (*view.Story, error)
+	DemoStory func(context.Context, *engine.Client) (*render.Story, error)
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
 	// The bar links to the first screen, so set DemoStory too.
 	DemoClock DemoClock

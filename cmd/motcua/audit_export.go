@@ -8,13 +8,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // auditExport is `motcua audit export`.
@@ -75,7 +75,7 @@ func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 	if err := cli.WriteFile(x.out, func(w io.Writer) error { return x.write(ctx, export, w) }); err != nil {
 		return err
 	}
-	return x.Print(view.Export{Cases: export.Cases, Events: export.Entries, File: x.out, Format: x.format})
+	return x.Print(render.Export{Cases: export.Cases, Events: export.Entries, File: x.out, Format: x.format})
 }
 
 // selectCases returns an export of the cases that --district and --case select.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func auditProveCmd(a *app) *cobra.Command {
@@ -46,7 +46,7 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 			if err != nil {
 				return cli.WriteError(out, err)
 			}
-			return a.Print(view.ProofFile{File: out, Number: proof.Number, Entries: len(proof.Entries), Values: len(proof.Values)})
+			return a.Print(render.ProofFile{File: out, Number: proof.Number, Entries: len(proof.Entries), Values: len(proof.Values)})
 		}),
 	}
 	f := a.Flags(c)

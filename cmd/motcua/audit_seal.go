@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -37,7 +38,7 @@ but before the witness receives it, will look backdated.`),
 				return a.PrintResult(doc, err)
 			}
 			logs, err := sealer.Logs(ctx)
-			all := view.Seals{Seals: []view.Seal{}}
+			all := render.Seals{Seals: []view.Seal{}}
 			for _, district := range logs.Districts {
 				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
 				if err == nil {

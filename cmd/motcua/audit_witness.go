@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/folder"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -221,7 +222,7 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 
 // report prints a round. With --json, each round is one line.
 func (w *witness) report(all []view.WitnessedSeal) error {
-	doc := view.Witnessed{OK: true, Seals: all}
+	doc := render.Witnessed{OK: true, Seals: all}
 	for _, s := range all {
 		w.isContradicted = w.isContradicted || s.Status == view.SealContradicts
 		w.hasFailed = w.hasFailed || s.Status == view.SealMissing

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func calendarCmd(a *app) *cobra.Command {
@@ -78,7 +78,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.PrintResult(view.NewWorkingTime(c, args[0], args[1]))
+		return a.PrintResult(render.NewWorkingTime(c, args[0], args[1]))
 	}
 	return cmd
 }
@@ -104,7 +104,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.Print(view.NewYear(c, y))
+		return a.Print(render.NewYear(c, y))
 	}
 	return cmd
 }

@@ -8,20 +8,19 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // calendarDue is `motcua calendar due`.
 type calendarDue struct {
 	*app
-	view.DueQuestion
+	dueQuestion
 	n        int64
 	file     *string
 	calendar func(context.Context) (*calendar.Calendar, error)
 }
 
 func calendarDueCmd(a *app) *cobra.Command {
-	d := &calendarDue{app: a, DueQuestion: view.DueQuestion{OnSupplement: new("resume")}}
+	d := &calendarDue{app: a, dueQuestion: dueQuestion{OnSupplement: new("resume")}}
 	cmd := &cobra.Command{
 		Use:   "due",
 		Short: a.Say("Compute a deadline and show how it was counted"),
@@ -86,7 +85,7 @@ func (d *calendarDue) answerFile(c *cobra.Command, cal *calendar.Calendar) error
 		}
 	}
 	return d.AnswerLines(*d.file, func(line []byte) (any, error) {
-		q, err := view.ParseDueQuestion(line)
+		q, err := parseDueQuestion(line)
 		if err != nil {
 			return nil, err
 		}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/adapters/render"
 )
 
 // calendarRun runs `motcua calendar …` in English.
@@ -307,7 +307,7 @@ func TestCalendarShow(t *testing.T) {
 		t.Errorf("%s", vi.String())
 	}
 	_, out, _ = calendarRun("", "show", "2030", "--json")
-	var got view.Year
+	var got render.Year
 	if err := json.Unmarshal([]byte(out), &got); err != nil || got.WorkingDays != 250 || !got.Provisional || len(got.Months) != 12 || len(got.Closures) == 0 || got.Worked == nil {
 		t.Errorf("%v %s", err, out)
 	}

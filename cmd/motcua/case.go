@@ -89,7 +89,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 func (s *session) printRefusal(err error) error {
 	switch refused, ok := errors.AsType[*engine.RefusedError](err); {
 	case ok && s.app.JSON:
-		return errors.Join(s.app.PrintJSON(view.Refusal{Error: refused.Detail}), err)
+		return errors.Join(s.app.PrintJSON(refusedCommand{Error: refused.Detail}), err)
 	case ok && s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours:
 		return cli.ErrRejected
 	}
@@ -106,4 +106,9 @@ func (s *session) printAnswer(ctx context.Context, result engine.Result, err err
 	}
 	s.warnUnsettled(s.engine.RunOnce(ctx))
 	return s.app.PrintResult(s.Describe(ctx, result))
+}
+
+// refusedCommand is the result of a command that was refused.
+type refusedCommand struct {
+	Error view.RefusalDetail `json:"error"`
 }

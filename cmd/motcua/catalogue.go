@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -72,7 +72,7 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 		Example: "  motcua catalogue verify motcua.db backup.db",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
-			doc := view.Verification{Divergences: []view.Divergence{}}
+			doc := render.Verification{Divergences: []render.Divergence{}}
 			for _, name := range names {
 				s, err := a.open(c.Context(), name, cli.ReadOnly)
 				if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -45,7 +46,7 @@ cases. It reports how many cases would have been late, and at which step.`),
 			if err != nil {
 				return err
 			}
-			doc := view.NewProcedureDiff(from, to, a.Lang)
+			doc := render.NewProcedureDiff(from, to, a.Lang)
 			var o admin.LookBackOptions
 			local := s.zoneOf(ctx, nil)
 			if o.From, err = parseOptionalDate(first, local); err != nil {

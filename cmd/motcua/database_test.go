@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // A database role without the necessary rights is told who can grant them, and how.
@@ -71,7 +70,7 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 }
 
 func TestAnAlarmStandsApartFromAdvice(t *testing.T) {
-	got := render.Text(view.Database{DB: "db", Warnings: []view.ServerSetting{
+	got := render.Text(render.Database{DB: "db", Warnings: []render.ServerSetting{
 		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
 	}}, i18n.EN)
 	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\nRecommended server settings:\n  a small log\n"; got != want {

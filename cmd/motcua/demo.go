@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/report"
@@ -87,7 +88,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 		return err
 	}
 	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })
-	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
+	doc := render.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
 	doc.Story, err = city.ChooseStory(ctx, operator)
 	if err != nil {
@@ -112,7 +113,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 
 // printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
 // the city is kept.
-func (d *demo) printNextSteps(story *view.Story) {
+func (d *demo) printNextSteps(story *render.Story) {
 	a, dbFlag := d.app, " --db city.db"
 	switch {
 	case !d.keep:

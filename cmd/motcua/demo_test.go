@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
@@ -107,7 +108,7 @@ func TestDemoCity(t *testing.T) {
 		t.Skip("SKIPPED: -short builds no large city")
 	}
 	db := filepath.Join(t.TempDir(), "city.db")
-	var doc view.Demo
+	var doc render.Demo
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
 	t.Run("report", func(t *testing.T) { testReport(t, db) })
@@ -116,7 +117,7 @@ func TestDemoCity(t *testing.T) {
 }
 
 // The database agrees with the demo's summary and passes an audit. A second demo does not touch it.
-func testDatabaseIsSound(t *testing.T, db string, doc *view.Demo) {
+func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 	sum := 0
 	for _, s := range doc.States {
 		sum += s.Cases

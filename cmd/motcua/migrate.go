@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func migrateCmd(a *app) *cobra.Command {
@@ -45,7 +45,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if err != nil {
 		return cli.Failed(err, "cannot read the database's clock")
 	}
-	doc := view.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
+	doc := render.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
 	if isVirtual {
 		doc.Now = &now
 	}
@@ -54,9 +54,9 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		if err != nil {
 			return cli.Failed(err, "cannot read the server's settings")
 		}
-		doc.Warnings = []view.ServerSetting{}
+		doc.Warnings = []render.ServerSetting{}
 		for _, s := range warnings {
-			doc.Warnings = append(doc.Warnings, view.ServerSetting{
+			doc.Warnings = append(doc.Warnings, render.ServerSetting{
 				Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang), Message: s.Text(), IsAlarm: s.Alarm,
 			})
 		}

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -210,7 +211,7 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 	}
 	must(t, os.Rename("out/motcua-attachments", "back/motcua-attachments"))
 	for _, restore := range restores {
-		if got := printed[view.Backup](t, restore...); got.Documents != 3 || got.Missing != 0 || got.IsRepeat || len(got.Epochs) > 0 {
+		if got := printed[render.Backup](t, restore...); got.Documents != 3 || got.Missing != 0 || got.IsRepeat || len(got.Epochs) > 0 {
 			t.Errorf("%v: want three papers and nothing else, got %+v", restore, got)
 		}
 		fingerprint(t, restore[len(restore)-1])

@@ -132,7 +132,7 @@ func BenchmarkProvince(b *testing.B) {
 			two[i] = p
 		}
 		for b.Loop() {
-			if d := view.NewProcedureDiff(two[0], two[1], i18n.EN); len(d.Differences) == 0 {
+			if d := render.NewProcedureDiff(two[0], two[1], i18n.EN); len(d.Differences) == 0 {
 				b.Fatal("they are the same")
 			}
 		}

@@ -29,11 +29,6 @@ func ExpiryWarning(m *procedure.Machine, at time.Time, local calendar.Zone) i18n
 	return i18n.T("Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version", m.Version, local.FormatDate(m.Legal.To))
 }
 
-// Refusal is the result of a command that was refused.
-type Refusal struct {
-	Error RefusalDetail `json:"error"`
-}
-
 // RefusalDetail explains why a command is not possible, and lists the events that are.
 type RefusalDetail struct {
 	Code   casefile.Code `json:"code"`            // the kind of refusal, for programs
@@ -47,13 +42,6 @@ type RefusalDetail struct {
 	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
 	// be changed.
 	Machine *procedure.Machine `json:"-"`
-}
-
-// UploadedAttachment is an uploaded file that no command has submitted yet.
-type UploadedAttachment struct {
-	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
-	Type string `json:"type"` // the media type, judged by the content
-	Size int64  `json:"size"` // the length of the file in bytes
 }
 
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead:

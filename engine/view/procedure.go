@@ -39,6 +39,14 @@ type Procedure struct {
 	File       []byte                `json:"-"`
 }
 
+// VersionRef identifies a version of a procedure.
+type VersionRef struct {
+	Procedure string `json:"procedure"` // the name of the procedure, such as "certified-copy"
+	Version   int    `json:"version"`   // the number of the version, from 1
+	Identity  string `json:"identity"`  // the SHA-256, in hexadecimal, of the rules by which cases are decided
+	Wording   string `json:"wording"`   // the SHA-256, in hexadecimal, of the texts that people read
+}
+
 // Legal is the legal basis of a procedure.
 type Legal struct {
 	Basis      []string       `json:"basis"`                // the provisions relied on
@@ -164,9 +172,8 @@ type Move struct {
 	Branches   []Branch          `json:"branches"`               // where it leads; the first branch whose condition holds is taken
 	NoTakeBack bool              `json:"no_take_back,omitempty"` // whether the procedure forbids taking it back
 
-	WhenText i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
-
-	extensions []procedure.Extension // the source of Extends
+	WhenText   i18n.Text             `json:"-"` // When in words, or the zero Text if there is no condition
+	Extensions []procedure.Extension `json:"-"` // the source of Extends
 }
 
 // Branch is the target of a move under a condition.
@@ -178,7 +185,7 @@ type Branch struct {
 	Issues    []string   `json:"issues,omitempty"`     // the documents that it issues besides those of the move
 	SendsBack bool       `json:"sends_back,omitempty"` // whether it sends the case back for rework
 
-	when i18n.Text // When as text
+	WhenText i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
 }
 
 // feeInDong matches the English text that a fee gets if the file gives only a number.
@@ -293,7 +300,7 @@ func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	v := Move{
 		Event: move.Event, Title: move.Title, By: slices.Clone(move.By), NotBy: slices.Clone(move.NotBy), When: guardSource(move.When),
 		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
-		WhenText: guardText(move.When), extensions: move.Extends, NoTakeBack: move.NoTakeBack,
+		WhenText: guardText(move.When), Extensions: move.Extends, NoTakeBack: move.NoTakeBack,
 	}
 	if e := m.Event(move.Event); e != nil {
 		v.Title = e.Title

@@ -43,14 +43,6 @@ type ProvedValue struct {
 	Value string `json:"value"`
 }
 
-// ProofFile describes the file to which a proof was written.
-type ProofFile struct {
-	File    string `json:"file"`
-	Number  string `json:"number"`
-	Entries int    `json:"entries"`
-	Values  int    `json:"values"` // personal values that it discloses
-}
-
 // ProofCheck is the result of checking a CaseProof. If it fails, only Message is set.
 type ProofCheck struct {
 	OK        bool            `json:"ok"`

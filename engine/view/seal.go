@@ -40,11 +40,6 @@ type Seal struct {
 	RegisterProof []string `json:"register_proof"`
 }
 
-// Seals are the seals of several districts.
-type Seals struct {
-	Seals []Seal `json:"seals"`
-}
-
 // WitnessStatus says how a seal relates to the one that a witness had before.
 type WitnessStatus string
 
@@ -66,10 +61,4 @@ type WitnessedSeal struct {
 	File     string        `json:"file,omitempty"`   // where the seal is kept
 	Earlier  *time.Time    `json:"earlier"`          // when the seal that it was held against was received
 	Message  i18n.Text     `json:"message,omitzero"` // what contradicts, or why no seal was taken
-}
-
-// Witnessed is one round of a witness.
-type Witnessed struct {
-	OK    bool            `json:"ok"` // every seal was taken, and none contradicts an earlier one
-	Seals []WitnessedSeal `json:"seals"`
 }

@@ -224,12 +224,3 @@ func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Durat
 	}
 	return ParseInstant(s, at)
 }
-
-func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
-
-func formatOptionalDate(d *calendar.Date) string {
-	if d == nil {
-		return ""
-	}
-	return FormatDate(*d)
-}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
@@ -16,13 +17,13 @@ import (
 // ChooseStory returns the case with which a demo opens: of the open cases that are overdue and in a loop, the one with
 // the most returns. If there is none, it takes the longest overdue case, and then the oldest open one. It skips child
 // cases and confidential ones, and returns nil if no other case is open.
-func ChooseStory(ctx context.Context, client *engine.Client) (*view.Story, error) {
+func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, error) {
 	looping, err := overdueStories(ctx, client, engine.Query{Own: true, Circulating: true})
 	if err != nil {
 		return nil, err
 	}
 	if len(looping) > 0 {
-		return slices.MaxFunc(looping, func(a, b *view.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
+		return slices.MaxFunc(looping, func(a, b *render.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
 	}
 	overdue, err := overdueStories(ctx, client, engine.Query{Own: true, Overdue: true})
 	if err != nil {
@@ -45,12 +46,12 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*view.Story, error
 }
 
 // overdueStories returns the stories of the overdue cases that match a query, the longest overdue first.
-func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) ([]*view.Story, error) {
+func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) ([]*render.Story, error) {
 	list, err := client.Cases(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	var stories []*view.Story
+	var stories []*render.Story
 	for _, c := range list.Cases {
 		if !c.ResultOverdue {
 			continue
@@ -63,12 +64,12 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 			stories = append(stories, story)
 		}
 	}
-	slices.SortStableFunc(stories, func(a, b *view.Story) int { return view.CompareUrgency(&a.Case, &b.Case, list.AsOf.At) })
+	slices.SortStableFunc(stories, func(a, b *render.Story) int { return view.CompareUrgency(&a.Case, &b.Case, list.AsOf.At) })
 	return stories, nil
 }
 
 // readStory returns nil for a child case, a confidential case, or one that has ended since it was listed.
-func readStory(ctx context.Context, client *engine.Client, id string) (*view.Story, error) {
+func readStory(ctx context.Context, client *engine.Client, id string) (*render.Story, error) {
 	c, err := client.Case(ctx, id)
 	if err != nil || c.Parent != nil || c.Holder == nil {
 		return nil, err
@@ -77,7 +78,7 @@ func readStory(ctx context.Context, client *engine.Client, id string) (*view.Sto
 	if err != nil || definition.Confidential {
 		return nil, err
 	}
-	return &view.Story{CaseDetail: c}, nil
+	return &render.Story{CaseDetail: c}, nil
 }
 
 // storyMove is one move of the scripted case.

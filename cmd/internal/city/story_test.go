@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
@@ -26,7 +27,7 @@ func newSmallCity(t *testing.T, config city.Config) *city.City {
 	return town
 }
 
-func runAndChoose(t *testing.T, town *city.City) *view.Story {
+func runAndChoose(t *testing.T, town *city.City) *render.Story {
 	t.Helper()
 	if _, err := town.Run(t.Context()); err != nil {
 		t.Fatal(err)

@@ -6,25 +6,25 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
 // the attachments and the progress of the options.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (view.Backup, error) {
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (render.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
 	return DescribeBackup(ctx, from, to, result), err
 }
 
 // DescribeBackup returns the document of a copy that was written to a database.
-func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r backup.Result) view.Backup {
+func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r backup.Result) render.Backup {
 	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
-	return view.Backup{
+	return render.Backup{
 		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
 		Missing: r.Missing, Documents: r.Attachments, IsRepeat: r.IsRepeat, Zone: zone,
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
@@ -195,7 +196,7 @@ func (w *world) document(wr *write, name string) string {
 	if !got.ok() {
 		return engine.OnPaper
 	}
-	return decode[view.UploadedAttachment](w, got).ID
+	return decode[render.UploadedAttachment](w, got).ID
 }
 
 // pageForm returns a form as a page posts it.

@@ -1,4 +1,4 @@
-package view_test
+package main
 
 import (
 	"testing"
@@ -20,7 +20,7 @@ func FuzzDueQuestion(f *testing.F) {
 	f.Add(`{"n":null,"n":1}`)
 	f.Fuzz(func(t *testing.T, line string) {
 		var due view.Due
-		q, err := view.ParseDueQuestion([]byte(line))
+		q, err := parseDueQuestion([]byte(line))
 		if err == nil {
 			due, err = q.Answer(cal)
 		}

@@ -1,8 +1,9 @@
-package view_test
+package render_test
 
 import (
 	"testing"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -10,7 +11,7 @@ import (
 func TestAStoryCountsNoReturnThatWasRefusedOrUndone(t *testing.T) {
 	there := &view.Handover{From: "a", To: "b"}
 	back := &view.Handover{From: "b", To: "a", Return: 1}
-	var story view.Story
+	var story render.Story
 	story.Number = "A-1"
 	story.ResultOverdue = true
 	story.Journal = []view.Entry{

@@ -1,99 +1,15 @@
-package view
+package render
 
 import (
-	"bytes"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
-
-// ProcedureDiff describes the differences between two versions of a procedure in a lawyer's terms.
-type ProcedureDiff struct {
-	Title string      `json:"title"` // of To
-	From  *VersionRef `json:"from"`  // null if To is the first version; then there are no differences
-	To    VersionRef  `json:"to"`
-	// SameRules reports that cases run the same way in both, even if texts differ.
-	SameRules   bool         `json:"same_rules"`
-	Differences []Difference `json:"differences"`
-	SameSteps   int          `json:"same_steps"` // states without any difference
-	// LookBack counts the limits of To over recorded cases. It is omitted if nothing was counted.
-	LookBack *LookBack `json:"look_back,omitempty"`
-}
-
-// VersionRef identifies a version of a procedure.
-type VersionRef struct {
-	Procedure string `json:"procedure"` // the name of the procedure, such as "certified-copy"
-	Version   int    `json:"version"`   // the number of the version, from 1
-	Identity  string `json:"identity"`  // the SHA-256, in hexadecimal, of the rules by which cases are decided
-	Wording   string `json:"wording"`   // the SHA-256, in hexadecimal, of the texts that people read
-}
-
-// The values of Difference.Change.
-const (
-	DifferenceNew     = "new"     // only the later version has the part
-	DifferenceGone    = "gone"    // only the earlier version has it
-	DifferenceChanged = "changed" // both have it, and one of its properties differs
-)
-
-// Difference is one change. Path is its location in the file. Was and Is are empty where there
-// was or is no value.
-type Difference struct {
-	Change string `json:"change"` // new, gone, changed
-	Path   string `json:"path"`
-	Of     string `json:"of"`   // title of the state, move, clock etc.; empty for the procedure itself
-	What   string `json:"what"` // the property that changed; empty if Of is new or gone
-	Was    string `json:"was"`
-	Is     string `json:"is"`
-}
-
-// NewProcedureDiff compares two versions; from is the zero value if to is the first.
-// Differences are in lang, except where only the other language changed.
-func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
-	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
-	if from.Machine == nil {
-		return d
-	}
-	d.From = &from.VersionRef
-	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
-	was, is := outline(from, to, lang), outline(to, to, lang)
-	other := i18n.EN
-	if lang.Known() != i18n.VI {
-		other = i18n.VI
-	}
-	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)
-	d.Differences = append(d.Differences, differences(was, is)...)
-	for _, x := range differences(outline(from, to, other), outline(to, to, other)) {
-		if !slices.ContainsFunc(d.Differences, func(y Difference) bool { return y.Path == x.Path }) {
-			d.Differences = append(d.Differences, x)
-		}
-	}
-	for _, s := range to.States {
-		path := "states." + s.Name
-		if slices.ContainsFunc(from.States, func(o State) bool { return o.Name == s.Name }) &&
-			!slices.ContainsFunc(d.Differences, func(x Difference) bool { return x.Path == path || strings.HasPrefix(x.Path, path+".") }) {
-			d.SameSteps++
-		}
-	}
-	return d
-}
-
-// decisionDifference reports that another step decides a case, if both versions have a deciding step. The moves that
-// change with it are reported too, but do not say why.
-func decisionDifference(from, to Procedure, lang i18n.Lang) []Difference {
-	was, is := from.Definition.Decides, to.Definition.Decides
-	if was == "" || is == "" || was == is {
-		return nil
-	}
-	w := NewProcedurePhrases(lang, to, from)
-	w.useTitles = true
-	if w.stateTitle(was) != w.stateTitle(is) {
-		was, is = w.stateTitle(was), w.stateTitle(is)
-	}
-	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
-}
 
 // section is a node in the outline of a procedure, such as a state or a move.
 type section struct {
@@ -144,8 +60,8 @@ func canonicalRules(m *procedure.Machine) []byte {
 // outline splits p into sections in one language. Sections of a kind have the same properties
 // in every procedure, empty ones included. References use the titles in titled where it has
 // them, so that a changed title is reported only once.
-func outline(p, titled Procedure, lang i18n.Lang) section {
-	w := NewProcedurePhrases(lang, titled, p)
+func outline(p, titled view.Procedure, lang i18n.Lang) section {
+	w := newProcedurePhrases(lang, titled, p)
 	w.useTitles = true
 	all := section{properties: []property{
 		{"title", w.say("title"), p.Title.In(lang)},
@@ -170,7 +86,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
 	all.properties = append(all.properties, differs, loops)
-	named := func(path string, n Named, msg i18n.Msg, properties ...property) {
+	named := func(path string, n view.Named, msg i18n.Msg, properties ...property) {
 		title := n.Title.In(lang)
 		phrase := w.say(msg) + " «" + title + "»"
 		if n.Title.IsZero() {
@@ -216,11 +132,11 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	return all
 }
 
-func (w *ProcedurePhrases) outlineState(s State) section {
+func (w *procedurePhrases) outlineState(s view.State) section {
 	path, title := "states."+s.Name, w.stateTitle(s.Name)
 	x := section{path: path, title: title, phrase: w.say("the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
-		{".owner", w.say("holder"), w.Role(s.Owner)},
+		{".owner", w.say("holder"), w.role(s.Owner)},
 		{".duty", w.say("duty"), w.text(s.Duty)},
 		{".title", w.say("title"), s.Title.In(w.lang)},
 		{".owner", w.say("holder"), s.Owner},
@@ -229,8 +145,8 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 		{".task", w.say("task"), s.Task},
 		{".outcome", w.say("outcome"), w.keyword(s.Outcome)},
 		{".warn_at", w.say("warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.say("may hand over to"), joinMapped(s.ForwardTo, "; ", w.Role)},
-		{".national_status", w.say("status on the national portal"), w.NationalStatus(s)},
+		{".forward_to", w.say("may hand over to"), joinMapped(s.ForwardTo, "; ", w.role)},
+		{".national_status", w.say("status on the national portal"), w.nationalStatus(s)},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
 		x.properties[3].value = "" // a state without a title uses its duty
@@ -239,12 +155,12 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 		phrase := w.say("the child case") + " " + c.Name
 		written := c.Procedure
 		if c.Within != "" {
-			phrase = w.say("the opinion of «%s»", w.Role(c.At))
+			phrase = w.say("the opinion of «%s»", w.role(c.At))
 			written = ""
 		}
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
 			{".procedure", w.say("procedure"), written},
-			{".at", w.say("label::at"), w.Role(c.At)},
+			{".at", w.say("label::at"), w.role(c.At)},
 			{".within", w.say("time to answer"), c.WithinText.In(w.lang)},
 			{".silence", w.say("if nobody answers"), textIf(c.Silence != "", w.say("silence counts as agreement"))},
 			{".when", w.say("if"), c.WhenText.In(w.lang)},
@@ -259,9 +175,9 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 	return x
 }
 
-func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section {
+func (w *procedurePhrases) outlineMove(path string, m view.Move, step string) section {
 	title := m.Title.In(w.lang)
-	who := joinMapped(m.By, ", ", w.Role)
+	who := joinMapped(m.By, ", ", w.role)
 	x := section{path: path, title: title}
 	if m.After != nil {
 		x.phrase = w.say("«%s», automatically %s, while «%s»", title, m.After.In(w.lang), step)
@@ -274,9 +190,9 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 	var targets, branches []string
 	for _, b := range m.Branches {
 		branches = append(branches, strings.TrimSpace(b.When+" → "+b.To))
-		target := w.Target(b)
+		target := w.target(b)
 		if len(m.Branches) > 1 {
-			target = w.Branch(b)
+			target = w.branch(b)
 		}
 		targets = append(targets, strings.TrimSpace(target))
 	}
@@ -285,22 +201,22 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 		{".to", w.say("leads to"), strings.Join(targets, "; ")},
 		{".to", w.say("leads to"), strings.Join(branches, "; ")},
 		{".by", w.say("label::by"), who},
-		{".not_by", w.say("not by the person who did"), joinMapped(m.NotBy, "; ", w.Event)},
+		{".not_by", w.say("not by the person who did"), joinMapped(m.NotBy, "; ", w.event)},
 		{".when", w.say("if"), m.WhenText.In(w.lang)},
 		{".when", w.say("if"), m.When},
-		{".needs", w.say("needs"), joinMapped(m.Needs, "; ", w.Need)},
+		{".needs", w.say("needs"), joinMapped(m.Needs, "; ", w.need)},
 		{".at_most", w.say("at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
 		{".take_back", w.say("take-back"), textIf(m.NoTakeBack, w.say("forbidden"))},
 		{".after", w.say("automatic"), w.text(m.After)},
 		{".issues", w.say("issues"), joinMapped(m.Issues, "; ", w.keyword)},
-		{".extends", w.say("extends"), strings.Join(w.Extensions(m), "; ")},
+		{".extends", w.say("extends"), strings.Join(w.extensions(m), "; ")},
 		{".extends", w.say("extends"), formatMapping(m.Extends)},
 		{".suspends", w.say("suspends"), w.text(m.Suspends)},
 	}
 	return x
 }
 
-func (w *ProcedurePhrases) text(t *i18n.Text) string { return deref(t).In(w.lang) }
+func (w *procedurePhrases) text(t *i18n.Text) string { return deref(t).In(w.lang) }
 
 func formatMapping(m map[string]string) string {
 	var list []string
@@ -308,4 +224,11 @@ func formatMapping(m map[string]string) string {
 		list = append(list, k+" ← "+v)
 	}
 	return strings.Join(list, ", ")
+}
+
+func formatOptionalDate(d *calendar.Date) string {
+	if d == nil {
+		return ""
+	}
+	return view.FormatDate(*d)
 }

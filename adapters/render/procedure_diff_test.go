@@ -1,4 +1,4 @@
-package view_test
+package render_test
 
 import (
 	"slices"
@@ -56,7 +56,7 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 		}
 		same := before.Identity == after.Identity && before.Wording == after.Wording
 		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-			d := view.NewProcedureDiff(before, after, lang)
+			d := render.NewProcedureDiff(before, after, lang)
 			if d.SameRules != (before.Identity == after.Identity) || same != (len(d.Differences) == 0) {
 				t.Fatalf("line %d %q: same %t, rules %t, told:\n%s", i+1, lines[i], same, d.SameRules, render.Text(d, lang))
 			}
@@ -74,7 +74,7 @@ func TestAnotherOutsideBodyIsTold(t *testing.T) {
 	text, _ := procedures.Load("record-answer")
 	before, _ := compile("p", text)
 	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
-	got := view.NewProcedureDiff(before, after, i18n.EN).Differences
+	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	if len(got) != 1 || got[0].Was != "Commune police" || got[0].Is != "Provincial police" {
 		t.Error(got)
 	}
@@ -85,7 +85,7 @@ func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 		"follows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine}}\n"
 	before, _ := compile("p", []byte(file))
 	after, _ := compile("p", []byte(strings.NewReplacer("commune", "province", "12/", "34/").Replace(file)))
-	got := view.NewProcedureDiff(before, after, i18n.EN).Differences
+	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 	if len(got) != 2 || got[0].Path != "level" || got[1].Path != "legal.decision" {
 		t.Error(got)
 	}
@@ -96,8 +96,8 @@ func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét}}\n"
 	before, _ := compile("p", []byte(file))
 	after, _ := compile("p", []byte(strings.Replace(file, "kinh_te", "van_phong", 1)))
-	differences := view.NewProcedureDiff(before, after, i18n.EN).Differences
-	if !slices.ContainsFunc(differences, func(d view.Difference) bool { return d.Was == "officer@kinh_te" && d.Is == "officer@van_phong" }) {
+	differences := render.NewProcedureDiff(before, after, i18n.EN).Differences
+	if !slices.ContainsFunc(differences, func(d render.Difference) bool { return d.Was == "officer@kinh_te" && d.Is == "officer@van_phong" }) {
 		t.Error(differences)
 	}
 }
@@ -106,12 +106,12 @@ func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine}, b: {owner: signer, duty: Submit}, c: {owner: officer@tinh, duty: Approve}}\n"
 	guessed, _ := compile("p", []byte(file))
-	for duty, want := range map[string][]view.Difference{
+	for duty, want := range map[string][]render.Difference{
 		"Submit":  {},
-		"Approve": {{Change: view.DifferenceChanged, Path: "decides", What: "deciding step", Was: "Submit", Is: "Approve"}},
+		"Approve": {{Change: render.DifferenceChanged, Path: "decides", What: "deciding step", Was: "Submit", Is: "Approve"}},
 	} {
 		named, _ := compile("p", []byte(strings.NewReplacer("one-stop-2", "one-stop-3", duty, duty+", decides: true").Replace(file)))
-		got := view.NewProcedureDiff(guessed, named, i18n.EN).Differences
+		got := render.NewProcedureDiff(guessed, named, i18n.EN).Differences
 		if !slices.Equal(got[:min(len(got), 1)], want) {
 			t.Errorf("%s: %v", duty, got)
 		}
@@ -122,7 +122,7 @@ func TestAnOpinionIsToldInWords(t *testing.T) {
 	text, _ := procedures.Load("house-construction-permit")
 	before, _ := compile("permit", text)
 	after, _ := compile("permit", []byte(strings.Replace(string(text), "fire_police, within: 12 days, silence: agrees", "fire_police, within: 9 days", 1)))
-	told := render.Text(before, i18n.EN) + render.Text(view.NewProcedureDiff(before, after, i18n.EN), i18n.EN)
+	told := render.Text(before, i18n.EN) + render.Text(render.NewProcedureDiff(before, after, i18n.EN), i18n.EN)
 	for _, want := range []string{"Asks for the opinion of «Fire police» within 12 days", "time to answer", "9 days", "if nobody answers"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("%q is missing:\n%s", want, told)

@@ -1,15 +1,16 @@
-package view
+package render
 
 import (
 	"cmp"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Story is the open case with which a demo begins, in the browser and in the terminal.
 type Story struct {
-	CaseDetail
+	view.CaseDetail
 }
 
 // StoryFact answers one question about a Story.
@@ -19,12 +20,12 @@ type StoryFact struct {
 }
 
 // Handovers returns the entries by which the case went to another unit, except those that were undone.
-func (s *Story) Handovers() []Entry {
+func (s *Story) Handovers() []view.Entry {
 	undone := map[int64]bool{}
 	for _, e := range s.Journal {
 		undone[e.TakesBack] = true
 	}
-	var handovers []Entry
+	var handovers []view.Entry
 	for _, e := range s.Journal {
 		if e.Handover != nil && e.Kind != casefile.RefusedByPolicy && e.TakesBack == 0 && !undone[e.Seq] {
 			handovers = append(handovers, e)
@@ -62,7 +63,7 @@ func (s *Story) Headline(lang i18n.Lang) string {
 
 // Facts says who holds the case, when the applicant was to get the result, and where the time was lost.
 func (s *Story) Facts(lang i18n.Lang) []StoryFact {
-	p := Printer{Lang: lang}
+	p := NewPrinter(lang)
 	holder := StoryFact{
 		Question: p.Say("Who holds it now"),
 		Answer:   cmp.Or(s.Holder.OfficerLabel(), p.Say("Not claimed")),
@@ -70,7 +71,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 	}
 	due := StoryFact{Question: p.Say("The applicant's due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
 	if s.ResultDue != nil {
-		due.Answer = Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
+		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
 	}
 	if s.ResultOverdue {
 		due.Detail = due.Answer

@@ -1,0 +1,131 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// procedurePhrases describes the parts of a procedure in one language. A [ProcedureDiff] and the
+// printed text of a procedure both use it, so that they name things in the same way.
+type procedurePhrases struct {
+	lang      i18n.Lang
+	roles     []view.Named
+	inputs    []view.Named // documents and fields
+	states    []view.Named
+	moves     []view.Named
+	clocks    []view.Named
+	useTitles bool // refer to states by title, where their names are not shown
+}
+
+// newProcedurePhrases collects the titles of the procedures. If several of them have a title for
+// the same name, the first one is used.
+func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedurePhrases {
+	w := &procedurePhrases{lang: lang}
+	for _, p := range procedures {
+		w.roles = append(w.roles, p.Roles...)
+		for _, d := range p.Documents {
+			w.inputs = append(w.inputs, d.Named)
+		}
+		for _, f := range p.Data {
+			w.inputs = append(w.inputs, f.Named)
+		}
+		for _, k := range p.Clocks {
+			w.clocks = append(w.clocks, k.Named)
+		}
+		for _, s := range p.States {
+			w.states = append(w.states, s.Named)
+			for _, m := range s.Moves {
+				w.moves = append(w.moves, view.Named{m.Event, m.Title})
+			}
+		}
+	}
+	return w
+}
+
+// role returns the title of a role or of a built-in actor such as "applicant".
+func (w *procedurePhrases) role(role string) string { return w.title(w.roles, role) }
+
+// event returns the title of a move, in quotation marks.
+func (w *procedurePhrases) event(name string) string {
+	return "«" + w.title(w.moves, name) + "»"
+}
+
+// need returns the title of an element of [view.Move.Needs], and says if the input is optional.
+func (w *procedurePhrases) need(need string) string {
+	name, optional := strings.CutSuffix(need, "?")
+	return w.title(w.inputs, name) + textIf(optional, w.say(" (if any)"))
+}
+
+// nationalStatus returns the number and title of a state's national status, or "" if it has none.
+func (w *procedurePhrases) nationalStatus(s view.State) string {
+	if s.NationalStatus == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.lang))
+}
+
+// extensions describes each extension of a time limit that a move can grant, in sorted order.
+func (w *procedurePhrases) extensions(m view.Move) []string {
+	var list []string
+	for _, e := range m.Extensions {
+		list = append(list, w.say("“%s” by %s", w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
+	}
+	slices.Sort(list)
+	return list
+}
+
+// target describes where a branch leads, or why it is refused. The phrase starts with a space.
+func (w *procedurePhrases) target(b view.Branch) string {
+	back := textIf(b.SendsBack, w.say(" [return]"))
+	switch {
+	case b.Refuse != nil:
+		return w.say(" refused: ") + b.Refuse.In(w.lang)
+	case b.To == "":
+		return w.say(" (stays)") + back
+	case w.useTitles:
+		return " → «" + w.stateTitle(b.To) + "»" + back
+	}
+	return " → " + b.To + back
+}
+
+// branch describes the condition of a branch, its target, and what it needs and issues.
+func (w *procedurePhrases) branch(b view.Branch) string {
+	when := w.say("otherwise")
+	if b.When != "" {
+		when = w.say("if ") + b.WhenText.In(w.lang)
+	}
+	if b.Refuse != nil {
+		when += ","
+	}
+	line := when + w.target(b)
+	if len(b.Needs) > 0 {
+		line += w.say("; needs: ") + joinMapped(b.Needs, ", ", w.need)
+	}
+	if len(b.Issues) > 0 {
+		line += w.say("; issues: ") + joinMapped(b.Issues, ", ", w.keyword)
+	}
+	return line
+}
+
+// title returns the title of name among names, falling back to the keywords.
+func (w *procedurePhrases) title(names []view.Named, name string) string {
+	for _, n := range names {
+		if n.Name == name {
+			return n.Title.In(w.lang)
+		}
+	}
+	return w.keyword(name)
+}
+
+func (w *procedurePhrases) stateTitle(name string) string { return w.title(w.states, name) }
+
+func (w *procedurePhrases) say(msg i18n.Msg, args ...any) string {
+	return i18n.T(msg, args...).In(w.lang)
+}
+
+func (w *procedurePhrases) keyword(name string) string { return view.Keyword(name).In(w.lang) }
