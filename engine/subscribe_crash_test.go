@@ -43,12 +43,26 @@ func subscribeCrashing(ctx context.Context, kind, db, receipts string, lease tim
 	return e, errors.Join(
 		e.On(ctx, "mail", func(_ context.Context, e view.Event) (err error) {
 			if err = mischief(e.Case, e.Entry.Seq); err == nil {
-				_, err = fmt.Fprintln(out, e.Case, e.Entry.Seq, e.ID) // one write, so no line is torn
+				err = writeReceipt(out, e)
 			}
 			return err
 		}),
 		e.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) { return found, mischief(c.ID, 0) }),
 	)
+}
+
+// receiptSize is the length of every line of the receipts file. A kill can cut a write short at the boundary of a
+// page, so the size divides that of a page, and no line crosses one.
+const receiptSize = 128
+
+// writeReceipt appends the line of an event in one write.
+func writeReceipt(out *os.File, e view.Event) error {
+	receipt := fmt.Sprintf("%s %d %s", e.Case, e.Entry.Seq, e.ID)
+	if len(receipt) >= receiptSize {
+		return fmt.Errorf("the receipt %q does not fit in a line", receipt)
+	}
+	_, err := fmt.Fprintf(out, "%-*s\n", receiptSize-1, receipt)
+	return err
 }
 
 // isPoison selects the entries that fail until the last process has been killed.
