@@ -25,8 +25,8 @@ func backupCmd(a *app) *cobra.Command {
 verified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup of
 the same name, except that an audit copy never replaces a full backup.
 
-Attachments are copied to the folder motcua-attachments next to FILE, or to motcua-papers if that folder
-exists from version 0.1.0. Backups in the same place share the folder, so each attachment is copied once.
+Attachments are copied to the folder motcua-attachments next to FILE. Backups in the same place share
+the folder, so each attachment is copied once.
 
 Restore a backup with motcua restore FILE. You can also query it directly, for example with
 motcua case list --db FILE. It answers as of the time when it was made.

@@ -75,15 +75,3 @@ func TestExamplesAreWellFormed(t *testing.T) {
 		t.Errorf("only %d examples were read", count)
 	}
 }
-
-// Each former command fails, and the command that its error names exists.
-func TestFormerCommandsNameTheirSuccessors(t *testing.T) {
-	for former, now := range program.Renamed {
-		if status, _, errs := runEnglish("", append(strings.Fields(former), "--as", "an")...); status != cli.StatusBadInput || !strings.Contains(errs, "«motcua "+now+"»") {
-			t.Errorf("%s: exit %d: %s", former, status, errs)
-		}
-		if status, _, errs := runEnglish("", append(strings.Fields(now), "--help")...); status != 0 {
-			t.Errorf("%s: exit %d: %s", now, status, errs)
-		}
-	}
-}

@@ -47,29 +47,6 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		root.AddCommand(languageTopic(a))
 		a.addCompletions(root)
 	},
-	Renamed: map[string]string{
-		"audit cases":   "report cases",
-		"audit list":    "external show",
-		"case claim":    "case do CASE claim",
-		"case find":     "case list --search TEXT",
-		"case forward":  "case do CASE forward",
-		"case mine":     "case list --mine",
-		"case paper":    "case document",
-		"case received": "case correct CASE --received TIME",
-		"case release":  "case do CASE release",
-		"case watch":    "external load",
-		"clock":         "recover clock",
-		"epoch":         "recover",
-		"epoch approve": "recover approve",
-		"epoch begin":   "recover snapshot",
-		"log":           "eventlog",
-		"notices":       "officer notifications",
-		"overview":      "report overview",
-		"password":      "officer invite",
-		"products":      "report officer",
-		"report":        "report findings",
-		"token approve": "recover approve",
-	},
 }
 
 // app adds the helpers of this program to those that it shares with motcua-lab.

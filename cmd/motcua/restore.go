@@ -123,7 +123,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	}
 	switch {
 	case result.Missing > 0:
-		defer to.advise("To copy the missing attachments, put the backup's folder motcua-attachments (or motcua-papers) next to the file, and run this command again before work continues.")
+		defer to.advise("To copy the missing attachments, put the backup's folder motcua-attachments next to the file, and run this command again before work continues.")
 	case result.Attachments > 0 && len(epochs) == 0:
 		defer to.advise("The missing attachments have been copied.")
 	}

@@ -35,7 +35,7 @@ Without arguments, the command shows a sample.`),
 		RunE: t.run,
 	}
 	f := a.Flags(c)
-	f.Formerly("now", f.Add(&t.now, "--at TIME", "Show the lists as of this time (default: 08:00 on the day of the latest list)"))
+	f.Add(&t.now, "--at TIME", "Show the lists as of this time (default: 08:00 on the day of the latest list)")
 	f.Choice(&t.format, "--format text|html|message", "Write text, a web page, or a message for a group chat")
 	t.addFlags(f)
 	return c

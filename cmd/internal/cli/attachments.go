@@ -34,18 +34,8 @@ func (a *App) AttachmentPlace(db string) string {
 	if IsPostgres(db) {
 		parent = "."
 	}
-	dir := filepath.Join(parent, "motcua-attachments")
-	former := filepath.Join(parent, formerAttachments)
-	if _, err := os.Lstat(dir); err != nil {
-		if _, err := os.Lstat(former); err == nil { // also a link to a disk that is not mounted
-			return former
-		}
-	}
-	return dir
+	return filepath.Join(parent, "motcua-attachments")
 }
-
-// formerAttachments is the default folder of motcua 0.1.0, which stays in use where it exists.
-const formerAttachments = "motcua-papers"
 
 // IsBucket reports whether a place for attachments is an address. A mistyped one must not become a folder.
 func IsBucket(place string) bool {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file deals with commands and flags that were mistyped or renamed.
+// This file deals with commands and flags that were mistyped.
 
 // checkCommand refuses a command or help topic that does not exist, and names the one that was probably meant. Cobra
 // would first complain about the flags that follow it, or print the help of its parent and succeed.
-func (p Program) checkCommand(root *cobra.Command, args []string) error {
+func checkCommand(root *cobra.Command, args []string) error {
 	words := commandWords(root, args)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
 		return nil
@@ -27,19 +26,9 @@ func (p Program) checkCommand(root *cobra.Command, args []string) error {
 	}
 	c, rest, err := root.Find(words)
 	switch {
-	case err != nil, !c.HasSubCommands():
+	case err != nil, !c.HasSubCommands(), len(rest) == 0:
 		return nil
-	case len(rest) == 0 && wantsHelp, len(rest) > 0 && !wantsHelp && c.ValidateArgs(rest) == nil:
-		return nil
-	}
-	depth := len(words) - len(rest)
-	for n := len(words); n >= depth+min(1, len(rest)); n-- {
-		if now, ok := p.Renamed[strings.Join(words[:n], " ")]; ok {
-			former := p.Name + " " + strings.Join(words[:n], " ")
-			return BadInput("«%s» is now «%s %v»; see %s --help", former, p.Name, translatePlaceholders(now), c.CommandPath())
-		}
-	}
-	if len(rest) == 0 {
+	case !wantsHelp && c.ValidateArgs(rest) == nil:
 		return nil
 	}
 	var known, withNoun []string
@@ -103,33 +92,4 @@ func withSuggestion(message i18n.Text, meant []string) error {
 		return BadInput("%v; see --help", message)
 	}
 	return BadInput("%v; did you mean %v?", message, strings.Join(meant, ", "))
-}
-
-// formerAnnotation holds the name that a flag had in an earlier version.
-const formerAnnotation = "former"
-
-// Formerly lets a flag still be set under an earlier name, with a warning: on the command line, in the environment and
-// in a file of settings. It returns the flag.
-func (f Flags) Formerly(name string, flag *pflag.Flag) *pflag.Flag {
-	flag.Annotations[formerAnnotation] = []string{name}
-	f.set.Func(name, "", func(value string) error {
-		f.app.warnOfFormerName("--"+name, "--"+flag.Name)
-		return f.set.Set(flag.Name, value)
-	})
-	former := f.set.Lookup(name)
-	former.Hidden, former.NoOptDefVal = true, flag.NoOptDefVal
-	return flag
-}
-
-// names returns the names of a flag. The current one comes last, so that it overrides a former one.
-func names(f *pflag.Flag) []string {
-	return slices.Concat(f.Annotations[formerAnnotation], []string{f.Name})
-}
-
-// warnOfFormerName says once that a setting was given under a former name.
-func (a *App) warnOfFormerName(used, current string) {
-	if used != current && !slices.Contains(a.warnedOf, used) {
-		a.warnedOf = append(a.warnedOf, used)
-		fmt.Fprint(a.Err, a.Say("%s: warning: %s has been renamed to %s\n", a.Name, used, current))
-	}
 }

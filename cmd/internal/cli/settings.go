@@ -33,17 +33,6 @@ func envName(flag string) string {
 	return "MOTCUA_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// fromEnvironment returns the value that the environment gives a flag, and the variable that has it.
-func (a *App) fromEnvironment(f *pflag.Flag) (value, variable string) {
-	for _, name := range names(f) {
-		if v := a.Getenv(envName(name)); v != "" {
-			value, variable = v, envName(name)
-			a.warnOfFormerName(variable, envName(f.Name))
-		}
-	}
-	return value, variable
-}
-
 // LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
 // same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
 // that check returns.
@@ -59,15 +48,11 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 			return
 		}
 		value, source := "", sourceDefault
-		fromFile, found := "", false
-		for _, key := range names(f) {
-			if v, ok := inFile[key]; ok {
-				fromFile, found = v, true
-				a.warnOfFormerName(key, f.Name)
-				delete(inFile, key)
-			}
-		}
-		switch fromEnv, variable := a.fromEnvironment(f); {
+		variable := envName(f.Name)
+		fromEnv := a.Getenv(variable)
+		fromFile, found := inFile[f.Name]
+		delete(inFile, f.Name)
+		switch {
 		case f.Changed:
 			source = i18n.T("command line")
 		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale
