@@ -179,7 +179,7 @@ func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error
 	return req.resendIfStale(ref, cmd, result, err)
 }
 
-// checkBase rejects a form of version 0.1.0, which has no base, or a sequence number in its place.
+// checkBase rejects a form without a well-formed base. The engine would apply its command to whatever the case has become.
 func checkBase(base string) error {
 	if strings.Contains(base, "-") {
 		return nil

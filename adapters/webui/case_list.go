@@ -55,13 +55,6 @@ func (req *request) search() error {
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 
-// redirectSearch keeps the former address of the search working.
-func (req *request) redirectSearch() error {
-	params := req.r.URL.Query()
-	params.Set("q", params.Get("q"))
-	return req.redirect(buildURL("/cases", params))
-}
-
 // showCaseList lists the results of a search, or the cases behind a figure on the overview or the desk.
 func (req *request) showCaseList() error {
 	params := req.r.URL.Query()

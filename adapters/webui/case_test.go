@@ -163,7 +163,6 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 	p.expect(p.get(cityAdministrator, "/cases/"+number), http.StatusNotFound)
 }
 
-// A page that version 0.1.0 rendered posts a sequence number, and no base.
 func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")

@@ -303,12 +303,3 @@ func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 		b.Inspect("search-" + lang)
 	}
 }
-
-func TestTheFormerSearchRedirects(t *testing.T) {
-	act := newFixture(t)
-	for from, want := range map[string]string{"/find": "/cases?q=", "/find?q=ly+thu&district=xa-a": "/cases?district=xa-a&q=ly+thu"} {
-		if got := act.get("an", from).Header().Get("Location"); got != want {
-			t.Errorf("%s leads to %s, want %s", from, got, want)
-		}
-	}
-}

@@ -97,7 +97,6 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /reception", s.handle((*request).showCounter))                   // counter.go
 	mux.Handle("POST /reception", s.handle((*request).postReception))                // reception.go
 	mux.Handle("GET /resume/{token}", s.handle((*request).resumeForm))               // resume.go
-	mux.Handle("GET /find", s.handle((*request).redirectSearch))                     // case_list.go
 	mux.Handle("GET /cases", s.handle((*request).showCaseList))                      // case_list.go
 	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))                   // case.go, case_replay.go
 	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))               // case_command.go
