@@ -51,7 +51,7 @@ type buildInfo struct {
 }
 
 // developmentVersion is the version of a build that records none.
-const developmentVersion = "0.3.0 (development)"
+const developmentVersion = "0.4.0 (development)"
 
 // describeBuild reports what Go recorded in info, which may be nil. `go run` and
 // -buildvcs=false record neither version nor commit, so git is then asked about source.
