@@ -3,13 +3,11 @@ package postgres
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"iter"
 	"maps"
 	"regexp"
 	"slices"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"github.com/google/uuid"
@@ -130,17 +128,11 @@ func catalogues(t *testing.T, c *pgtest.Citus) (all []string) {
 	return all
 }
 
-// convertAsFirstRelease does to a plain database what release 0.1.0 did when it found Citus.
-func convertAsFirstRelease(t *testing.T, owner string) {
+// distributeOnlyTables leaves a plain database as a conversion does that is interrupted between its two transactions.
+func distributeOnlyTables(t *testing.T, owner string) {
 	db := sqlx.MustOpen("postgres", owner)
 	defer db.Close()
 	must(t, distributeAll(ctx, db, true))
-	var functions []string
-	must(t, db.Select(&functions, `select oid::regprocedure::text from pg_proc where pronamespace = 'motcua'::regnamespace and proargnames[1] = 'a_district'`))
-	for _, f := range functions {
-		db.MustExec(fmt.Sprintf(sqlPlanEachTime, f))
-		db.MustExec(sqlDistributeFunction, f)
-	}
 }
 
 func TestCitusThatCameLaterIsTheSame(t *testing.T) {
@@ -153,20 +145,14 @@ func TestCitusThatCameLaterIsTheSame(t *testing.T) {
 	if must(t, try(Config{URL: fresh.Address("motcua"), Mode: Migrate})); !slices.Equal(catalogues(t, fresh), want) {
 		t.Error("a migration leaves the functions of a new worker to everybody")
 	}
-	firstRelease := fstest.MapFS{}
-	for _, name := range []string{"migration/00001_schema.sql", "migration/00002_function.sql"} {
-		text, err := migrations.ReadFile(name)
-		must(t, err)
-		firstRelease[name] = &fstest.MapFile{Data: text}
-	}
-	for name, schema := range map[string]fs.FS{"now": migrations, "by 0.1.0": firstRelease} {
+	for name, isInterrupted := range map[string]bool{"at once": false, "after an interruption": true} {
 		t.Run("converted "+name, func(t *testing.T) {
 			c := pgtest.OwnCitusServers(t)
 			owner := c.Address("motcua")
-			must(t, migrate(ctx, Config{URL: owner, migrations: sqlstore.Migrations{FS: schema}}))
+			must(t, migrate(ctx, Config{URL: owner, migrations: sqlstore.Migrations{FS: migrations}}))
 			must(t, c.Join())
-			if name != "now" {
-				convertAsFirstRelease(t, owner)
+			if isInterrupted {
+				distributeOnlyTables(t, owner)
 				if err := try(Config{URL: c.Address("motcua_node")}); !errors.Is(err, store.ErrOlder) {
 					t.Errorf("a node that cannot check the workers opens with %v, and does not ask for a migration", err)
 				}

@@ -11,13 +11,13 @@ import (
 // commitSQL is the commit function as the migration makes it.
 func commitSQL(t testing.TB) string {
 	t.Helper()
-	b, err := migrations.ReadFile("migration/00002_function.sql")
+	b, err := migrations.ReadFile("migration/00001_schema.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, text, _ := strings.Cut(string(b), "-- +goose StatementBegin\n")
+	_, text, _ := strings.Cut(string(b), "create function motcua.commit_v1")
 	text, _, _ = strings.Cut(text, "-- +goose StatementEnd")
-	return strings.Replace(text, "create function", "create or replace function", 1)
+	return "create or replace function motcua.commit_v1" + text
 }
 
 const (

@@ -7,6 +7,8 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -88,6 +90,7 @@ const (
 //   - ErrMissing if there is no database, or no schema and it may not create one;
 //   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua that
 //     does not allow this one;
+//   - ErrEdition, before anything is written, if it belongs to an incompatible release;
 //   - ErrOlder if migrations are pending that the role or Mode does not allow;
 //   - ErrUnavailable if the server cannot be reached, or the role lacks privileges; see [ErrNotGranted];
 //   - a *SettingsError if the server's settings are unsafe.
@@ -296,22 +299,26 @@ var migrations embed.FS
 // versionTable is where goose records applied migrations.
 const versionTable = "motcua.goose_db_version"
 
-// edition is the schema's comment, set by the first migration. It counts changes to existing
-// migrations, which stop with the first release.
-const edition = "motcua, edition 12"
+// editionOf returns the schema edition that the first migration has put in the schema's comment, or 0.
+func editionOf(comment string) int64 {
+	edition, _ := strconv.ParseInt(strings.TrimPrefix(comment, "motcua, edition "), 10, 64)
+	return edition
+}
 
 // isUpToDate reports whether all migrations are applied. It returns ErrNewer if later ones no longer
 // allow this program, and ErrEdition if the database has different ones.
 func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
 	var done struct {
 		Steps   int64
-		Edition string
+		Comment string
 	}
 	if err := db.GetContext(ctx, &done, sqlVersion); err != nil {
 		return false, err
 	}
-	if done.Steps > 0 && done.Edition != edition {
-		return false, fmt.Errorf("%w (the schema is %q, this program needs %q)", store.ErrEdition, done.Edition, edition)
+	if done.Steps > 0 {
+		if err := sqlstore.CheckEdition(editionOf(done.Comment)); err != nil {
+			return false, err
+		}
 	}
 	return steps.IsComplete(ctx, done.Steps, db.GetContext)
 }

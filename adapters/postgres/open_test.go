@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jmoiron/sqlx"
 	"github.com/lib/pq"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -100,8 +101,37 @@ func TestOpenSaysWhatIsThere(t *testing.T) {
 	if err := pgtest.Exec(early, "comment on schema motcua is null"); err != nil {
 		t.Fatal(err)
 	}
-	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "create a new one") {
+	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "use the release that wrote it") {
 		t.Errorf("a schema made by other steps: %v, want foreign", err)
+	}
+}
+
+// Every write takes a transaction id, even one that is rolled back. The server is the test's own, so nobody else takes any.
+func TestAnIncompatibleDatabaseGetsNoWrite(t *testing.T) {
+	owner := pgtest.OwnCluster(t, "autovacuum_naptime = 1d").Address("postgres")
+	must(t, try(Config{URL: owner, Mode: Create}))
+	member := login(t, owner, "in role motcua_app")
+	db := sqlx.MustOpen("postgres", owner)
+	defer db.Close()
+	db.MustExec("comment on schema motcua is 'motcua, edition 12'")
+	nextTransaction := func() (id string) {
+		must(t, db.Get(&id, "select pg_snapshot_xmax(pg_current_snapshot())::text"))
+		return id
+	}
+
+	before := nextTransaction()
+	for _, mode := range []Mode{Existing, Create, ReadOnly, Migrate} {
+		for _, c := range []Config{{URL: owner}, {URL: member}, {DB: db.DB}} {
+			c.Mode = mode
+			c.Virtual = true
+			err := try(c)
+			if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use motcua "+store.LastIncompatibleRelease) {
+				t.Errorf("mode %d, URL %q: %v, want ErrEdition with the release to use", mode, c.URL, err)
+			}
+		}
+	}
+	if after := nextTransaction(); after != before {
+		t.Errorf("the next transaction id went from %s to %s", before, after)
 	}
 }
 
@@ -177,7 +207,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	if err := try(Config{URL: as(t, bare, userOf(t, member)), Mode: Create}); err == nil {
 		t.Error("a member made a schema in a database of others")
 	}
-	if err := pgtest.Exec(owned, "delete from motcua.goose_db_version where version_id >= 2"); err != nil {
+	if err := pgtest.Exec(owned, "delete from motcua.goose_db_version where version_id >= 1"); err != nil {
 		t.Fatal(err)
 	}
 	if err := try(Config{URL: member}); !errors.Is(err, store.ErrOlder) {

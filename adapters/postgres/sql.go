@@ -38,7 +38,7 @@ const (
 	sqlTables         = `select coalesce(to_regclass('motcua.server')::oid::bigint, 0)`
 	sqlRecordedServer = `select system, timeline, at from motcua.server where one = 1`
 	sqlNoteAndTables  = `select value, (` + sqlTables + `) as tables from motcua.note where district_id = $1 and kind = $2 and name = $3`
-	sqlRecordServer   = `select motcua.remember_v2($1, $2)`
+	sqlRecordServer   = `select motcua.remember_v1($1, $2)`
 
 	// Papers are copied between the statements of a restore. The query in sqlEnd fails if the
 	// transaction has, whereas a commit would just roll it back.
@@ -61,7 +61,7 @@ const (
 		from pg_namespace n where nspname = 'motcua'`
 	sqlMayCreate = `select has_database_privilege(current_database(), 'create')`
 	sqlNewSchema = `create schema if not exists motcua`
-	sqlVersion   = `select coalesce(max(version_id), 0) as steps, coalesce(obj_description('motcua'::regnamespace, 'pg_namespace'), '') as edition
+	sqlVersion   = `select coalesce(max(version_id), 0) as steps, coalesce(obj_description('motcua'::regnamespace, 'pg_namespace'), '') as comment
 		from motcua.goose_db_version where is_applied`
 	sqlRole   = `set role motcua_app`
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`

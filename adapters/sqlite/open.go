@@ -72,13 +72,6 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// The first migration sets these two values. applicationID spells "mtcu". edition counts changes to
-// existing migrations, which stop with the first release.
-const (
-	applicationID = 0x6d746375
-	edition       = 12
-)
-
 // readConns is the size of the pool of reading connections.
 const readConns = 4
 
@@ -87,6 +80,7 @@ const readConns = 4
 //   - ErrMissing if there is none and Mode is not Create;
 //   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua that does not
 //     allow this one;
+//   - ErrEdition if it belongs to an incompatible release, and then neither it nor its -wal is changed;
 //   - ErrCorrupt if it is damaged or not a database;
 //   - ErrUnavailable if it cannot be opened.
 func Open(ctx context.Context, c Config) (*Store, error) {
@@ -99,6 +93,10 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 }
 
 func open(ctx context.Context, c Config) (*Store, error) {
+	if err := checkEditionUntouched(ctx, c); err != nil {
+		return nil, err
+	}
+
 	var tempDir string
 	if c.Mode == ReadOnly {
 		var err error
@@ -198,23 +196,21 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 		return false, err
 	}
 	defer db.Close()
-	var id, fileEdition int64
 	var tables []string
 	// Another process may be creating the file. If its tables are there, so is the id that is read after them.
 	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
 	}
-	if err := db.GetContext(ctx, &id, "pragma application_id"); err != nil {
+	head, err := readHeader(ctx, db)
+	if err != nil {
 		return false, err
 	}
-	if err := db.GetContext(ctx, &fileEdition, "pragma user_version"); err != nil {
-		return false, err
-	}
-	if id != applicationID && (id != 0 || !onlyBookkeeping(tables)) {
+	isUnclaimed := head.application == 0 && onlyBookkeeping(tables)
+	if head.application != applicationID && !isUnclaimed {
 		return false, store.ErrForeign
 	}
-	if id == applicationID && fileEdition != edition {
-		return false, fmt.Errorf("%w (the schema is edition %d, this program needs %d)", store.ErrEdition, fileEdition, edition)
+	if err := head.checkEdition(); err != nil {
+		return false, err
 	}
 	if !slices.Contains(tables, versionTable) {
 		return false, nil
@@ -358,13 +354,12 @@ func (c *Config) chooseReadMode() (tempDir string, err error) {
 	}
 	unfinished := err == nil && wal.Size() > 0
 	readOnly := info.Mode().Perm()&0o222 == 0 || isReadOnlyDir(filepath.Dir(c.Path))
-	_, err = os.Stat(c.Path + "-shm")
 	switch {
 	case readOnly && unfinished:
 		return "", ErrUnfinished
 	case readOnly:
 		c.readMode = immutable
-	case unfinished && errors.Is(err, fs.ErrNotExist):
+	case hasLoneWAL(c.Path):
 		if tempDir, err = copyToTemp(c.Path); err != nil {
 			return "", err
 		}

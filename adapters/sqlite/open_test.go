@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/uuid"
@@ -214,6 +215,25 @@ func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 				t.Errorf("after step %d, mode %d: %v", step, mode, err)
 			}
 			s.Close()
+		}
+	}
+}
+
+// Backups are never migrated, so a later release must be able to read them as they are.
+func TestAReaderDoesWithoutAMigrationThatSaysSo(t *testing.T) {
+	s := create(t, false)
+	first, err := migrations.ReadFile("migration/00001_schema.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for comment, want := range map[string]error{"-- Readers do not need this migration.\n": nil, "": store.ErrOlder} {
+		next := fstest.MapFS{
+			"migration/00001_schema.sql": {Data: first},
+			"migration/00002_next.sql":   {Data: []byte(comment + "-- +goose Up\nDROP INDEX cases_follows;")},
+		}
+		c := Config{Path: s.path, Mode: ReadOnly, migrations: sqlstore.Migrations{FS: next}}
+		if err := withStore(ctx, c, func(*Store) error { return nil }); !errors.Is(err, want) {
+			t.Errorf("with the comment %q: %v, want %v", comment, err, want)
 		}
 	}
 }

@@ -43,8 +43,9 @@ var (
 	ErrMissing = errors.New("no database")
 	// ErrForeign means that the database belongs to another program.
 	ErrForeign = errors.New("not a database of this program")
-	// ErrEdition is the ErrForeign for a pre-release motcua database that cannot be migrated.
-	ErrEdition = fmt.Errorf("%w: created by an incompatible edition; create a new one", ErrForeign)
+	// ErrEdition is the ErrForeign for a motcua database of another schema edition, which no migration
+	// can convert. Nothing was written.
+	ErrEdition = fmt.Errorf("%w: written by an incompatible release", ErrForeign)
 	// ErrNewer means that a newer motcua has migrated the database, and no longer allows this one.
 	ErrNewer = errors.New("the database is from a newer motcua")
 	// ErrOlder means that the database needs a migration, which this role or a read-only store
@@ -59,6 +60,29 @@ func IsStoreError(err error) bool {
 		ErrUnavailable, ErrCorrupt, ErrMissing, ErrForeign, ErrNewer, ErrOlder,
 	}, func(known error) bool { return errors.Is(err, known) })
 }
+
+// LastIncompatibleRelease is the last release from before the stored format changed. It reads the databases, backups
+// and proofs of all releases up to it, which this program refuses.
+const LastIncompatibleRelease = "0.3.0"
+
+// EditionError is the ErrEdition that opening a SQL store returns.
+type EditionError struct {
+	// Found is the schema edition of the database, or 0 if it states none. Wanted is that of this program.
+	Found, Wanted int64
+	// Release is a release of motcua that opens the database, or "" if none is known.
+	Release string
+}
+
+func (e *EditionError) Error() string {
+	release := "the release that wrote it"
+	if e.Release != "" {
+		release = "motcua " + e.Release
+	}
+	return fmt.Sprintf("the database is from an incompatible release (schema edition %d, not %d); use %s, or create a new database", e.Found, e.Wanted, release)
+}
+
+// Unwrap makes an EditionError an ErrEdition, and so an ErrForeign.
+func (e *EditionError) Unwrap() error { return ErrEdition }
 
 // PastError is the ErrPast that [Registers.Append] returns.
 type PastError struct {

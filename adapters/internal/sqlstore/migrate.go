@@ -12,6 +12,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// The first migration of each store marks a database with its schema edition. Migrations lead only from one schema of
+// an edition to the next.
+const (
+	// edition rises with each edit of an existing migration, in either store. Such edits stop with the release.
+	edition = 13
+	// lastIncompatibleEdition is that of [store.LastIncompatibleRelease] and of the releases before it.
+	lastIncompatibleEdition = 12
+)
+
+// CheckEdition returns a [*store.EditionError] unless the schema edition of a database is that of this program.
+func CheckEdition(found int64) error {
+	switch found {
+	case edition:
+		return nil
+	case lastIncompatibleEdition:
+		return &store.EditionError{Found: found, Wanted: edition, Release: store.LastIncompatibleRelease}
+	}
+	return &store.EditionError{Found: found, Wanted: edition}
+}
+
 // Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration
 // never changes. A later one keeps whatever the previous release uses, because nodes of that
 // release keep working while it is applied, and may start again afterwards.

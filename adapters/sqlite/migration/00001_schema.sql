@@ -1,10 +1,10 @@
 -- Districts with their registers, cases with their journals, and tables that belong to no district.
 -- Instants are microseconds since 1970, UTC. Every key begins with district_id. The application id
--- spells "mtcu" and marks the file as ours. The user version counts changes to existing migrations.
+-- spells "mtcu" and marks the file as ours. The user version is the schema edition.
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
-PRAGMA user_version = 12;
+PRAGMA user_version = 13;
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -66,7 +66,6 @@ CREATE TABLE cases (
 ) STRICT;
 
 CREATE INDEX cases_sweep ON cases (district_id, sweep_at, case_id) WHERE sweep_at IS NOT NULL;
-CREATE INDEX cases_unit ON cases (district_id, unit, case_id) WHERE unit <> '';
 CREATE INDEX cases_follows ON cases (district_id, follows, case_id) WHERE follows IS NOT NULL;
 
 -- The numbers that the store has assigned, without gaps.

@@ -114,11 +114,13 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (f Bac
 	return f, err
 }
 
-// checkReplaceable refuses to replace the backup of another database, or any backup while the database awaits approval.
-// The store refuses to replace a file that is no backup.
+// checkReplaceable refuses to replace the backup of another database or release, or any backup while the database awaits
+// approval. The store refuses to replace a file that is no backup.
 func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
 	old, err := ReadBackupFile(ctx, from, file)
 	switch {
+	case errors.Is(err, store.ErrEdition):
+		return Failed(openError(file, ReadOnly, err), "choose another name for the backup")
 	case !old.HasData:
 		return nil
 	case err != nil:

@@ -141,6 +141,9 @@ func unsafeServerError(e *postgres.SettingsError) error {
 // openError explains why a database could not be opened.
 func openError(db string, mode OpenMode, err error) error {
 	name := Redact(db)
+	if edition, ok := errors.AsType[*store.EditionError](err); ok {
+		return incompatibleError(name, edition)
+	}
 	switch {
 	case sqlState(err) == "3D000":
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
@@ -160,9 +163,6 @@ func openError(db string, mode OpenMode, err error) error {
 		return BadInput("%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):
 		return BadInput("%q was written by an older version of motcua; upgrade it with motcua migrate (on PostgreSQL, with the owner's URL)", name)
-	case errors.Is(err, store.ErrEdition):
-		return Failed(RedactError(db, err),
-			"%q was created by an incompatible pre-release of motcua; create a new database, or use that release", name)
 	case errors.Is(err, store.ErrForeign):
 		return Failed(RedactError(db, err), "%q is not a motcua database", name)
 	case errors.Is(err, postgres.ErrNotGranted):
@@ -173,6 +173,16 @@ func openError(db string, mode OpenMode, err error) error {
 			"the role in %q lacks privileges; ask an administrator to run create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
 	return Failed(RedactError(db, err), "cannot open database %q", name)
+}
+
+// incompatibleError refuses a database or a backup of another schema edition, and names the release that opens it.
+func incompatibleError(name string, cause *store.EditionError) error {
+	release := i18n.T("the release that wrote it")
+	if cause.Release != "" {
+		release = i18n.Verbatim("motcua " + cause.Release)
+	}
+	message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with %v, or create a new database", name, release)
+	return &ExitError{Status: StatusFailed, Message: message, Cause: cause}
 }
 
 // sqlState returns the SQLSTATE of an error, or "".

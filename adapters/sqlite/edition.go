@@ -1,0 +1,87 @@
+package sqlite
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/jmoiron/sqlx"
+
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+)
+
+// applicationID spells "mtcu", and marks a file as ours.
+const applicationID = 0x6d746375
+
+// header is what the first migration writes to the header of a file. It is zero until then.
+type header struct{ application, edition int64 }
+
+// readHeader reads the id first. Another process may be creating the file, and if its id is there, so is its edition.
+func readHeader(ctx context.Context, db *sqlx.DB) (head header, err error) {
+	if err := db.GetContext(ctx, &head.application, "pragma application_id"); err != nil {
+		return head, err
+	}
+	err = db.GetContext(ctx, &head.edition, "pragma user_version")
+	return head, err
+}
+
+// checkEdition returns ErrEdition for a file that is ours, but of another schema edition.
+func (h header) checkEdition() error {
+	if h.application != applicationID {
+		return nil
+	}
+	return sqlstore.CheckEdition(h.edition)
+}
+
+// checkEditionUntouched refuses a file of another schema edition before an ordinary connection is made. Even one that
+// only reads leaves a -wal and a -shm behind, and one that may write rolls back a -journal.
+//
+// It reads without locks, which can fail while another process writes. So it ignores all failures, and [probe] checks
+// the edition again.
+func checkEditionUntouched(ctx context.Context, c Config) error {
+	c.readMode = immutable
+	head, err := peekAtHeader(ctx, c)
+	if err != nil {
+		return nil
+	}
+	if head.application != 0 || !hasLoneWAL(c.Path) {
+		return head.checkEdition()
+	}
+
+	// Until the first checkpoint, the header is only in the -wal. SQLite needs a -shm to read that, so it gets a copy.
+	tempDir, err := copyToTemp(c.Path)
+	if err != nil {
+		return nil
+	}
+	defer os.RemoveAll(tempDir)
+	c.Path = filepath.Join(tempDir, filepath.Base(c.Path))
+	c.readMode = "ro"
+	if head, err = peekAtHeader(ctx, c); err != nil {
+		return nil
+	}
+	return head.checkEdition()
+}
+
+// peekAtHeader reads the header on a connection of its own. To read the bytes directly would drop the locks that other
+// connections of this process hold on the file.
+func peekAtHeader(ctx context.Context, c Config) (header, error) {
+	db, err := connect(ctx, c, true)
+	if err != nil {
+		return header{}, err
+	}
+	defer db.Close()
+	return readHeader(ctx, db)
+}
+
+// hasLoneWAL reports whether a file has commits in a -wal, but no -shm. Somebody has then copied the two, and no process
+// has the file open.
+func hasLoneWAL(path string) bool {
+	wal, err := os.Stat(path + "-wal")
+	if err != nil || wal.Size() == 0 {
+		return false
+	}
+	_, err = os.Stat(path + "-shm")
+	return errors.Is(err, fs.ErrNotExist)
+}
