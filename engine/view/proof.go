@@ -9,7 +9,7 @@ import (
 )
 
 // ProofFormat is the Format of every CaseProof.
-const ProofFormat = "motcua-proof-1"
+const ProofFormat = "motcua-proof-2"
 
 // CaseProof shows that a seal covers one case. Its JSON is checked with no database; see
 // cmd/motcua/docs/reference/proofs.md.

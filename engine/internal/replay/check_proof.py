@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Check a proof of one case, by rules 1 to 6 of cmd/motcua/docs/reference/proofs.md.
-Usage: check_proof.py FILE. Exits with 0 if the proof holds, and with 1 if it does not."""
+Usage: check_proof.py FILE. Exits with 0 if the proof holds, with 1 if it does not, and with 2 if it has an older format."""
 import base64
 import hashlib
 import json
@@ -109,7 +109,7 @@ def check_proof(proof):  # returns the lines that say what was proved
     members = dict(format=str, number=str, seal=str, entries=list, definition=str, calendars=list, values=list)
     members.update((name, list) for name in ("migrations", "wordings", "units") if proof.get(name))
     require({name: type(value) for name, value in proof.items()} == members, "members are missing, unknown or of a wrong type")
-    require(proof["format"] == "motcua-proof-1", "the format is unknown")
+    require(proof["format"] == "motcua-proof-2", "the format is unknown")
     seal = check_seal(proof["seal"])
     require(proof["entries"], "there is no entry")
     calendars = [dict(check_included(item, seal, "register")[1]) for item in proof["calendars"]]
@@ -150,7 +150,11 @@ if __name__ == "__main__":
     try:
         require(len(sys.argv) == 2, "usage: check_proof.py FILE")
         with open(sys.argv[1], encoding="utf-8") as file:
-            print("\n".join(check_proof(json.load(file))))
+            proof = json.load(file)
+        if proof.get("format") == "motcua-proof-1":
+            print("NOT CHECKED: an incompatible release of motcua wrote this proof; use the check_proof.py of motcua 0.3.0")
+            sys.exit(2)
+        print("\n".join(check_proof(proof)))
     except Exception as error:  # whatever a malformed file provokes, it is not a proof
         print("NOT PROVED:", error if type(error) is ValueError else f"unreadable or malformed file ({type(error).__name__}: {error})")
         sys.exit(1)

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -29,14 +30,19 @@ type Verified struct {
 	Register *register.State
 }
 
+var errNoProof = i18n.NewError("it is not a motcua proof")
+
+// incompatibleFormat is that of the proofs of [store.LastIncompatibleRelease] and of the releases before it. This
+// program could misread their entries, so it must neither accept nor reject them.
+const incompatibleFormat = "motcua-proof-1"
+
 // Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is
 // not nil, the proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that
-// the file is not a proof at all, or that seals cannot be read.
+// the file is not a proof in this format, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
-	var head struct{ Format string }
-	if json.Unmarshal(file, &head) != nil || head.Format != view.ProofFormat {
-		return Verified{}, i18n.NewError("it is not a motcua proof")
+	if err := checkFormat(file); err != nil {
+		return Verified{}, err
 	}
 	v := verifier{file: file}
 	err := inOrder(v.parse, v.checkEntries, v.checkWordings, v.checkRecords, v.checkValues)
@@ -55,6 +61,20 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	}
 	v.doc.OK = true
 	return Verified{v.doc, v.proof, v.entries, v.register}, nil
+}
+
+func checkFormat(file []byte) error {
+	var head struct{ Format string }
+	if err := json.Unmarshal(file, &head); err != nil {
+		return errNoProof
+	}
+	switch head.Format {
+	case view.ProofFormat:
+		return nil
+	case incompatibleFormat:
+		return i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with motcua %s", store.LastIncompatibleRelease)
+	}
+	return errNoProof
 }
 
 // checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts none.

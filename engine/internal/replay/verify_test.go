@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -130,6 +131,24 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	}
 }
 
+// inOlderFormat returns a proof as an incompatible release might have written it, with an entry that is unreadable today.
+func inOlderFormat(t testing.TB, p view.CaseProof) []byte {
+	p.Format = "motcua-proof-1"
+	p.Entries = []view.ProvedLeaf{{Position: 1, Bytes: []byte("an older shape")}}
+	return marshal(t, p)
+}
+
+func TestAnOlderProofIsNotCalledForged(t *testing.T) {
+	w, doc := proved(t)
+	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.seals)
+	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {
+		t.Errorf("got %v, want ErrInvalid with the release to use", err)
+	}
+	if v.OK || !v.Message.IsZero() {
+		t.Errorf("the proof got a verdict: %+v", v)
+	}
+}
+
 func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	w, _ := proved(t)
 	prove := func(name string, o audit.ProofOptions) (view.CaseProof, error) {
@@ -182,6 +201,7 @@ func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
 	file := marshal(t, doc)
 	check("the example", example, 0, "Proved")
 	check("a new proof", file, 0, "Proved")
+	check("an older proof", inOlderFormat(t, doc), 2, "NOT CHECKED")
 	for name, altered := range alteredFiles(t, file) {
 		check(name, altered, 1, "NOT PROVED")
 	}
