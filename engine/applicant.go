@@ -300,7 +300,7 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
 	items, err := kv.Voided.Items(ctx, c.store, district)
 	for _, item := range items {
-		keys = append(keys, node.CaseKey(district, item.Name))
+		keys = append(keys, record.CaseKey(district, item.Name))
 	}
 	return keys, err
 }
@@ -364,7 +364,7 @@ func (a applicant) is(b applicant) bool { return a.compare(b) != different }
 
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
 func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (applicant, error) {
-	k := node.CaseKey(l.District, l.ID)
+	k := record.CaseKey(l.District, l.ID)
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {
 		return applicant{}, errmap.Wrap(err)
@@ -435,7 +435,7 @@ func (c *call) inferPredecessor(ctx context.Context, r *request, earlier earlier
 	if isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier.StoredCase); err != nil || !isKnown {
 		return false, err
 	}
-	p, err := c.node.Predecessor(ctx, node.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
+	p, err := c.node.Predecessor(ctx, record.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
 	if err != nil {
 		return false, err
 	}
@@ -464,7 +464,7 @@ func (c *call) inferPredecessor(ctx context.Context, r *request, earlier earlier
 // isResubmitted reports whether an earlier case is the predecessor of another already. A match by name does not keep
 // the applicant's own next case from following it.
 func (c *call) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
-	k := node.CaseKey(earlier.District, earlier.ID)
+	k := record.CaseKey(earlier.District, earlier.ID)
 	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == k.Case }) {
 		return true, nil
 	}

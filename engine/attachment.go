@@ -317,7 +317,7 @@ func (c *call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDoc
 		return nil, errmap.Wrap(err)
 	}
 	if !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
-		k := node.CaseKey(d.File.District, d.File.ID)
+		k := record.CaseKey(d.File.District, d.File.ID)
 		private, err = c.store.Private(ctx, k.District, k.Case)
 	}
 	if err != nil {

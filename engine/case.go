@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -116,7 +116,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 func (c *call) nameAndContact(ctx context.Context, d *presenter.Case) (name, contact string, err error) {
 	name, contact = d.Applicant(), d.Values()[procedure.Phone]
 	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
-		p, err := c.ReadCase(ctx, node.CaseKey(parent.District, parent.Case))
+		p, err := c.ReadCase(ctx, record.CaseKey(parent.District, parent.Case))
 		if err != nil {
 			return "", "", err
 		}
@@ -145,7 +145,7 @@ func (c *call) askingOffice(ctx context.Context, d *presenter.Case) (string, err
 	case parent.District != d.File.District:
 		return c.districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
 	}
-	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(parent.District, parent.Case))
+	entries, _, _, err := c.node.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
 	}
@@ -166,7 +166,7 @@ func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string,
 	if ref.Case == "" || d.File.Ended() || !c.answers(ctx, ref.District) {
 		return "", nil
 	}
-	parent, err := c.loadCase(ctx, node.CaseKey(ref.District, ref.Case))
+	parent, err := c.loadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return "", nil
 	}
@@ -177,7 +177,7 @@ func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string,
 	if objection == nil {
 		return "", nil
 	}
-	earlier, err := c.loadCase(ctx, node.CaseKey(objection.District, objection.ID))
+	earlier, err := c.loadCase(ctx, record.CaseKey(objection.District, objection.ID))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return "", nil
 	}
@@ -199,7 +199,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 		return err
 	}
 	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
-		if doc.IsParentVisible, err = c.isVisible(ctx, d, node.CaseKey(parent.District, parent.Case)); err != nil {
+		if doc.IsParentVisible, err = c.isVisible(ctx, d, record.CaseKey(parent.District, parent.Case)); err != nil {
 			return err
 		}
 	}
@@ -212,7 +212,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 			continue
 		}
 		child.DistrictTitle = c.districts.DistrictTitle(ctx, child.District).In(d.Lang)
-		k := node.CaseKey(child.District, child.ID)
+		k := record.CaseKey(child.District, child.ID)
 		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
 			err = c.addVacancy(ctx, &child, k)
 		}
@@ -291,7 +291,7 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 			keys = append(keys, store.Key{District: log, Case: id})
 		}
 		if doc.Follows != nil {
-			keys = append(keys, node.CaseKey(log, *doc.Follows))
+			keys = append(keys, record.CaseKey(log, *doc.Follows))
 		}
 	}
 	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil {

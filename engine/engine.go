@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -52,7 +53,7 @@ func (e *Engine) NewID(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	id, err := node.NewID(now, e.config.Random)
+	id, err := record.NewID(now, e.config.Random)
 	return id.String(), err
 }
 

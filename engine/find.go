@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -288,7 +289,7 @@ func (e *Engine) childrenNumbered(ctx context.Context, parents []foundCase, end 
 		}
 		if nth >= 1 && nth <= len(parent.Children) {
 			child := parent.Children[nth-1]
-			key := node.CaseKey(child.District, child.ID)
+			key := record.CaseKey(child.District, child.ID)
 			if e.mayHaveSeries(ctx, p.District, key, parent.Number+strings.ToUpper(end[:dot+1])) {
 				found = append(found, foundCase{Key: key})
 			}

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -32,14 +32,14 @@ func isKey(text string) bool {
 
 // keyedID returns the id of the case that has a key in a district's log. So no index is needed, and
 // the store refuses a second case as it refuses any repeated command.
-func keyedID(district, key string) uuid.UUID { return node.KeyID(district, norm.NFC.String(key)) }
+func keyedID(district, key string) uuid.UUID { return record.KeyID(district, norm.NFC.String(key)) }
 
 // keyHolders returns the first case of a key, followed by those that have taken the key over, in order.
 func (c *call) keyHolders(ctx context.Context, first store.Key, key string) ([]store.Key, error) {
 	holders := []store.Key{first}
 	for {
 		last := holders[len(holders)-1]
-		id := node.ReplacementID(norm.NFC.String(key), last.Case.String())
+		id := record.ReplacementID(norm.NFC.String(key), last.Case.String())
 		keys := []store.Key{{District: last.District, Case: id}}
 		if next := c.districts.ContinuedBy(ctx, last.District); next != "" {
 			keys = append(keys, store.Key{District: next, Case: id})

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -186,7 +187,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 
 // migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
 func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string, mayList bool) error {
-	r, err := x.newRequest(ctx, by, node.CaseKey(l.District, l.ID))
+	r, err := x.newRequest(ctx, by, record.CaseKey(l.District, l.ID))
 	if err != nil {
 		return err
 	}
@@ -238,7 +239,7 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 	r.key = k
 	r.now = x.now
 	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
-	r.id, err = node.NewID(r.now, r.random)
+	r.id, err = record.NewID(r.now, r.random)
 	return r, err
 }
 

@@ -144,7 +144,7 @@ func (c *call) openingID(r *request, id uuid.UUID) uuid.UUID {
 	if c.client.isOperator || r.cmd.ID == "" || !r.isFromOtherDesk() {
 		return id
 	}
-	return node.ParseID(id.String() + "/" + r.key.District)
+	return record.ParseID(id.String() + "/" + r.key.District)
 }
 
 // mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
@@ -203,7 +203,7 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 
 // follow makes a new case follow an earlier one.
 func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
-	k := node.CaseKey(earlier.District, earlier.ID)
+	k := record.CaseKey(earlier.District, earlier.ID)
 	r.opening.Follows = earlier.ID
 	r.newCase.Follows = earlier.ID
 	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
@@ -280,7 +280,7 @@ func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefi
 			return errmap.Wrap(err)
 		}
 	}
-	holders, err := c.keyHolders(ctx, node.CaseKey(voided.District, voided.ID), voided.Key)
+	holders, err := c.keyHolders(ctx, record.CaseKey(voided.District, voided.ID), voided.Key)
 	if err != nil {
 		return err
 	}
@@ -288,7 +288,7 @@ func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefi
 	if len(holders) > 1 { // the opening becomes a replay
 		district = holders[1].District
 	}
-	r.id = node.ReplacementID(voided.Key, voided.ID)
+	r.id = record.ReplacementID(voided.Key, voided.ID)
 	r.open(district, r.opening)
 	r.newCase.Key = voided.Key
 	return nil
@@ -297,10 +297,10 @@ func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefi
 // hasOpenedReplacement reports whether an opening repeats the one that made f the replacement of a voided case.
 // If it names that case by its key, the key now leads to f itself.
 func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
-	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || node.ReplacementID(f.Key, f.Follows).String() != f.ID {
+	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || record.ReplacementID(f.Key, f.Follows).String() != f.ID {
 		return false, nil
 	}
-	k := node.CaseKey(f.District, f.ID)
+	k := record.CaseKey(f.District, f.ID)
 	first, err := c.store.Command(ctx, k.District, k.Case)
 	if err != nil {
 		return false, errmap.Wrap(err)

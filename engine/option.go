@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -111,7 +112,7 @@ var noPartInCases = i18n.T("this post does not handle cases here")
 // options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
 // checks in the same order as Do: first the caller's right, then the procedure.
 func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []view.Option, err error) {
-	r.key = node.CaseKey(d.File.District, d.File.ID)
+	r.key = record.CaseKey(d.File.District, d.File.ID)
 	tookIn, err := c.tookIn(ctx, d.Machine, d.File)
 	if err != nil {
 		return nil, err

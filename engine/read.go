@@ -138,7 +138,7 @@ func (c *call) opinionLabels(d *presenter.Case, name string) (labels *presenter.
 func (c *call) formerVersions(ctx context.Context, d *presenter.Case) (former []*procedure.Machine, err error) {
 	entries := d.Entries
 	if entries == nil && len(d.File.Former) > 0 {
-		entries, _, _, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+		entries, _, _, err = c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 		if err != nil {
 			return nil, err
 		}
@@ -169,7 +169,7 @@ func (e *Engine) labelsOf(m *procedure.Machine) *presenter.Labels {
 // entries, which unlike its row knows whether the last move can be taken back.
 func (c *call) AddEntries(ctx context.Context, d *presenter.Case) (err error) {
 	migrations := len(d.File.Former)
-	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -203,7 +203,7 @@ func (c *call) AddJournal(ctx context.Context, d *presenter.Case) (err error) {
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
 func (c *call) inherited(ctx context.Context, d *presenter.Case) (*view.Inherited, error) {
-	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+	entries, _, _, err := c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
@@ -234,7 +234,7 @@ func (c *call) AddPrivate(ctx context.Context, d *presenter.Case) error {
 	if info, err := c.backupInfo(ctx); err != nil || info.ForAudit {
 		return err
 	}
-	k := node.CaseKey(d.File.District, d.File.ID)
+	k := record.CaseKey(d.File.District, d.File.ID)
 	d.Private, err = c.store.Private(ctx, k.District, k.Case)
 	if d.IsReadable = err == nil; len(d.Private) > 0 {
 		c.logLook(ctx, k.District, d.File.ID, access)
@@ -387,7 +387,7 @@ func (c *call) addPartsFrom(ctx context.Context, root *presenter.Case, parent *c
 		root.HasUnreadParts = true
 		return nil
 	}
-	k := node.CaseKey(child.District, child.ID)
+	k := record.CaseKey(child.District, child.ID)
 	l, err := c.loadCase(ctx, k)
 	if errors.Is(err, ErrNotFound) { // it has not been opened yet
 		return nil
@@ -446,7 +446,7 @@ func (c *call) RootOf(ctx context.Context, k store.Key) (store.Key, error) {
 	if err != nil || l.Case.Parent.Case == "" {
 		return k, err
 	}
-	above := node.CaseKey(l.Case.Parent.District, l.Case.Parent.Case)
+	above := record.CaseKey(l.Case.Parent.District, l.Case.Parent.Case)
 	if above.District != k.District && !c.answers(ctx, above.District) {
 		return k, errmap.MissingError([]string{above.District})
 	}

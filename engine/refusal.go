@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -80,7 +81,7 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 	switch failure, isProgram := errors.AsType[*store.ProgramError](err); {
 	case isProgram:
 		return programError(failure)
-	case errors.Is(err, node.ErrOvertaken):
+	case errors.Is(err, concurrent.ErrOvertaken):
 		return errs.New(ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
 	case r.newCase == nil:

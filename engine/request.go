@@ -52,13 +52,13 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	c.now = r.now
 	switch who := c.client.who; {
 	case cmd.ID == "":
-		r.id, err = node.NewID(r.now, r.random)
+		r.id, err = record.NewID(r.now, r.random)
 	case c.client.isOperator:
-		r.id = node.ParseID(cmd.ID)
+		r.id = record.ParseID(cmd.ID)
 	case who.isApplicant():
 		r.id, err = c.applicantsCommandID(ctx, cmd.ID)
 	default:
-		r.id = node.ParseID(who.District + "/" + node.Segment(who.key()) + "/" + cmd.ID)
+		r.id = record.ParseID(who.District + "/" + node.Segment(who.key()) + "/" + cmd.ID)
 	}
 	return r, err
 }

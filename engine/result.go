@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,7 +29,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
-		err = q.checkCase(ctx, auth.OpCaseShow, node.CaseKey(r.after.District, r.after.ID))
+		err = q.checkCase(ctx, auth.OpCaseShow, record.CaseKey(r.after.District, r.after.ID))
 	}
 	if err != nil {
 		return doc, err
@@ -62,7 +63,7 @@ func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view
 	if !doc.Replayed {
 		return
 	}
-	k := node.CaseKey(then.File.District, then.File.ID)
+	k := record.CaseKey(then.File.District, then.File.ID)
 	current, err := c.loadCase(ctx, k)
 	if err != nil {
 		return
@@ -79,7 +80,7 @@ func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
 func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
-	k := node.CaseKey(r.District, r.Case)
+	k := record.CaseKey(r.District, r.Case)
 	if err := c.checkCase(ctx, auth.OpCaseShow, k); err != nil {
 		return node.StoredCase{}, err
 	}
@@ -91,7 +92,7 @@ func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error
 
 // foldAfter is caseAfter without its checks of rights.
 func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
-	k := node.CaseKey(r.District, r.Case)
+	k := record.CaseKey(r.District, r.Case)
 	last := r.Entry.Seq
 	for entry, err := range c.journal(ctx, k, last) {
 		if err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -259,7 +259,7 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.Case, officer string) (casefile.Access, error) {
 	today := c.client.engine
 	if c.present != nil {
-		current, err := today.loadCase(ctx, node.CaseKey(f.District, f.ID))
+		current, err := today.loadCase(ctx, record.CaseKey(f.District, f.ID))
 		if errors.Is(err, ErrNotFound) { // a child that is only projected
 			return casefile.NoAccess, nil
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -56,7 +57,7 @@ type lot struct {
 }
 
 func lotOf(s *view.Sampling, item listItem) lot {
-	return lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(s.Seed + "\n" + item.view.Number))}
+	return lot{record.CaseKey(item.log, item.id), sha256.Sum256([]byte(s.Seed + "\n" + item.view.Number))}
 }
 
 // draw returns the cases of a query's sample, and how it was drawn.

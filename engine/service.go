@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -32,7 +31,7 @@ func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, e
 	}
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", who.person(), id)
-	return node.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
+	return record.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
 }
 
 // admitOutsiders returns the client for a method that knows what to show to a service that acts for no
@@ -151,7 +150,7 @@ func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.C
 	}
 	// It must still learn that its move has landed, or has come too late.
 	var visited []string // under the names of the case's present version
-	for e, err := range c.journal(ctx, node.CaseKey(f.District, f.ID), 0) {
+	for e, err := range c.journal(ctx, record.CaseKey(f.District, f.ID), 0) {
 		if err != nil {
 			return false, err
 		}
@@ -180,7 +179,7 @@ func (c *call) outsidersAccess(ctx context.Context, m *procedure.Machine, f *cas
 // isApplicants reports whether the caller's service opened a case for the caller's applicant. What
 // others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
 func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error) {
-	who, k := c.client.who, node.CaseKey(f.District, f.ID)
+	who, k := c.client.who, record.CaseKey(f.District, f.ID)
 	for opening, err := range c.journal(ctx, k, 0) {
 		if err != nil || opening.Service != who.Service.Name {
 			return false, err

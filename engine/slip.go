@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -104,7 +104,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 
 // addRoot adds the Root of a child case, and returns the code with which the applicant of a case looks it up.
 func (c *call) addRoot(ctx context.Context, d *presenter.Case) (code string, err error) {
-	own := node.CaseKey(d.File.District, d.File.ID)
+	own := record.CaseKey(d.File.District, d.File.ID)
 	if d.Machine.IsOpinion() { // it never deals with the applicant, so its office must not be able to act as the applicant
 		return c.receiptCode(ctx, own)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -172,7 +173,7 @@ func (c *call) parentKey(ctx context.Context, f *casefile.Case) (string, error) 
 	if f.Parent.Case == "" {
 		return "", nil
 	}
-	parent, err := c.loadCase(ctx, node.CaseKey(f.Parent.District, f.Parent.Case))
+	parent, err := c.loadCase(ctx, record.CaseKey(f.Parent.District, f.Parent.Case))
 	if errors.Is(err, ErrNotFound) {
 		return "", nil
 	} else if err != nil {

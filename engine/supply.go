@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/view"
@@ -126,7 +125,7 @@ func (e *Engine) findSupplied(ctx context.Context, number, code, base string, la
 
 // holds reports whether the journal of a case has the entry that a base names.
 func (c *call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
-	k := node.CaseKey(f.District, f.ID)
+	k := record.CaseKey(f.District, f.ID)
 	for rec, err := range c.store.Journal(ctx, k.District, k.Case, base.Seq-1) {
 		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, errmap.Wrap(err)
 	}

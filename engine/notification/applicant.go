@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -79,7 +80,7 @@ func (a *applicant) isInDoubt() bool {
 
 // addPrivate adds the personal values to a case.
 func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err error) {
-	d.Private, err = nf.Districts.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
+	d.Private, err = nf.Districts.Store.Private(ctx, d.File.District, record.CaseKey(d.File.District, d.File.ID).Case)
 	return errmap.Wrap(err)
 }
 

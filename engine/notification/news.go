@@ -99,7 +99,7 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 		for _, item := range stored {
 			switch n := item.Value; {
 			case !slices.Contains(view.OfficerTopics, n.Topic): // release 0.1.0 kept the applicants' news here too
-				requeued := node.Requeue(applicantSubscription, node.CaseKey(log, n.Case).Case, n.Seq, now)
+				requeued := node.Requeue(applicantSubscription, record.CaseKey(log, n.Case).Case, n.Seq, now)
 				err = cmp.Or(err, kv.Write(ctx, r.Districts.Store, log, requeued, kv.News.Deletion(item.Name)), r.Districts.Node.RequestRetry(ctx, log, applicantSubscription))
 			case n.At.After(now):
 				r.comeBack(n.At)

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -275,7 +276,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 			items = append(items, keyedItem{NotificationItem: item})
 			continue
 		}
-		d, err := r.readNow(ctx, node.CaseKey(c.District, c.ID), officer.lang)
+		d, err := r.readNow(ctx, record.CaseKey(c.District, c.ID), officer.lang)
 		if err != nil {
 			return nil, err
 		}
@@ -334,7 +335,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	}
 	var l node.StoredCase
 	if l.Case = new(casefile.Case); c.External == nil {
-		if l, err = r.LoadCase(ctx, node.CaseKey(c.District, c.ID)); err != nil {
+		if l, err = r.LoadCase(ctx, record.CaseKey(c.District, c.ID)); err != nil {
 			return nil, err
 		}
 	}
@@ -353,7 +354,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerC
 		if n.Case != c.ID {
 			continue
 		}
-		d, err := r.readNow(ctx, node.CaseKey(n.log, n.Case), officer.lang)
+		d, err := r.readNow(ctx, record.CaseKey(n.log, n.Case), officer.lang)
 		if err != nil {
 			return nil, err
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -44,7 +44,7 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 	}
 	var keys []store.Key
 	for _, r := range rounds.Found {
-		keys = append(keys, node.CaseKey(r.District, r.Case))
+		keys = append(keys, record.CaseKey(r.District, r.Case))
 	}
 	numbers, err := call.Numbers(ctx, keys)
 	if err != nil {

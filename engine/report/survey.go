@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -133,7 +133,7 @@ func (c *call) addSurveyedCases(ctx context.Context, s *presenter.Survey) (err e
 	s.Journals = map[string][]view.Entry{}
 	for i := range s.Cases {
 		found := &s.Cases[i]
-		k := node.CaseKey(found.District, found.Case)
+		k := record.CaseKey(found.District, found.Case)
 		if keys[k] = true; len(found.Answers) == 0 || s.Journals[found.Case] != nil {
 			continue
 		}
@@ -151,11 +151,11 @@ func (c *call) addSurveyedCases(ctx context.Context, s *presenter.Survey) (err e
 			continue
 		}
 		for _, cited := range f.Cites {
-			keys[node.CaseKey(f.CasesOf, cited.Case)] = true
+			keys[record.CaseKey(f.CasesOf, cited.Case)] = true
 		}
 	}
 	for i := range s.Accounts {
-		keys[node.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
+		keys[record.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
 	}
 	s.Numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(keys)))
 	return err

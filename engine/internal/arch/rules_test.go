@@ -13,7 +13,7 @@ const module = "github.com/motcua/motcua/"
 // and those of lower layers, but no other group of its own layer. It belongs to the longest
 // entry that contains it.
 var layers = [][]string{
-	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache"},
+	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
 	{"engine/procedure"},
@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine/procedure/source"},
 	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
-	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
+	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/auth", "engine/internal/node", "engine/view", "procedures"},
 	{"engine/errs"},
 	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match"},

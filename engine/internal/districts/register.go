@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -27,7 +28,7 @@ func (svc *Service) Register(ctx context.Context, district string) (*register.St
 // AppendToRegister appends records to a district's register, and creates the district if it is new. changes builds
 // the records from the current register and the time that they must have, and may return none.
 //
-// If somebody else changes the register first, changes is called again. After [node.Retries] such repetitions, the
+// If somebody else changes the register first, changes is called again. After [concurrent.Retries] such repetitions, the
 // error is ErrConflict. A virtual clock is advanced past the change.
 func (svc *Service) AppendToRegister(
 	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
@@ -47,7 +48,7 @@ func (svc *Service) AppendAt(
 	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
 	out := registerUpdate{District: district}
-	for range 1 + node.Retries {
+	for range 1 + concurrent.Retries {
 		state, err := svc.registerToChange(ctx, district)
 		if err != nil {
 			return out, err
@@ -142,10 +143,10 @@ func (svc *Service) registerToChange(ctx context.Context, district string) (*reg
 	return state, errmap.Wrap(err)
 }
 
-// RetryConflicts calls change until it returns anything but ErrConflict, at most [node.Retries] times, and returns
+// RetryConflicts calls change until it returns anything but ErrConflict, at most [concurrent.Retries] times, and returns
 // its last error. change must read its input afresh in each call.
 func RetryConflicts(change func() error) (err error) {
-	for range node.Retries {
+	for range concurrent.Retries {
 		if err = change(); !errors.Is(err, errs.ErrConflict) {
 			break
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -350,7 +351,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 			last := rows[len(rows)-1].PageKey(q.Order)
 			q.After = &last
 		}
-		slices.SortFunc(rows, func(a, b store.Summary) int { return compareIDs(a.Case, b.Case) })
+		slices.SortFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
 		var kept []store.Summary
 		for _, r := range rows {
 			copied := l.caseOf(r.Case).seq
@@ -380,9 +381,9 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 	if err != nil {
 		return err
 	}
-	var errs errorList
-	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(rebuild), compareIDs), c.result.At, &errs)
-	if err := errs.join(); err != nil {
+	var errs concurrent.Errors
+	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(rebuild), record.CompareIDs), c.result.At, &errs)
+	if err := errs.Join(); err != nil {
 		c.Log.WarnContext(ctx, "cannot summarise a case", "district", l.Name, "error", err)
 	}
 	if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
@@ -392,7 +393,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		if err := c.moveCursor(ctx, l.Name, renewalEditionCursor, l.cursors[renewalEditionCursor]); err != nil {
 			return err
 		}
-	} else if errs.join() == nil {
+	} else if errs.Join() == nil {
 		return c.moveCursor(ctx, l.Name, summaryReader, l.Log)
 	}
 	return c.moveCursor(ctx, l.Name, summaryReader, l.cursors[summaryReader]) // queries read the later cases themselves

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -40,7 +41,7 @@ func (c *rowCache) get(k store.Key) (store.Row, bool) {
 
 // put caches a committed row, unless its case has ended and so is unlikely to change again.
 func (c *rowCache) put(row store.Row, now time.Time) {
-	k := keyOf(&row)
+	k := record.KeyOf(&row)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if row.Outcome != "" || now.Before(c.sharedUntil[row.District]) {

@@ -24,7 +24,7 @@ import (
 // which it does; until then the parent waits, because a missing child is no answer. A
 // child whose opening is refused is reported to the parent as cancelled.
 func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
-	child, err := relativeKey(m.from, req.District, req.ID)
+	child, err := record.RelativeKey(m.from, req.District, req.ID)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.Chi
 	if notice.Reopens {
 		cmd.Event = casefile.EventParentReopened
 	}
-	child, err := relativeKey(m.from, notice.District, notice.ID)
+	child, err := record.RelativeKey(m.from, notice.District, notice.ID)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
@@ -128,7 +128,7 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 		return false, err
 	}
 	c, e := loaded.Case, &m.entry
-	parent, err := relativeKey(m.from, c.Parent.District, c.Parent.Case)
+	parent, err := record.RelativeKey(m.from, c.Parent.District, c.Parent.Case)
 	if err != nil {
 		return false, err
 	}
@@ -163,7 +163,7 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 		return false, err
 	}
 	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
-		to, err := relativeKey(m.from, p.To.District, p.To.Case)
+		to, err := record.RelativeKey(m.from, p.To.District, p.To.Case)
 		if err != nil {
 			return acted, err
 		}
@@ -189,7 +189,7 @@ func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.En
 	}
 	var errs []error
 	for _, ch := range own.Case.Children {
-		to, err := relativeKey(from, ch.District, ch.ID)
+		to, err := record.RelativeKey(from, ch.District, ch.ID)
 		if err != nil {
 			errs = append(errs, ignoreNotFound(err))
 			continue
@@ -219,7 +219,7 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 		return false, err
 	}
 	for _, ref := range own.Case.Relatives() {
-		from, err := relativeKey(m.from, ref.District, ref.Case)
+		from, err := record.RelativeKey(m.from, ref.District, ref.Case)
 		if err != nil {
 			return acted, err
 		}
@@ -484,7 +484,7 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 // request m. The child must exist already, so that later messages reach it by themselves. Exclusions come first,
 // because the officer can read the child until then.
 func (n *Node) redeliver(ctx context.Context, m *message, req *casefile.ChildRequest, at time.Time) error {
-	child, err := relativeKey(m.from, req.District, req.ID)
+	child, err := record.RelativeKey(m.from, req.District, req.ID)
 	if err != nil {
 		return err
 	}

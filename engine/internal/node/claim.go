@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -37,7 +38,7 @@ func (c *claim) await(ctx context.Context, period time.Duration) (bool, error) {
 		if time.Since(since) > period {
 			return true, nil
 		}
-		if !sleep(ctx, period/claimPolls) {
+		if !concurrent.Sleep(ctx, period/claimPolls) {
 			return false, ctx.Err()
 		}
 		c.loaded = false

@@ -10,6 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -172,7 +174,7 @@ func (n *Node) endedSince(ctx context.Context, district string, since time.Time)
 		}
 		ids = append(ids, s.Case)
 	}
-	slices.SortFunc(ids, compareIDs)
+	slices.SortFunc(ids, record.CompareIDs)
 	var keys []store.Key
 	for _, id := range slices.Compact(ids) {
 		keys = append(keys, store.Key{District: district, Case: id})
@@ -182,29 +184,29 @@ func (n *Node) endedSince(ctx context.Context, district string, since time.Time)
 
 // correctCases brings the cases of a district up to date.
 func (n *Node) correctCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Adjustment, err error) {
-	var errs errorList
+	var errs concurrent.Errors
 	for rows, err := range n.casesToCorrect(ctx, state, w.correction.value) {
 		if err != nil {
-			return all, errors.Join(errs.join(), err)
+			return all, errors.Join(errs.Join(), err)
 		}
 		if w.fence != 0 {
 			if err := n.lease(ctx, w); err != nil {
-				return all, errors.Join(errs.join(), err)
+				return all, errors.Join(errs.Join(), err)
 			}
 		}
 		moved := make([][]Adjustment, len(rows))
-		n.parallel(len(rows), maxParallelCases, func(i int) {
+		concurrent.Each(len(rows), n.parallelism(maxParallelCases), func(i int) {
 			var err error
 			if moved[i], err = n.correctCase(ctx, &rows[i], state, now, w.fence); err != nil {
-				errs.add(fmt.Errorf("case %s: %w", rows[i].Case, err))
+				errs.Add(fmt.Errorf("case %s: %w", rows[i].Case, err))
 			}
 		})
 		all = append(all, slices.Concat(moved...)...)
 		if err := ctx.Err(); err != nil {
-			return all, errors.Join(errs.join(), err)
+			return all, errors.Join(errs.Join(), err)
 		}
 	}
-	return all, errs.join()
+	return all, errs.Join()
 }
 
 // correctCase brings a case up to date if the register has changed for it.
@@ -214,7 +216,7 @@ func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.
 		return nil, err
 	}
 	from := c.Holder
-	res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
+	res, err := n.execute(ctx, Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 	return adjustments(m, row, from, res.Entries, time.Time{}), err
 }
 

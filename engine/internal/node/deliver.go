@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -77,7 +78,7 @@ func (n *Node) deliverAll(ctx context.Context, district string) error {
 // deliver runs the delivery reader of a district, and reports whether a message arrived.
 func (n *Node) deliver(ctx context.Context, w *districtWorker, end int64) (arrived bool, err error) {
 	r := &w.delivery
-	var errs errorList
+	var errs concurrent.Errors
 	err = r.catchUp(ctx, end, func(page []store.Record) error {
 		arrived = n.deliverPage(ctx, r, page, &errs) || arrived
 		return nil
@@ -85,7 +86,7 @@ func (n *Node) deliver(ctx context.Context, w *districtWorker, end int64) (arriv
 	if r.loaded && (w.fence == 0 || time.Since(r.savedAt) >= cursorSaveInterval) {
 		err = errors.Join(err, r.save(ctx))
 	}
-	return arrived, errors.Join(errs.join(), err)
+	return arrived, errors.Join(errs.Join(), err)
 }
 
 // deliverPage delivers the messages of one case in order, and those of different cases in
@@ -93,7 +94,7 @@ func (n *Node) deliver(ctx context.Context, w *districtWorker, end int64) (arriv
 //
 // A message that follows a failed one of its case waits for it, because it may mean nothing to a
 // relative that lacks the first. One that is urgent is tried at once, and again in its turn.
-func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, errs *errorList) bool {
+func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, errs *concurrent.Errors) bool {
 	var cases []uuid.UUID
 	byCase := map[uuid.UUID][]int{} // indexes into page
 	for i, rec := range page {
@@ -106,7 +107,7 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 	failures := make([]error, len(page))
 	waits := make([]bool, len(page))
 	firstFailures := r.firstFailures()
-	n.parallel(len(cases), maxParallelCases, func(c int) {
+	concurrent.Each(len(cases), n.parallelism(maxParallelCases), func(c int) {
 		failedAt, hasFailed := firstFailures[cases[c]]
 		for _, i := range byCase[cases[c]] {
 			m := message{from: store.Key{District: r.district, Case: cases[c]}}
@@ -131,7 +132,7 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 			r.retryAt = time.Now().Add(abroadPause)
 		}
 		if err != nil {
-			errs.add(fmt.Errorf("position %d: %w", page[i].Position, err))
+			errs.Add(fmt.Errorf("position %d: %w", page[i].Position, err))
 		}
 	}
 	return arrived.Load()

@@ -10,23 +10,22 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// patience is how long work for many districts waits for one of them.
-	patience = time.Second
 	// splitAfter is how long a read of several districts may take before they are also read one by one.
 	splitAfter = 200 * time.Millisecond
 	// maxAsked is how many districts of a host are read one by one at a time. If that many have
 	// failed and none has answered, the host is down.
 	maxAsked = 4
-	// silenceMemory is how long nobody waits again for a district that has let patience run out.
+	// silenceMemory is how long nobody waits again for a district that has timed out.
 	silenceMemory = 10 * time.Second
 )
 
-// errSilent is the error of a district that has let patience run out.
-var errSilent = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, patience)
+// errSilent is the error of a district that has timed out.
+var errSilent = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
 
 // MissingError reports that some districts could not be read, while others could.
 type MissingError struct {
@@ -36,7 +35,7 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	names := strings.Join(e.Districts[:min(len(e.Districts), maxErrors)], ", ")
+	names := strings.Join(e.Districts[:min(len(e.Districts), concurrent.MaxErrors)], ", ")
 	return fmt.Sprintf("%d district(s) cannot be read (%s): %v", len(e.Districts), names, e.Cause)
 }
 
@@ -164,7 +163,7 @@ func readPatiently[T any](ctx context.Context, name string, read Read[T]) reply[
 	select {
 	case r := <-read.start(ctx, []string{name}):
 		return r
-	case <-time.After(patience):
+	case <-time.After(concurrent.Timeout):
 		return reply[T]{err: errSilent}
 	}
 }

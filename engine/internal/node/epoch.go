@@ -2,8 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -38,9 +37,9 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 		}
 		e.Occasion = holdOccasion
 	}
-	var errs errorList
+	var errs concurrent.Errors
 	machines := newMachines(s)
-	n.parallel(len(districts), maxParallelEpochs, func(i int) {
+	concurrent.Each(len(districts), n.parallelism(maxParallelEpochs), func(i int) {
 		_, err := n.beginEpoch(ctx, s, machines, districts[i].Name, e, now, func(state *register.State) bool {
 			latest := state.LastSignOut() // a node that has seen a loss overrules one that has not
 			if e.Cause == register.Promoted {
@@ -49,10 +48,10 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 			return (!state.HasLeft() || opensDistrict(e.Cause)) && latest.Occasion != e.Occasion
 		})
 		if err != nil {
-			errs.add(err)
+			errs.Add(err)
 		}
 	})
-	if err = errs.join(); err == nil && len(districts) > 0 {
+	if err = errs.Join(); err == nil && len(districts) > 0 {
 		err = kv.Restore.Put(ctx, s, kv.WholeStore, inheritableItem, true)
 	}
 	if err != nil {
@@ -109,7 +108,7 @@ func (n *Node) beginEpoch(
 ) (*register.State, error) {
 	registers := newDistricts(s)
 	conflicts := map[int64]int{} // by the position that was read
-	for range 1 + Retries {
+	for range 1 + concurrent.Retries {
 		state, err := registers.Refresh(ctx, district)
 		if err != nil || !isNeeded(state) {
 			return state, err
@@ -121,7 +120,7 @@ func (n *Node) beginEpoch(
 		if len(ends) == 0 {
 			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
 		}
-		e.ID = randomID()
+		e.ID = record.RandomID()
 		e.Position = ends[0].Log
 		e.Since = calendar.Later(e.Since, ends[0].Last)
 		e.NeedsApproval = e.Cause != register.Promoted && e.Cause != register.Left
@@ -142,7 +141,7 @@ func (n *Node) beginEpoch(
 			state, err = registers.Append(ctx, state, records)
 		}
 		if errors.Is(err, store.ErrConflict) {
-			if conflicts[position]++; conflicts[position] > Retries { // another writer would have added a record
+			if conflicts[position]++; conflicts[position] > concurrent.Retries { // another writer would have added a record
 				return nil, fmt.Errorf("%w: the register of %q does not have its stored size", store.ErrCorrupt, district)
 			}
 		}
@@ -163,7 +162,7 @@ func (n *Node) beginEpoch(
 		}
 		return state, nil
 	}
-	return nil, fmt.Errorf("register of %q: %w", district, ErrOvertaken)
+	return nil, fmt.Errorf("register of %q: %w", district, concurrent.ErrOvertaken)
 }
 
 // inheritableItem names the item of [kv.Restore] without which [Node.InheritedEpoch] need not look at other districts.
@@ -207,7 +206,7 @@ func (n *Node) InheritedEpoch(ctx context.Context, now time.Time) (e register.Ep
 	if e.Cause == register.Promoted && awaitsApproval { // a promotion is never approved
 		e.Cause = register.Restored
 	}
-	return register.Epoch{ID: randomID(), Cause: e.Cause, Since: e.Since, Occasion: e.Occasion, NeedsApproval: awaitsApproval}, nil
+	return register.Epoch{ID: record.RandomID(), Cause: e.Cause, Since: e.Since, Occasion: e.Occasion, NeedsApproval: awaitsApproval}, nil
 }
 
 // lastNumber returns the number of the case that was opened last among the latest entries of a log, or "". It leaves
@@ -234,13 +233,6 @@ func lastNumber(ctx context.Context, s store.Store, machines *Machines, d store.
 		}
 	}
 	return ""
-}
-
-// randomID does not use the engine's source of randomness, which a simulation makes repeatable.
-func randomID() string {
-	var id [8]byte
-	rand.Read(id[:]) // never fails
-	return hex.EncodeToString(id[:])
 }
 
 // hasLeft reports whether a district is closed here. It reads the store only if that was so before.

@@ -33,7 +33,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 		return err
 	}
 	for _, ref := range c.Case.Relatives() {
-		relative, err := relativeKey(k, ref.District, ref.Case)
+		relative, err := record.RelativeKey(k, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}

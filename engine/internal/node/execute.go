@@ -14,17 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// Retries is how often a command is decided again after another writer changed the
-// case between load and commit. Replacing a stale cached row does not count.
-const Retries = 64
-
-// ErrOvertaken is returned when other writers won more than Retries times in a row.
-var ErrOvertaken = errors.New("too many concurrent changes")
 
 // Request names the case to decide about, and the instant.
 type Request struct {
@@ -341,8 +335,8 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	}
-	if tx.reloads > Retries { // the first reload may only have replaced a cached row
-		return fmt.Errorf("case %s: %w", tx.request.Case, ErrOvertaken)
+	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached row
+		return fmt.Errorf("case %s: %w", tx.request.Case, concurrent.ErrOvertaken)
 	}
 	tx.reloads++
 	tx.Loaded, err = tx.node.load(ctx, &tx.request, true)
@@ -479,3 +473,6 @@ func (n *Node) newCase(ctx context.Context, r *Request, reg *register.State) (c 
 	published, err := n.Machines.Find(ctx, r.Procedure, version)
 	return &LoadedCase{Case: r.Open.Clone(), Machine: published.Machine, Calendar: cal, register: reg}, err
 }
+
+// Commits returns how often the node has asked the store to commit, and how long that took in all.
+func (n *Node) Commits() (int64, time.Duration) { return n.committer.Totals() }

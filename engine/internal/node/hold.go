@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -249,7 +250,7 @@ func (n *Node) WatchClock(ctx context.Context, poll time.Duration) {
 			loggedAt, recordedAt = time.Time{}, time.Now()
 			n.renewTrust(ctx, now)
 		}
-		sleep(ctx, poll)
+		concurrent.Sleep(ctx, poll)
 	}
 }
 

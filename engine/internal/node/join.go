@@ -22,7 +22,7 @@ func (n *Node) CheckJoin() error {
 func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, error) {
 	n, inTx := tx.node, tx.request.InTx
 	if inTx == nil || tx.rejected != nil || tx.Result.Entry == nil {
-		return n.committer.commit(ctx, change)
+		return n.committer.Commit(ctx, change)
 	}
 	unlock := sync.OnceFunc(tx.unlock)
 	tx.unlock = unlock
@@ -32,7 +32,7 @@ func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, er
 	})
 	if _, isProgram := out.Err.(*store.ProgramError); !isProgram {
 		if ctx.Err() == nil {
-			n.committer.observe([]store.Change{change})(err)
+			n.stalls.beginCommit([]store.Change{change})(err)
 		}
 		if err != nil {
 			return out, err

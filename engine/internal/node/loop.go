@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -29,11 +30,11 @@ const (
 func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 	defer n.releaseLeases(context.WithoutCancel(ctx))
 	l := loop{
-		Node: n, slots: n.semaphore(maxSlowDistricts), turns: n.semaphore(maxBusyDistricts),
-		worked: make(chan struct{}, 1),
+		Node: n, slots: make(chan struct{}, n.parallelism(maxSlowDistricts)), turns: make(concurrent.WorkSlots, n.parallelism(maxBusyDistricts)),
+		worked: concurrent.NewSignal(),
 	}
 	defer l.running.Wait()
-	planned := make(chan struct{}, 1)
+	planned := concurrent.NewSignal()
 	l.running.Go(func() { n.runSubscribers(ctx, planned) })
 	var pollAt time.Time
 	for isFollowUp := false; ctx.Err() == nil; {
@@ -48,7 +49,7 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) {
 			n.wakeAt.Store(math.MaxInt64)
 		}
 		next := l.round(ctx, isFollowUp)
-		if signal(planned); !sleep(ctx, roundPause) {
+		if planned.Raise(); !concurrent.Sleep(ctx, roundPause) {
 			return
 		}
 		isFollowUp = l.wait(ctx, next, time.Until(pollAt))
@@ -60,9 +61,9 @@ type loop struct {
 	*Node
 	running  sync.WaitGroup
 	slots    chan struct{}
-	turns    turns
-	queued   atomic.Int64  // districts that wait for a turn
-	worked   chan struct{} // signals that work has ended, so that its district's next timer is not known
+	turns    concurrent.WorkSlots
+	queued   atomic.Int64      // districts that wait for a turn
+	worked   concurrent.Signal // signals that work has ended, so that its district's next timer is not known
 	failures failureLog
 }
 
@@ -90,32 +91,16 @@ func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 // takeTurn works in a district when its turn comes, and then has the loop plan again.
 func (l *loop) takeTurn(ctx context.Context, w *districtWorker) {
 	l.slots <- struct{}{}
-	endTurn := l.turns.take()
+	endTurn := l.turns.Take()
 	l.queued.Add(-1)
 	again := ctx.Err() == nil && l.workUnderLease(ctx, w)
 	endTurn()
 	<-l.slots
 	w.isBusy.Store(false)
 	if again {
-		signal(l.wakeup)
+		l.wakeup.Raise()
 	} else if l.queued.Load() == 0 {
-		signal(l.worked)
-	}
-}
-
-// signal sends to a channel with room for one value, unless it is full.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
-// unsignal takes back a signal that nobody has received.
-func unsignal(c <-chan struct{}) {
-	select {
-	case <-c:
-	default:
+		l.worked.Raise()
 	}
 }
 
@@ -145,7 +130,7 @@ func (n *Node) runDistricts(ctx context.Context, summaryLag time.Duration) (agai
 	}
 	progressed := make([]bool, len(todo))
 	errs := make([]error, len(todo))
-	n.parallel(len(todo), maxBusyDistricts, func(i int) {
+	concurrent.Each(len(todo), n.parallelism(maxBusyDistricts), func(i int) {
 		w := todo[i]
 		w.working.Lock()
 		defer w.working.Unlock()
@@ -331,5 +316,5 @@ func (n *Node) wakeLoop(timer time.Time, hasMessage bool) {
 	if !hasMessage && (timer.IsZero() || timer.UnixMicro() >= n.wakeAt.Load()) {
 		return
 	}
-	signal(n.wakeup)
+	n.wakeup.Raise()
 }

@@ -31,19 +31,15 @@ package node
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
-	"errors"
-	"fmt"
-	"io"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/internal/batch"
 	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -83,19 +79,19 @@ type Node struct {
 	clock              *clock
 	trust              trust
 	rollbacks          rollbacks
-	committer          *committer
-	rows               *batcher[store.Key, store.Row]
+	committer          *batch.Committer
+	rows               *batch.RowLoader
 	cache              rowCache
 	journals           journalCache
 	caseLocks          caseLocks
 	workers            districtWorkers
 	subscriptions      subscriptions
-	sweepTurns         turns        // one for each case whose timers a sweep is firing
-	jobs               []Job        // those of AddJob
-	runs               atomic.Int32 // calls of Run in progress
+	sweepTurns         concurrent.WorkSlots // one for each case whose timers a sweep is firing
+	jobs               []Job                // those of AddJob
+	runs               atomic.Int32         // calls of Run in progress
 	status             status
 	stalls             stalls
-	wakeup             chan struct{}
+	wakeup             concurrent.Signal
 	wakeAt             atomic.Int64              // when the loop wakes by itself, in Unix microseconds
 	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
@@ -116,13 +112,12 @@ func New(config Config) *Node {
 	n.id = uuid.New()
 	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
 	n.stalls = stalls{now: n.LocalNow, directory: n.Directory, current: map[stallKey]Stall{}, pending: map[*store.Change]pendingCommit{}}
-	n.committer = newCommitter(n.Store, maxCommitters)
-	n.committer.observe = n.stalls.beginCommit
-	n.rows = newRowLoader(n.Store)
+	n.committer = batch.NewCommitter(n.Store, n.stalls.beginCommit)
+	n.rows = batch.NewRowLoader(n.Store)
 	n.caseLocks.held = map[store.Key]*caseLock{}
 	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}
-	n.wakeup = make(chan struct{}, 1)
-	n.sweepTurns = n.semaphore(maxSettling)
+	n.wakeup = concurrent.NewSignal()
+	n.sweepTurns = make(concurrent.WorkSlots, n.parallelism(maxSettling))
 	return n
 }
 
@@ -137,116 +132,17 @@ func (n *Node) Linger() time.Duration {
 	return 0
 }
 
-// NewID returns a UUID v7 with the given instant, so that recent ids are neighbours in
-// every index. Its other bits come from random.
-func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
-	var id uuid.UUID
-	if _, err := io.ReadFull(random, id[6:]); err != nil {
-		return uuid.Nil, fmt.Errorf("cannot generate an id: %w", err)
-	}
-	var ms [8]byte
-	binary.BigEndian.PutUint64(ms[:], uint64(max(now.UnixMilli(), 0)))
-	copy(id[:6], ms[2:])
-	id[6] = id[6]&0x0f | 0x70
-	id[8] = id[8]&0x3f | 0x80
-	return id, nil
-}
-
-// deriveID returns a UUID v8 that depends only on parts.
-func deriveID(parts ...string) uuid.UUID {
-	h := sha256.New()
-	for _, p := range parts {
-		var n [8]byte
-		binary.BigEndian.PutUint64(n[:], uint64(len(p)))
-		h.Write(n[:])
-		io.WriteString(h, p)
-	}
-	var id uuid.UUID
-	copy(id[:], h.Sum(nil))
-	id[6] = id[6]&0x0f | 0x80
-	id[8] = id[8]&0x3f | 0x80
-	return id
-}
-
-// ParseID parses the id of a command or a case. Any text that is not a UUID maps to a UUID
-// derived from it, so callers may use ids of their own.
-func ParseID(text string) uuid.UUID {
-	if id, err := uuid.Parse(text); err == nil && id != uuid.Nil {
-		return id
-	}
-	return deriveID("id", text)
-}
-
-// KeyID returns the id of the case that a caller's key names in a district.
-func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
-
-// ReplacementID returns the id of the case that takes over the key of a voided one.
-func ReplacementID(key, voided string) uuid.UUID { return deriveID("replacement", key, voided) }
-
 // maxParallelCases is how many cases of a district are delivered or corrected at a time,
 // so that one commit serves many.
 const maxParallelCases = 256
 
-// semaphore returns a semaphore with the given number of slots. On a virtual clock it has
-// one slot, so that a scenario writes the same log every time.
-func (n *Node) semaphore(slots int) chan struct{} {
+// parallelism returns how many pieces of work may run at a time: limit, or 1 on a virtual clock, so that a scenario
+// writes the same log every time.
+func (n *Node) parallelism(limit int) int {
 	if n.Virtual {
-		slots = 1
+		return 1
 	}
-	return make(chan struct{}, slots)
-}
-
-// turns is a semaphore for work that districts share. A turn passes to the next once patience has
-// run out, so a district that hangs cannot keep the others from theirs.
-type turns chan struct{}
-
-// take waits for a turn, and returns the function that ends it.
-func (t turns) take() (end func()) {
-	t <- struct{}{}
-	overdue := time.AfterFunc(patience, func() { <-t })
-	return func() {
-		if overdue.Stop() {
-			<-t
-		}
-	}
-}
-
-// parallel calls f for 0 to count-1, at most limit at a time, and waits for all calls.
-func (n *Node) parallel(count, limit int, f func(i int)) {
-	var calls sync.WaitGroup
-	slots := n.semaphore(limit)
-	for i := range count {
-		slots <- struct{}{}
-		calls.Go(func() {
-			defer func() { <-slots }()
-			f(i)
-		})
-	}
-	calls.Wait()
-}
-
-// maxErrors is how many errors an errorList keeps.
-const maxErrors = 20
-
-// errorList collects the first errors of work that goes on after a failure. It is safe
-// for concurrent use.
-type errorList struct {
-	mu   sync.Mutex
-	errs []error
-}
-
-func (l *errorList) add(err error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.errs) < maxErrors {
-		l.errs = append(l.errs, err)
-	}
-}
-
-func (l *errorList) join() error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return errors.Join(l.errs...)
+	return limit
 }
 
 // logError logs a failure of background work, unless the cause is that ctx has ended.

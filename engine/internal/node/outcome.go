@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -138,5 +139,5 @@ func DropDeadLetter(ctx context.Context, s store.Store, district string, letter 
 // seq on. Anybody may write it, because no session has an item of that name. now is the node's time.
 // [Node.RequestRetry] makes a running session notice the item.
 func Requeue(subscription string, id uuid.UUID, seq int64, now time.Time) store.Item {
-	return kv.Parked.JSON(parkedName(subscription, id, randomID()), Parked{Seq: seq, Since: now, Next: now})
+	return kv.Parked.JSON(parkedName(subscription, id, record.RandomID()), Parked{Seq: seq, Since: now, Next: now})
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"unique"
 
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -26,15 +27,15 @@ func (n *Node) Outlines(ctx context.Context, districts []store.District) ([]*reg
 		n.readAllOutlines(ctx, districts)
 	}
 	all := make([]*register.Outline, 0, len(districts))
-	var errs errorList
+	var errs concurrent.Errors
 	for _, d := range districts {
 		if o, err := n.outline(ctx, d); err == nil {
 			all = append(all, o)
-		} else if errs.add(err); ctx.Err() != nil {
+		} else if errs.Add(err); ctx.Err() != nil {
 			break
 		}
 	}
-	return all, errs.join()
+	return all, errs.Join()
 }
 
 // readAllOutlines caches the stored outlines of districts with one call. If that fails, they are read one by one.

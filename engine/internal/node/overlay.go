@@ -142,7 +142,7 @@ func (s *Overlay) commit(c *store.Change, current *store.Row) store.Outcome {
 	if first, ok := s.commands[c.Command()]; ok {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
-	k := keyOf(&c.Row)
+	k := record.KeyOf(&c.Row)
 	changed := s.cases[k]
 	if changed == nil {
 		changed = &overlayCase{row: *current}
@@ -205,7 +205,7 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 // rowAsOf returns a row of the store below as it was at the instant, or a zero row if the case
 // did not exist yet. The next timer of a refolded case is unknown, so its row is due at once.
 func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
-	k := keyOf(&row)
+	k := record.KeyOf(&row)
 	_, isCut := s.lastSeq[k]
 	if row.Seq == 0 || !row.At.After(s.at) && !isCut {
 		return row, nil
@@ -228,7 +228,7 @@ func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error)
 }
 
 func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
-	c := emptyCase(k)
+	c := record.EmptyCase(k)
 	head, err := walkJournal(ctx, s, k, math.MaxInt64, func(e *casefile.Entry) error { return casefile.Apply(c, e) })
 	if err != nil || c.Seq == 0 {
 		return store.Row{}, err
@@ -261,7 +261,7 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 			upTo = page[len(page)-1].Case
 		}
 		for i := range page {
-			if s.changed(keyOf(&page[i])) != nil {
+			if s.changed(record.KeyOf(&page[i])) != nil {
 				continue
 			}
 			row, err := s.rowAsOf(ctx, page[i])
@@ -275,7 +275,7 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 		found = append(found, s.changedRows(&q, below.After, upTo)...)
 		below.After = upTo
 	}
-	slices.SortFunc(found, func(a, b store.Row) int { return compareIDs(a.Case, b.Case) })
+	slices.SortFunc(found, func(a, b store.Row) int { return record.CompareIDs(a.Case, b.Case) })
 	return found[:min(q.Limit, len(found))], nil
 }
 
@@ -285,7 +285,7 @@ func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []sto
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, changed := range s.cases {
-		if k.District == q.District && compareIDs(k.Case, after) > 0 && compareIDs(k.Case, upTo) <= 0 && matches(q, &changed.row) {
+		if k.District == q.District && record.CompareIDs(k.Case, after) > 0 && record.CompareIDs(k.Case, upTo) <= 0 && matches(q, &changed.row) {
 			rows = append(rows, changed.row)
 		}
 	}
@@ -425,7 +425,7 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 ) {
 	if !s.past {
 		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
-		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(keyOf(&r)) != nil }), next, more, err
+		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(record.KeyOf(&r)) != nil }), next, more, err
 	}
 	due, err = s.List(ctx, store.Query{District: district, Status: store.Open, After: after.Case, Limit: limit})
 	if more = err == nil && len(due) == limit; more {

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -103,7 +104,7 @@ func (p *Parked) erasures(except string) (all []store.Item) {
 // RequestRetry makes the parked cases of a subscription in a district due. It leaves their items alone,
 // because only the holder of the claim may write them.
 func (n *Node) RequestRetry(ctx context.Context, district, subscription string) error {
-	return kv.Parked.PutBytes(ctx, n.Store, district, subscription, []byte(randomID()))
+	return kv.Parked.PutBytes(ctx, n.Store, district, subscription, []byte(record.RandomID()))
 }
 
 // ForgetSubscription erases the parked cases and dead letters of a subscription that has ended in a district.
@@ -132,7 +133,7 @@ func (n *Node) NoteParked(all []Parked) {
 		}
 	}
 	if len(all) > 0 {
-		signal(n.wakeup)
+		n.wakeup.Raise()
 	}
 }
 
@@ -214,7 +215,7 @@ func (p *session) findDue(ctx context.Context) error {
 		}
 	}
 	slices.SortFunc(due, func(a, b Parked) int { // after a pause, the case that caused it must not always be the first
-		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), compareIDs(a.Case, b.Case))
+		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
 	if len(due) > maxHandlers {
 		p.retryBy(now) // the session may end before it has come to all

@@ -4,11 +4,13 @@ import (
 	"maps"
 	"sync"
 	"time"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
 )
 
 const (
 	// maxHandlers is how many cases a subscription handles at a time, not counting those that have
-	// taken longer than patience.
+	// taken longer than concurrent.Timeout.
 	maxHandlers = 32
 	// queuePatience is how long a case waits for those before it, until it is handled beside them.
 	queuePatience = 5 * time.Millisecond
@@ -57,7 +59,7 @@ func (p *handlerPool) reinforce() {
 	}
 	next := queuePatience - time.Since(p.queue[0].since)
 	if next <= 0 {
-		maps.DeleteFunc(p.workers, func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > patience })
+		maps.DeleteFunc(p.workers, func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > concurrent.Timeout })
 		for range min(len(p.queue), maxHandlers-len(p.workers)) {
 			p.startWorker()
 		}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
 )
 
 func TestQuickTasksFollowEachOther(t *testing.T) {
@@ -45,9 +47,9 @@ func TestTasksThatHangMakeRoom(t *testing.T) {
 		}{
 			{0, 1},
 			{queuePatience, maxHandlers},
-			{patience - 2*queuePatience, maxHandlers},
+			{concurrent.Timeout - 2*queuePatience, maxHandlers},
 			{4 * queuePatience, 2 * maxHandlers},
-			{patience + 2*queuePatience, 3 * maxHandlers},
+			{concurrent.Timeout + 2*queuePatience, 3 * maxHandlers},
 		} {
 			time.Sleep(step.after)
 			if synctest.Wait(); begun.Load() != step.begun {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -27,7 +28,7 @@ type Projector struct {
 	districtDone map[string]bool
 	delivered    map[string]int64 // the delivery cursor, by district
 	missing      []string
-	errs         errorList
+	errs         concurrent.Errors
 }
 
 // NewProjector returns a projector for a node over an Overlay. isPast says that until is
@@ -41,7 +42,7 @@ func NewProjector(n *Node, until time.Time, isPast bool) *Projector {
 
 // Err returns the errors of the cases that could not be projected. Those cases are shown
 // as they were written.
-func (p *Projector) Err() error { return p.errs.join() }
+func (p *Projector) Err() error { return p.errs.Join() }
 
 // Missing returns the districts that were the reason for such an error because they did not answer.
 // They may repeat.
@@ -73,7 +74,7 @@ func (p *Projector) District(ctx context.Context, district string) error {
 			return err
 		}
 		for i := range due {
-			if err := p.project(ctx, keyOf(&due[i])); err != nil {
+			if err := p.project(ctx, record.KeyOf(&due[i])); err != nil {
 				return err
 			}
 		}
@@ -143,7 +144,7 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, p.until) {
 			continue
 		}
-		if err := p.project(ctx, keyOf(&row)); err != nil {
+		if err := p.project(ctx, record.KeyOf(&row)); err != nil {
 			return err
 		}
 	}
@@ -183,7 +184,7 @@ func (p *Projector) project(ctx context.Context, k store.Key) error {
 	}
 	p.missing = append(p.missing, missing...)
 	if err != nil {
-		p.errs.add(fmt.Errorf("case %s: %w", k.Case, err))
+		p.errs.Add(fmt.Errorf("case %s: %w", k.Case, err))
 	}
 	return nil
 }
@@ -253,7 +254,7 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	}
 	f.members = append(f.members, m)
 	for _, ref := range c.Relatives() {
-		relative, err := relativeKey(k, ref.District, ref.Case)
+		relative, err := record.RelativeKey(k, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}
@@ -283,7 +284,7 @@ func (f *family) deliver(ctx context.Context) error {
 				return err
 			}
 			for _, req := range msg.entry.ChildRequests {
-				child, err := relativeKey(msg.from, req.District, req.ID)
+				child, err := record.RelativeKey(msg.from, req.District, req.ID)
 				if err != nil {
 					return err
 				}
@@ -399,7 +400,7 @@ func (n *Node) FireFamily(ctx context.Context, k store.Key, now time.Time) error
 		if !ref.Open() {
 			continue
 		}
-		child, err := relativeKey(k, ref.District, ref.ID)
+		child, err := record.RelativeKey(k, ref.District, ref.ID)
 		if err != nil {
 			return err
 		}

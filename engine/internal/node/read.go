@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -70,28 +69,6 @@ func (c *LoadedCase) Stored() StoredCase {
 	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
 }
 
-// newRowLoader returns a batcher that reads the case rows of concurrent callers in one call.
-func newRowLoader(s store.Store) *batcher[store.Key, store.Row] {
-	read := func(ctx context.Context, jobs []*job[store.Key, store.Row], _ bool) error {
-		keys := make([]store.Key, len(jobs))
-		for i, j := range jobs {
-			keys[i] = j.request
-		}
-		found, err := s.Rows(ctx, keys)
-		if err != nil {
-			return err
-		}
-		if len(found) != len(keys) {
-			return fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
-		}
-		for i, j := range jobs {
-			j.result = found[i]
-		}
-		return nil
-	}
-	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, mixes: s.MixesDistricts(), call: read}
-}
-
 // Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own.
 func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	if n.Store.MixesDistricts() {
@@ -119,7 +96,7 @@ func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) 
 
 // CaseRow returns the row of a case, or store.ErrNotFound.
 func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
-	row, err := n.rows.do(ctx, k.District, k)
+	row, err := n.rows.Load(ctx, k)
 	if err != nil {
 		return row, err
 	}
@@ -148,7 +125,7 @@ func (n *Node) readCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
 
 // refold builds the case of a row from its journal.
 func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
-	c, err := n.Fold(ctx, keyOf(row), row.Seq)
+	c, err := n.Fold(ctx, record.KeyOf(row), row.Seq)
 	if err != nil {
 		return c, err
 	}
@@ -159,7 +136,7 @@ func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) 
 // Fold builds a case from its journal, up to and including entry seq. The result has no
 // Number. It returns store.ErrNotFound if there is no such entry.
 func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase, err error) {
-	c = &LoadedCase{Case: emptyCase(k)}
+	c = &LoadedCase{Case: record.EmptyCase(k)}
 	c.head, err = walkJournal(ctx, n.Store, k, seq, func(e *casefile.Entry) error { return casefile.Apply(c.Case, e) })
 	if err != nil {
 		return c, err
@@ -173,7 +150,7 @@ func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase,
 
 // ReadJournal returns the entries of a case, the case that they make, and the hash of the last.
 func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
-	c = emptyCase(k)
+	c = record.EmptyCase(k)
 	head, err = walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
 		entries = append(entries, *e)
 		return casefile.Apply(c, e)
@@ -247,30 +224,6 @@ func (n *Node) ReplacementOf(ctx context.Context, state *register.State, c *case
 		}
 	}
 	return replacement, nil
-}
-
-func keyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
-
-// relativeKey returns the key of a case that the case from names as a relative.
-func relativeKey(from store.Key, district, id string) (store.Key, error) {
-	parsed, err := uuid.Parse(id)
-	if err != nil {
-		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: journal.Unreadable(err)}
-	}
-	return store.Key{District: district, Case: parsed}, nil
-}
-
-// emptyCase returns a case to which its first entry can be applied.
-func emptyCase(k store.Key) *casefile.Case {
-	return &casefile.Case{ID: k.Case.String(), District: k.District}
-}
-
-func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
-
-// CaseKey returns the key of a case that a journal names. Such an id is always a UUID.
-func CaseKey(district, id string) store.Key {
-	parsed, _ := uuid.Parse(id)
-	return store.Key{District: district, Case: parsed}
 }
 
 // StoredCase is one of our own cases, as its row has it.

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -147,21 +148,21 @@ func (r *reader) takeFailed(ctx context.Context) (records []store.Record, err er
 	if time.Now().Before(r.retryAt) {
 		return nil, nil
 	}
-	var errs errorList
+	var errs concurrent.Errors
 	failed := r.failed
 	r.failed = nil
 	for _, position := range slices.Sorted(maps.Keys(failed)) {
 		for rec, err := range r.store.Log(ctx, r.district, position-1) {
 			if err != nil {
 				r.fail(position, failed[position])
-				errs.add(fmt.Errorf("position %d: %w", position, err))
+				errs.Add(fmt.Errorf("position %d: %w", position, err))
 			} else {
 				records = append(records, rec)
 			}
 			break
 		}
 	}
-	return records, errs.join()
+	return records, errs.Join()
 }
 
 // unread yields the wanted records after r.read, and advances r.read. It takes this

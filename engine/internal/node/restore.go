@@ -107,7 +107,7 @@ func (c *copier) restore(ctx context.Context, owner *Node, now time.Time) (begun
 	default:
 		e.Cause = register.Restored
 	}
-	e.Since, e.Occasion = c.result.At, randomID()
+	e.Since, e.Occasion = c.result.At, record.RandomID()
 	receiver := New(Config{Store: c.to.Store, Log: owner.Log, LocalNow: owner.LocalNow, Skew: owner.Skew, Virtual: owner.Virtual})
 	if err := receiver.beginEpochs(ctx, c.to.Store, e, c.districts...); err != nil {
 		return nil, err

@@ -10,7 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -108,7 +110,7 @@ func (n *Node) readRestoreItem(ctx context.Context, wait time.Duration) (registe
 
 // writeRestoreItem makes the next writer of a store begin an epoch in every district.
 func writeRestoreItem(ctx context.Context, s store.Items, e register.Epoch) error {
-	e.Occasion = randomID()
+	e.Occasion = record.RandomID()
 	return kv.Restore.Put(ctx, s, kv.WholeStore, "", e)
 }
 
@@ -363,7 +365,7 @@ func (s answering) Districts(ctx context.Context, names ...string) ([]store.Dist
 // watchStore leaves it to the loop to log that the store does not answer.
 func (n *Node) watchStore(ctx context.Context, poll time.Duration) {
 	server, isServer := n.Store.(store.Server)
-	for i := 1; isServer && sleep(ctx, poll); i++ {
+	for i := 1; isServer && concurrent.Sleep(ctx, poll); i++ {
 		if server.CheckServer(ctx) == nil && i%pollsPerComparison == 0 {
 			_ = n.compare(ctx, answering{n.Store, n}, false)
 		}

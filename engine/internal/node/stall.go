@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -139,7 +140,7 @@ func (n *Node) Stalls() []Stall {
 	all := maps.Clone(n.stalls.current)
 	for _, p := range n.stalls.pending {
 		age := time.Since(p.began)
-		for i := 0; age > patience && i < len(p.changes); i++ {
+		for i := 0; age > concurrent.Timeout && i < len(p.changes); i++ {
 			k := stallKey{work: Committing, district: p.changes[i].Row.District}
 			s := all[k]
 			all[k] = Stall{Work: k.work, District: k.district, Since: calendar.Sooner(s.Since, now.Add(-age)), Last: now, Err: cmp.Or(s.Err, errUnfinished)}
@@ -178,7 +179,7 @@ func (n *Node) Lags(ctx context.Context) (all []Stall, err error) {
 	}
 	now := n.LocalNow()
 	for _, value := range n.stalls.awaited.Range {
-		if a := value.(*awaited); time.Since(a.began) > patience {
+		if a := value.(*awaited); time.Since(a.began) > concurrent.Timeout {
 			all = append(all, Stall{Work: Lagging, District: a.district, Since: now.Add(-time.Since(a.began)), Last: now, Err: a.err})
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -27,7 +28,7 @@ type subscriber struct {
 	waiting atomic.Int32
 	reader
 
-	wakeup    chan struct{}
+	wakeup    concurrent.Signal
 	isRunning atomic.Bool // the loop has a goroutine for it
 	failures  failureLog
 	// awaitsEpoch is set while a parked epoch holds up the log.
@@ -46,7 +47,7 @@ func (w *districtWorker) subscriber(st store.Store, sub *Subscription) *subscrib
 	defer w.mu.Unlock()
 	s := w.subscribers[sub]
 	if s == nil {
-		s = &subscriber{sub: sub, wakeup: make(chan struct{}, 1)}
+		s = &subscriber{sub: sub, wakeup: concurrent.NewSignal()}
 		s.cursor = cursor{store: st, district: w.district, name: subscriptionPrefix + sub.Name}
 		s.wants = sub.wantsRecord
 		w.subscribers[sub] = s
@@ -136,14 +137,14 @@ type turn struct {
 func (n *Node) follow(ctx context.Context, s *subscriber, started func(), lingers bool) (handled bool, err error) {
 	defer started()
 	s.waiting.Add(1)
-	signal(s.wakeup) // a session that lingers makes room
+	s.wakeup.Raise() // a session that lingers makes room
 	s.working.Lock()
 	defer s.working.Unlock()
 	s.waiting.Add(-1)
-	unsignal(s.wakeup)
+	s.wakeup.Clear()
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
-	p := &session{subscriber: s, node: n, id: randomID(), queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
+	p := &session{subscriber: s, node: n, id: record.RandomID(), queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{}}
 	if ok, err := p.prepare(ctx, started); !ok {
 		return false, err
 	}
@@ -285,7 +286,7 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 			return err
 		}
 		if lingers && p.progress.hasGap(p.read, end) {
-			sleep(ctx, gapPatience)
+			concurrent.Sleep(ctx, gapPatience)
 		}
 		for rec, err := range p.unread(ctx, end) {
 			if err != nil || ctx.Err() != nil {
@@ -314,8 +315,8 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 		case <-ctx.Done():
 		case <-p.wakeup:
 			if delay := p.sub.pacer.delay(); delay > 0 {
-				sleep(ctx, delay)
-				unsignal(p.wakeup)
+				concurrent.Sleep(ctx, delay)
+				p.wakeup.Clear()
 			}
 		case <-idle.C:
 			if p.read == readAtTick && p.isIdle() {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -120,7 +121,7 @@ func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
 		maps.DeleteFunc(w.subscribers, func(s *Subscription, _ *subscriber) bool { return all[s.Name] != s })
 		w.mu.Unlock()
 	}
-	signal(n.wakeup)
+	n.wakeup.Raise()
 }
 
 // BeginSubscription makes a new subscription of all districts skip what their logs hold so far or, unless predecessor
@@ -159,14 +160,14 @@ func (n *Node) Handled(ctx context.Context, name, district string) (int64, error
 
 // SkipTo moves the cursors of a subscription to the ends of logs, unless they have been moved before.
 func (n *Node) SkipTo(ctx context.Context, name string, ends []store.District) error {
-	var errs errorList
-	n.parallel(len(ends), maxBusyDistricts, func(i int) {
+	var errs concurrent.Errors
+	concurrent.Each(len(ends), n.parallelism(maxBusyDistricts), func(i int) {
 		c := cursor{store: n.Store, district: ends[i].Name, name: subscriptionPrefix + name}
 		if err := c.moveTo(ctx, ends[i].Log); err != nil {
-			errs.add(err)
+			errs.Add(err)
 		}
 	})
-	return errs.join()
+	return errs.Join()
 }
 
 // isSubscriptionCursor reports whether a cursor is the position of a subscription.
@@ -193,7 +194,7 @@ func (n *Node) feedSubscribers(w *districtWorker, change *store.Change, first in
 
 // wakeSubscriber has a subscriber look for work, if the loop runs.
 func (n *Node) wakeSubscriber(s *subscriber) {
-	if signal(s.wakeup); s.isRunning.Load() {
+	if s.wakeup.Raise(); s.isRunning.Load() {
 		return
 	}
 	n.subscriptions.mu.RLock()
@@ -275,7 +276,7 @@ func (n *Node) busySubscribers(ctx context.Context) (busy []*subscriber, err err
 
 // runSubscribers starts the subscribers that have work, after each signal of planned and each commit of
 // this node. It returns when ctx has ended and they have stopped.
-func (n *Node) runSubscribers(ctx context.Context, planned <-chan struct{}) {
+func (n *Node) runSubscribers(ctx context.Context, planned concurrent.Signal) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	setStart := func(start func(*subscriber)) {
@@ -283,7 +284,7 @@ func (n *Node) runSubscribers(ctx context.Context, planned <-chan struct{}) {
 		defer n.subscriptions.mu.Unlock()
 		n.subscriptions.start = start
 	}
-	starts := make(turns, maxBusyDistricts)
+	starts := make(concurrent.WorkSlots, maxBusyDistricts)
 	setStart(func(s *subscriber) { running.Go(func() { n.runSubscriber(ctx, s, starts) }) })
 	defer setStart(nil)
 	for {
@@ -300,12 +301,12 @@ func (n *Node) runSubscribers(ctx context.Context, planned <-chan struct{}) {
 }
 
 // runSubscriber has a subscriber work until nothing has woken it.
-func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
+func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts concurrent.WorkSlots) {
 	for again := true; again; again = ctx.Err() == nil && len(s.wakeup) > 0 && !s.isRunning.Swap(true) {
-		_, err := n.follow(ctx, s, sync.OnceFunc(starts.take()), true)
+		_, err := n.follow(ctx, s, sync.OnceFunc(starts.Take()), true)
 		n.reportFailure(ctx, &s.failures, s.district, err, "a subscription cannot read the log", "subscription", s.sub.Name)
 		if err != nil && ctx.Err() == nil {
-			sleep(ctx, n.Lease/claimPolls)
+			concurrent.Sleep(ctx, n.Lease/claimPolls)
 		}
 		s.isRunning.Store(false)
 	}
@@ -339,6 +340,6 @@ func (n *Node) followAll(ctx context.Context) (handled bool, err error) {
 	busy, err := n.busySubscribers(ctx)
 	called := make([]bool, len(busy))
 	errs := make([]error, len(busy))
-	n.parallel(len(busy), maxBusyDistricts, func(i int) { called[i], errs[i] = n.follow(ctx, busy[i], func() {}, false) })
+	concurrent.Each(len(busy), n.parallelism(maxBusyDistricts), func(i int) { called[i], errs[i] = n.follow(ctx, busy[i], func() {}, false) })
 	return slices.Contains(called, true), errors.Join(append(errs, logsErr, err)...)
 }

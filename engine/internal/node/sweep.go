@@ -8,6 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/batch"
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -18,7 +21,7 @@ const (
 	sweepOverlap = 10 * time.Minute
 	// maxSettling is how many cases all sweeps together work on at a time: two batches, one
 	// being decided while the other is committed.
-	maxSettling = 2 * maxBatchChanges
+	maxSettling = 2 * batch.MaxChanges
 	// casePage is how many case rows are read at a time.
 	casePage = 500
 )
@@ -51,17 +54,17 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 	var (
 		settling        sync.WaitGroup
 		changed, fenced atomic.Bool
-		errs            errorList
+		errs            concurrent.Errors
 	)
-	slots := n.semaphore(maxSettling) // these do not pass on, as turns do
+	slots := make(chan struct{}, n.parallelism(maxSettling)) // these do not pass on, as turns do
 	settle := func(row *store.Row, fence int64, endTurn func()) {
 		defer func() { endTurn(); <-slots }()
-		res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
+		res, err := n.execute(ctx, Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 		if len(res.Entries) > 0 {
 			changed.Store(true)
 		}
 		if err != nil && !(errors.Is(err, store.ErrFenced) && fenced.Swap(true)) { // a lost lease is reported once
-			errs.add(fmt.Errorf("case %s: %w", row.Case, err))
+			errs.Add(fmt.Errorf("case %s: %w", row.Case, err))
 		}
 	}
 	from := n.sweepStart(w, now)
@@ -79,12 +82,12 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 		fence := w.fence // the next page may renew the lease while the timers of these cases fire
 		for i := range due {
 			slots <- struct{}{}
-			endTurn := n.sweepTurns.take()
+			endTurn := n.sweepTurns.Take()
 			settling.Go(func() { settle(&due[i], fence, endTurn) })
 		}
 	}
 	settling.Wait()
-	if err = errors.Join(errs.join(), err); err == nil && !more {
+	if err = errors.Join(errs.Join(), err); err == nil && !more {
 		w.recordSweep(from, now)
 	}
 	return changed.Load(), err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -222,7 +223,7 @@ func (n *Node) releaseLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	workers := n.workers.all()
-	n.parallel(len(workers), maxBusyDistricts, func(i int) {
+	concurrent.Each(len(workers), n.parallelism(maxBusyDistricts), func(i int) {
 		w := workers[i]
 		w.working.Lock()
 		_ = w.delivery.save(ctx) // on failure messages are delivered again, with no effect

@@ -1,6 +1,6 @@
 // Package record converts between the entries and cases of package casefile and the rows of package
-// store. The engine uses it to write rows, and an audit to check them. It also derives the private
-// values by which cases are found.
+// store. The engine uses it to write rows, and an audit to check them. It also makes the ids of cases
+// and commands, and derives the private values by which cases are found.
 //
 // It decides nothing and writes to no store.
 //

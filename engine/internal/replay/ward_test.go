@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -174,7 +175,7 @@ func load(at time.Time, by, file string) step {
 }
 
 // id returns the id of the case with a name, which is that of An's command to open it.
-func id(name string) string { return node.ParseID("ward/an/" + name).String() }
+func id(name string) string { return record.ParseID("ward/an/" + name).String() }
 
 func open(at time.Time, name string) step {
 	return step{"open " + name, at, func(w *ward) error {

@@ -1,4 +1,4 @@
-package node
+package batch
 
 import (
 	"context"
@@ -60,23 +60,25 @@ func (g *gate) sizes() (all []int) {
 	return all
 }
 
+func unobserved([]store.Change) func(error) { return func(error) {} }
+
 func changeOf(n byte, seq int64) store.Change {
 	return store.Change{Row: store.Row{District: "d", Case: uuid.UUID{15: n}, Seq: seq}}
 }
 
 // commit starts a caller, and returns a function that waits for its result.
-func commit(ctx context.Context, c *committer, change store.Change) (answer func() (store.Outcome, error)) {
+func commit(ctx context.Context, c *Committer, change store.Change) (answer func() (store.Outcome, error)) {
 	var out store.Outcome
 	var err error
 	done := make(chan struct{})
-	go func() { out, err = c.commit(ctx, change); close(done) }()
+	go func() { out, err = c.Commit(ctx, change); close(done) }()
 	return func() (store.Outcome, error) { <-done; return out, err }
 }
 
 func TestACommitTakesWhatHasQueuedAndNeverWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
-		c := newCommitter(g, 1)
+		c := newCommitter(g, 1, unobserved)
 		all := []func() (store.Outcome, error){commit(t.Context(), c, changeOf(0, 10))}
 		synctest.Wait() // the first is under way, alone
 		for i := range 7 {
@@ -101,7 +103,7 @@ func TestACommitTakesWhatHasQueuedAndNeverWaits(t *testing.T) {
 func TestASecondCallOnlyUnderABacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
-		c := newCommitter(g, 2)
+		c := newCommitter(g, 2, unobserved)
 		for i := range minBacklog {
 			commit(t.Context(), c, changeOf(byte(i), 1))
 			synctest.Wait()
@@ -127,7 +129,7 @@ func TestASecondChangeOfACaseOrACommandIsHeldBack(t *testing.T) {
 	other.Entries = []store.Record{{}, {Command: uuid.UUID{1}}}
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
-		c := newCommitter(g, 2)
+		c := newCommitter(g, 2, unobserved)
 		for _, change := range []store.Change{changeOf(1, 1), changeOf(2, 2), changeOf(2, 3), twice, other, changeOf(1, 6)} {
 			commit(t.Context(), c, change)
 			synctest.Wait()
@@ -144,7 +146,7 @@ func TestASecondChangeOfACaseOrACommandIsHeldBack(t *testing.T) {
 func TestCancellingStopsTheWaitingNotTheChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
-		c := newCommitter(g, 1)
+		c := newCommitter(g, 1, unobserved)
 		first := commit(t.Context(), c, changeOf(1, 1))
 		synctest.Wait()
 		ctx, cancel := context.WithCancel(t.Context())
@@ -169,7 +171,7 @@ func TestCancellingStopsTheWaitingNotTheChange(t *testing.T) {
 func TestACallThatHangsHoldsUpNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
-		c := newCommitter(g, 1)
+		c := newCommitter(g, 1, unobserved)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		hung := commit(ctx, c, changeOf(1, 1))
@@ -205,7 +207,7 @@ func TestPoisonHarmsNoNeighbour(t *testing.T) {
 			}
 			return nil
 		}}
-		c := newCommitter(g, 1)
+		c := newCommitter(g, 1, unobserved)
 		var all []func() (store.Outcome, error)
 		for i := range 6 {
 			all = append(all, commit(t.Context(), c, changeOf(byte(i), int64(i))))
@@ -233,7 +235,7 @@ func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 					}
 					return nil
 				}}
-				_, err := newCommitter(g, 1).commit(t.Context(), changeOf(1, 1))
+				_, err := newCommitter(g, 1, unobserved).Commit(t.Context(), changeOf(1, 1))
 				if calls != c.calls || (err == nil) != (c.lost < c.calls) {
 					t.Errorf("%d calls, %v", calls, err)
 				}
@@ -244,29 +246,6 @@ func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-func TestACaseLockIsExclusiveAndForgotten(t *testing.T) {
-	locks := caseLocks{held: map[store.Key]*caseLock{}}
-	a, b := store.Key{District: "d"}, store.Key{District: "e"}
-	unlock, err := locks.lock(t.Context(), a)
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
-	defer cancel()
-	if _, err := locks.lock(ctx, a); !errors.Is(err, store.ErrUnavailable) {
-		t.Errorf("a second one got the lock: %v", err)
-	}
-	other, err := locks.lock(t.Context(), b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	other()
-	unlock()
-	if len(locks.held) != 0 {
-		t.Errorf("%v left", locks.held)
 	}
 }
 
@@ -307,7 +286,7 @@ func TestALockedDistrictHoldsUpTheOthersOnlyOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				g := &lockedGate{gate: gate{isApart: c.isApart}, unlock: make(chan struct{})}
-				queue, n := newCommitter(g, 1), byte(0)
+				queue, n := newCommitter(g, 1, unobserved), byte(0)
 				send := func(district string) func() (store.Outcome, error) {
 					n++
 					change := changeOf(n, 1)

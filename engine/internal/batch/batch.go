@@ -1,14 +1,17 @@
-package node
+// Package batch serves the requests of concurrent callers with one call of the store. A [Committer] does that for the
+// changes of cases, and a [RowLoader] for reading their rows.
+//
+// A batch is whatever has queued during the previous call, so a lone caller never waits. A district whose calls are
+// slow or fail is batched apart, and holds up no other. The package decides nothing about a change and caches nothing.
+package batch
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -21,6 +24,9 @@ const callTimeout = 30 * time.Second
 
 // slowCall is how long a call may hold up the districts that are not in it.
 const slowCall = 100 * time.Millisecond
+
+// minBacklog is how many requests must be queued to justify a second concurrent call.
+const minBacklog = 48
 
 // batcher serves the requests of concurrent callers with one call of the store. It takes the
 // requests that are queued and never waits for more, so a lone caller pays nothing for batching.
@@ -101,7 +107,7 @@ func (b *batcher[Q, A]) do(ctx context.Context, district string, q Q) (A, error)
 	case <-ctx.Done():
 		b.abandon(j)
 		var none A
-		return none, unavailable(ctx)
+		return none, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
 }
 
@@ -284,124 +290,4 @@ func (b *batcher[Q, A]) claim(bt *batch[Q, A], q *Q) bool {
 	}
 	bt.keys = append(bt.keys, keys...)
 	return true
-}
-
-// retryDelays are the pauses before a batch with an unknown outcome is sent again. After
-// the last retry its callers get the error.
-var retryDelays = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond}
-
-// Limits of batching. A larger batch takes longer and gains nothing.
-const (
-	maxBatchChanges = 256
-	maxBatchRows    = 256
-	// minBacklog is how many requests must be queued to justify a second concurrent call.
-	minBacklog = 48
-	// maxCommitters is how many batches of changes are committed at a time under load.
-	maxCommitters = 2
-)
-
-// committer is the only path on which changes of cases reach the store. It commits the
-// changes of concurrent callers in one transaction.
-type committer struct {
-	store store.Committer
-	batcher[store.Change, store.Outcome]
-	calls, nanoseconds atomic.Int64 // of Commit, in all
-	// observe is called before each call of Commit, and the function that it returns gets the result.
-	observe func([]store.Change) (end func(error))
-}
-
-// Commits returns how often the node has asked the store to commit, and how long that took in all.
-func (n *Node) Commits() (int64, time.Duration) {
-	return n.committer.calls.Load(), time.Duration(n.committer.nanoseconds.Load())
-}
-
-func newCommitter(s store.Committer, workers int) *committer {
-	c := &committer{store: s, observe: func([]store.Change) func(error) { return func(error) {} }}
-	c.batcher = batcher[store.Change, store.Outcome]{
-		maxBatch: maxBatchChanges, maxWorkers: workers, minBacklog: minBacklog, mixes: s.MixesDistricts(),
-		keys: changeKeys, call: c.commitBatch,
-	}
-	return c
-}
-
-// changeKeys holds back a second change of the same case, or with the same command id,
-// until the first is durable. In the same batch it could only conflict.
-func changeKeys(c *store.Change) []batchKey {
-	keys := []batchKey{{district: c.Row.District, id: c.Row.Case}}
-	if id := c.Command(); id != uuid.Nil {
-		keys = append(keys, batchKey{district: c.Row.District, id: id, isCommand: true})
-	}
-	return keys
-}
-
-// commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
-// error means that the change can never succeed. When ctx ends, the change may still be committed.
-func (c *committer) commit(ctx context.Context, change store.Change) (store.Outcome, error) {
-	out, err := c.do(ctx, change.Row.District, change)
-	if err != nil {
-		return out, err
-	}
-	err = out.Err
-	return out, err
-}
-
-// commitBatch commits the changes of jobs. If a reachable store rejects those of one district, one
-// change may be the cause, so each is sent alone.
-func (c *committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
-	changes := make([]store.Change, len(jobs))
-	for i, j := range jobs {
-		changes[i] = j.request
-	}
-	delays := retryDelays
-	if isMixed {
-		delays = nil
-	}
-	outs, err := c.commitWithRetry(ctx, changes, delays)
-	if err != nil && !isMixed && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
-		for i, j := range jobs {
-			j.err = c.commitBatch(ctx, jobs[i:i+1], false)
-		}
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	for i, j := range jobs {
-		j.result = outs[i]
-	}
-	return nil
-}
-
-// commitWithRetry sends the same batch again when the store's answer is lost, as long as a
-// caller waits. Nothing is done twice: a change that had won comes back as a replay, or as
-// a conflict if it has no command id.
-func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change, delays []time.Duration) ([]store.Outcome, error) {
-	for try := 0; ; try++ {
-		// Callers that give up must not interrupt a commit that has started.
-		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
-		began, end := time.Now(), c.observe(changes)
-		outs, err := c.store.Commit(callCtx, changes)
-		end(err)
-		c.calls.Add(1)
-		c.nanoseconds.Add(int64(time.Since(began)))
-		cancel()
-		if err == nil && len(outs) != len(changes) {
-			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
-		}
-		if err == nil || !errors.Is(err, store.ErrUnavailable) || try == len(delays) || !sleep(ctx, delays[try]) {
-			return outs, err
-		}
-	}
-}
-
-// sleep pauses, and reports whether ctx is still alive.
-func sleep(ctx context.Context, pause time.Duration) bool {
-	t := time.NewTimer(pause)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return ctx.Err() == nil
-	}
 }

@@ -1,0 +1,124 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// retryDelays are the pauses before a batch with an unknown outcome is sent again. After
+// the last retry its callers get the error.
+var retryDelays = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond}
+
+const (
+	// MaxChanges is the size of the largest batch of changes. A larger one takes longer and gains nothing.
+	MaxChanges = 256
+	// maxCommitters is how many batches of changes are committed at a time under load.
+	maxCommitters = 2
+)
+
+// Committer is the only path on which changes of cases reach the store. It commits the
+// changes of concurrent callers in one transaction. It is safe for concurrent use.
+type Committer struct {
+	store store.Committer
+	batcher[store.Change, store.Outcome]
+	calls, nanoseconds atomic.Int64 // of Commit, in all
+	observe            func([]store.Change) (end func(error))
+}
+
+// NewCommitter returns a committer for a store. It calls observe before each call of the store, and gives the
+// result to the function that observe returns.
+func NewCommitter(s store.Committer, observe func([]store.Change) (end func(error))) *Committer {
+	return newCommitter(s, maxCommitters, observe)
+}
+
+func newCommitter(s store.Committer, workers int, observe func([]store.Change) (end func(error))) *Committer {
+	c := &Committer{store: s, observe: observe}
+	c.batcher = batcher[store.Change, store.Outcome]{
+		maxBatch: MaxChanges, maxWorkers: workers, minBacklog: minBacklog, mixes: s.MixesDistricts(),
+		keys: changeKeys, call: c.commitBatch,
+	}
+	return c
+}
+
+// Totals returns how often the committer has asked the store to commit, and how long that took in all.
+func (c *Committer) Totals() (calls int64, took time.Duration) {
+	return c.calls.Load(), time.Duration(c.nanoseconds.Load())
+}
+
+// changeKeys holds back a second change of the same case, or with the same command id,
+// until the first is durable. In the same batch it could only conflict.
+func changeKeys(c *store.Change) []batchKey {
+	keys := []batchKey{{district: c.Row.District, id: c.Row.Case}}
+	if id := c.Command(); id != uuid.Nil {
+		keys = append(keys, batchKey{district: c.Row.District, id: id, isCommand: true})
+	}
+	return keys
+}
+
+// Commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
+// error means that the change can never succeed. When ctx ends, the change may still be committed.
+func (c *Committer) Commit(ctx context.Context, change store.Change) (store.Outcome, error) {
+	out, err := c.do(ctx, change.Row.District, change)
+	if err != nil {
+		return out, err
+	}
+	err = out.Err
+	return out, err
+}
+
+// commitBatch commits the changes of jobs. If a reachable store rejects those of one district, one
+// change may be the cause, so each is sent alone.
+func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome], isMixed bool) error {
+	changes := make([]store.Change, len(jobs))
+	for i, j := range jobs {
+		changes[i] = j.request
+	}
+	delays := retryDelays
+	if isMixed {
+		delays = nil
+	}
+	outs, err := c.commitWithRetry(ctx, changes, delays)
+	if err != nil && !isMixed && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
+		for i, j := range jobs {
+			j.err = c.commitBatch(ctx, jobs[i:i+1], false)
+		}
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	for i, j := range jobs {
+		j.result = outs[i]
+	}
+	return nil
+}
+
+// commitWithRetry sends the same batch again when the store's answer is lost, as long as a
+// caller waits. Nothing is done twice: a change that had won comes back as a replay, or as
+// a conflict if it has no command id.
+func (c *Committer) commitWithRetry(ctx context.Context, changes []store.Change, delays []time.Duration) ([]store.Outcome, error) {
+	for try := 0; ; try++ {
+		// Callers that give up must not interrupt a commit that has started.
+		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+		began, end := time.Now(), c.observe(changes)
+		outs, err := c.store.Commit(callCtx, changes)
+		end(err)
+		c.calls.Add(1)
+		c.nanoseconds.Add(int64(time.Since(began)))
+		cancel()
+		if err == nil && len(outs) != len(changes) {
+			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
+		}
+		if err == nil || !errors.Is(err, store.ErrUnavailable) || try == len(delays) || !concurrent.Sleep(ctx, delays[try]) {
+			return outs, err
+		}
+	}
+}

@@ -1,0 +1,21 @@
+package batch_test
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/internal/batch"
+	"github.com/motcua/motcua/engine/store"
+)
+
+func ExampleRowLoader() {
+	rows := batch.NewRowLoader(memory.New(memory.Config{}))
+
+	// Callers that ask at the same time share one call of the store.
+	row, err := rows.Load(context.Background(), store.Key{District: "hoa-binh", Case: uuid.New()})
+	fmt.Println("exists:", row.Seq > 0, err)
+	// Output: exists: false <nil>
+}

@@ -1,0 +1,98 @@
+package record
+
+import (
+	"bytes"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// NewID returns a UUID v7 with the given instant, so that recent ids are neighbours in
+// every index. Its other bits come from random.
+func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
+	var id uuid.UUID
+	if _, err := io.ReadFull(random, id[6:]); err != nil {
+		return uuid.Nil, fmt.Errorf("cannot generate an id: %w", err)
+	}
+	var ms [8]byte
+	binary.BigEndian.PutUint64(ms[:], uint64(max(now.UnixMilli(), 0)))
+	copy(id[:6], ms[2:])
+	id[6] = id[6]&0x0f | 0x70
+	id[8] = id[8]&0x3f | 0x80
+	return id, nil
+}
+
+// deriveID returns a UUID v8 that depends only on parts.
+func deriveID(parts ...string) uuid.UUID {
+	h := sha256.New()
+	for _, p := range parts {
+		var n [8]byte
+		binary.BigEndian.PutUint64(n[:], uint64(len(p)))
+		h.Write(n[:])
+		io.WriteString(h, p)
+	}
+	var id uuid.UUID
+	copy(id[:], h.Sum(nil))
+	id[6] = id[6]&0x0f | 0x80
+	id[8] = id[8]&0x3f | 0x80
+	return id
+}
+
+// ParseID parses the id of a command or a case. Any text that is not a UUID maps to a UUID
+// derived from it, so callers may use ids of their own.
+func ParseID(text string) uuid.UUID {
+	if id, err := uuid.Parse(text); err == nil && id != uuid.Nil {
+		return id
+	}
+	return deriveID("id", text)
+}
+
+// KeyID returns the id of the case that a caller's key names in a district.
+func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
+
+// ReplacementID returns the id of the case that takes over the key of a voided one.
+func ReplacementID(key, voided string) uuid.UUID { return deriveID("replacement", key, voided) }
+
+// RandomID returns 16 random hexadecimal digits. It does not use the engine's source of randomness, which a
+// simulation makes repeatable.
+func RandomID() string {
+	var id [8]byte
+	rand.Read(id[:]) // never fails
+	return hex.EncodeToString(id[:])
+}
+
+// CompareIDs orders ids by their bytes, as the stores do.
+func CompareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
+
+// KeyOf returns the key of the case in a row.
+func KeyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
+
+// CaseKey returns the key of a case that a journal names. Such an id is always a UUID.
+func CaseKey(district, id string) store.Key {
+	parsed, _ := uuid.Parse(id)
+	return store.Key{District: district, Case: parsed}
+}
+
+// RelativeKey returns the key of a case that the case from names as a relative.
+func RelativeKey(from store.Key, district, id string) (store.Key, error) {
+	parsed, err := uuid.Parse(id)
+	if err != nil {
+		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: journal.Unreadable(err)}
+	}
+	return store.Key{District: district, Case: parsed}, nil
+}
+
+// EmptyCase returns a case to which its first entry can be applied.
+func EmptyCase(k store.Key) *casefile.Case {
+	return &casefile.Case{ID: k.Case.String(), District: k.District}
+}
