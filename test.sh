@@ -152,7 +152,7 @@ usual_settings() {
 # One more package runs than there are cores, because tests often wait.
 test_all() {
   go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" \
-    ./cmd/motcua ./engine ./adapters/webui ./adapters/postgres ./cmd/... ./...
+    ./cmd/motcua ./engine ./adapters/internal/e2e ./adapters/webui ./adapters/postgres ./cmd/... ./...
 }
 
 # vet checks the source with the tools that come with Go.
@@ -340,7 +340,7 @@ bucket() {
   fi
   postgres
   say "papers in a bucket"
-  MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/attachmentbucket ./cmd/motcua
+  MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/attachmentbucket ./adapters/internal/e2e ./cmd/motcua
 }
 
 rows() {

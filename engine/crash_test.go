@@ -49,8 +49,6 @@ func TestMain(m *testing.M) {
 			work = openMany
 		case os.Getenv(crashReceipts) != "":
 			work = subscriberNode
-		case os.Getenv(crashSMTP) != "":
-			work = notificationNode
 		case os.Getenv(crashMigrate) != "":
 			work = migrateAll
 		}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/attachmentbucket/s3test"
+	"github.com/motcua/motcua/adapters/internal/s3test"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
-	"github.com/motcua/motcua/adapters/mail/mailtest"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
-	"github.com/motcua/motcua/adapters/mail/mailtest"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/webui"
-	"github.com/motcua/motcua/adapters/webui/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
 )
 

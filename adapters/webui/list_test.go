@@ -16,8 +16,8 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/adapters/listfile"
-	"github.com/motcua/motcua/adapters/webui/browsertest"
 	"github.com/motcua/motcua/engine"
 )
 

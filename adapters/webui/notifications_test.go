@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
 )

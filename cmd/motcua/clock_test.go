@@ -11,7 +11,8 @@ import (
 var fixedTime = time.Date(2026, time.November, 10, 10, 0, 0, 0, time.FixedZone("", 7*60*60))
 
 // envClockShift names the variable that says how far the program's clock is ahead of the machine's. Only the test
-// binary reads it. It is an environment variable so that all the processes of a test agree on the time.
+// binary reads it. It is an environment variable so that all the processes of a test agree on the time. Package
+// adapters/internal/e2e sets it too.
 const envClockShift = "MOTCUA_TEST_CLOCK_SHIFT"
 
 // shiftedNow is the program's wall clock in tests.

@@ -1,20 +1,31 @@
-package main
+package e2e
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
-	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
 // namedFile matches a block of a guide whose first line is a comment with the name of its file.
 var namedFile = regexp.MustCompile("(?ms)^```\\w+\n((?:#|//|<!--) (\\w+\\.\\w+)(?: -->)?\n.*?)^```$")
+
+// commandBlock matches the commands of a guide, and outputBlock what they print.
+var (
+	commandBlock = regexp.MustCompile("(?ms)^```(?:sh|bash)\n(.*?)^```$")
+	outputBlock  = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
+)
 
 // plantedTypeErrors fail the check of types unless it rejects each of them.
 const plantedTypeErrors = `
@@ -37,7 +48,7 @@ func TestGuideForTypeScript(t *testing.T) {
 		modules = filepath.Dir(filepath.Dir(browsertest.FromNPM(t, name, "package.json")))
 	}
 	t.Parallel()
-	readme, err := os.ReadFile("docs/http.md")
+	readme, err := os.ReadFile(filepath.Join(repository, "cmd/motcua/docs/http.md"))
 	must(t, err)
 	procedure, err := os.ReadFile(filepath.Join(repository, "engine/examples/planning/planning.yaml"))
 	must(t, err)
@@ -58,18 +69,32 @@ func TestGuideForTypeScript(t *testing.T) {
 	}
 	files += "cat >> api.ts <<'END'\n" + plantedTypeErrors + "END\n"
 	const installed = `npm() { ln -s "$modules" node_modules; }; npx() { "$@"; }` // the packages are here already
-	guide = "```sh\nmodules=" + modules + "\n" + installed + "\n" + files + "```\n" +
-		strings.NewReplacer("```bash", "```sh", "http://localhost:3000", origin.URL).Replace(guide) +
-		"```sh\ncurl -sS " + origin.URL + "/browse -d token=$alice\nmotcua case show PP-1234567\n```\n" +
-		"```text\nvia the service portal; …BT123456\nAlice Archer: Validate…via a program\n```\n"
+	script := "modules=" + modules + "\n" + installed + "\n" + files
+	for _, block := range commandBlock.FindAllStringSubmatch(guide, -1) {
+		script += strings.ReplaceAll(block[1], "http://localhost:3000", origin.URL)
+	}
+	script += "curl -sS " + origin.URL + "/browse -d token=$alice\nmotcua case show PP-1234567\n"
+
+	want := []string{"via the service portal; …BT123456", "Alice Archer: Validate…via a program"}
+	for _, block := range outputBlock.FindAllStringSubmatch(guide, -1) {
+		want = append(want, strings.Split(strings.TrimSpace(block[1]), "\n")...)
+	}
+	shell := guideShell(t, script)
 
 	var following sync.WaitGroup
 	defer following.Wait()
 	defer close(browsed)
 	following.Go(func() {
 		defer close(token)
-		for _, fault := range followGuide(t, guide) {
-			t.Error(fault)
+		out, err := shell.CombinedOutput()
+		if err != nil {
+			t.Errorf("the guide's commands failed: %v\n%s", err, out)
+			return
+		}
+		for _, line := range want {
+			if !shows(string(out), line) {
+				t.Errorf("%q is missing from\n%s", line, out)
+			}
 		}
 	})
 	alice, isReady := <-token
@@ -101,4 +126,28 @@ func TestGuideForTypeScript(t *testing.T) {
 	if failure := b.Eval("failure"); !strings.Contains(failure, "Failed to fetch") {
 		t.Errorf("a page of another origin gets: %s", failure)
 	}
+}
+
+// guideShell returns a shell that runs a script with the program on its PATH and a free port in place of the guide's.
+// It stops at the first failure, and then ends the servers that the script has started.
+func guideShell(t *testing.T, script string) *exec.Cmd {
+	port, err := pgtest.FreePort()
+	must(t, err)
+	address := fmt.Sprintf("127.0.0.1:%d", port)
+	script = "set -e\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n" + strings.ReplaceAll(script, "localhost:8080", address)
+	path := filepath.Dir(program(t)) + string(filepath.ListSeparator) + os.Getenv("PATH")
+
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	t.Cleanup(cancel)
+	shell := exec.CommandContext(ctx, "bash", "-c", script)
+	shell.WaitDelay = time.Second // what it started may outlive it
+	shell.Env = append(os.Environ(), "PATH="+path, "MOTCUA_LANG=vi", "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address)
+	shell.Env = append(shell.Env, envClockShift+"="+clockShift.String())
+	return shell
+}
+
+// shows reports whether a line of a guide stands in some line of the output, however it is spaced.
+func shows(output, line string) bool {
+	pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
+	return regexp.MustCompile(strings.NewReplacer(" ", " +", "…", ".*").Replace(pattern)).MatchString(output)
 }

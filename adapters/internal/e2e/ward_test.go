@@ -1,4 +1,4 @@
-package main
+package e2e
 
 import (
 	"crypto/hmac"
@@ -6,13 +6,15 @@ import (
 	"encoding/base32"
 	"encoding/binary"
 	"fmt"
+	"io"
+	"net/http"
 	"path"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
 // wardSheet is the staff as a ward keeps it: with a title, headings, merged cells, an empty row and namesakes.
@@ -38,7 +40,7 @@ type wardStory struct {
 
 // Everything that a ward must do to start and to keep going is done in the browser, without scripts.
 func TestAWardRunsItFromTheBrowser(t *testing.T) {
-	fixClock(t)
+	t.Setenv(envClockShift, clockShift.String())
 	w := &wardStory{T: t, admin: browsertest.Start(t), started: startServer(t, "--https", "127.0.0.1:0"), invitations: map[string]string{}}
 	w.admin.Scripts(false)
 	for i, step := range []func(){
@@ -92,7 +94,10 @@ func (w *wardStory) reachItFromAnotherDesk() {
 	w.admin.Open(strings.Replace(w.started["https_url"], "https", "http", 1))
 	w.admin.Expect("Cài chứng thư một lần")
 	w.admin.Inspect("trust")
-	_, root, err := download(w.admin.Eval(`document.querySelector("main .act").href`), nil, "")
+	answer, err := http.Get(w.admin.Eval(`document.querySelector("main .act").href`))
+	must(w.T, err)
+	defer answer.Body.Close()
+	root, err := io.ReadAll(answer.Body)
 	must(w.T, err)
 	w.desk = browsertest.StartTrusting(w.T, root)
 	w.desk.Scripts(false)
@@ -259,7 +264,7 @@ func choosePassword(t *testing.T, b *browsertest.Browser) {
 		key, err := base32.StdEncoding.DecodeString(b.Eval(`document.querySelector("code").innerText`))
 		must(t, err)
 		mac := hmac.New(sha1.New, key)
-		mac.Write(binary.BigEndian.AppendUint64(nil, uint64(wallClock().Unix()/30)))
+		mac.Write(binary.BigEndian.AppendUint64(nil, uint64(time.Now().Add(clockShift).Unix()/30)))
 		sum := mac.Sum(nil)
 		b.Type("Mã", fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[sum[19]&0xf:])&0x7fffffff%1_000_000))
 	}

@@ -1,7 +1,8 @@
-package main
+package e2e
 
 import (
 	"bytes"
+	"flag"
 	"image"
 	"image/color"
 	"image/draw"
@@ -15,9 +16,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/webui/browsertest"
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine/i18n"
 )
+
+var update = flag.Bool("update", false, "take the README's screenshot again")
 
 // Building the sample city takes seconds, so the tests of its screens share one.
 func TestTheDemoInABrowser(t *testing.T) {
@@ -114,7 +117,7 @@ func testDemoRoles(t *testing.T, site string) {
 
 // takeReadmePicture saves the first screen in English.
 func takeReadmePicture(t *testing.T, site string) {
-	file, err := filepath.Abs("docs/pictures/demo.png")
+	file, err := filepath.Abs(filepath.Join(repository, "cmd/motcua/docs/pictures/demo.png"))
 	must(t, err)
 	out, err := exec.CommandContext(t.Context(), browsertest.Chromium(t), "--headless", "--no-sandbox", "--hide-scrollbars",
 		"--user-data-dir="+t.TempDir(), "--window-size=1366,768", "--screenshot="+file, site+"/?lang=en").CombinedOutput()
