@@ -179,7 +179,7 @@ func (b *borough) work() {
 		_, err := b.op.Do(ctx, "P1", cmd)
 		b.seeError(err)
 	}
-	_, err := report.For(b.op).Report(ctx, view.ReportQuery{From: "soon"})
+	_, err := report.For(b.op).Report(ctx, report.ReportQuery{From: "soon"})
 	b.seeError(err)
 	b.open("P2", "2026-09-01T10:00") // it becomes late outside any loop
 	b.see(nil, b.eng.Advance(ctx, b.at("2026-11-02T10:00")))
@@ -187,8 +187,8 @@ func (b *borough) work() {
 	b.see(b.op.Case(ctx, "P1"))
 	b.see(b.op.Deadlines(ctx, "P1", ""))
 	b.see(b.op.Cases(ctx, engine.Query{}))
-	b.see(report.For(b.op).Report(ctx, view.ReportQuery{}))
-	b.see(report.For(b.op).Inspect(ctx, view.InspectionQuery{Finding: "ping-pong"}))
+	b.see(report.For(b.op).Report(ctx, report.ReportQuery{}))
+	b.see(report.For(b.op).Inspect(ctx, report.InspectionQuery{Finding: "ping-pong"}))
 	b.see(report.For(b.op).Overview(ctx, report.OverviewQuery{}))
 	b.see(report.For(b.op).WorkLog(ctx, "alice", "2026-06"))
 	b.see(b.op.District(ctx))

@@ -83,8 +83,8 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	}
 	isReady := func(at time.Time) bool {
 		t.Helper()
-		findings := c.AsOf(at).WardReport(view.ReportQuery{}).Findings
-		i := slices.IndexFunc(findings, func(f view.CaseFinding) bool { return f.ID == found[0].ID })
+		findings := c.AsOf(at).WardReport(report.ReportQuery{}).Findings
+		i := slices.IndexFunc(findings, func(f report.CaseFinding) bool { return f.ID == found[0].ID })
 		if i < 0 {
 			t.Fatalf("as of %s: %+v", at, findings)
 		}
@@ -110,9 +110,9 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
-	first := c.WardReport(view.ReportQuery{}).Findings[0]
+	first := c.WardReport(report.ReportQuery{}).Findings[0]
 	for days, want := range map[int]bool{2: false, 7: true} {
-		if f := c.AsOf(first.Since.AddDate(0, 0, days)).WardReport(view.ReportQuery{}).Findings[0]; !f.Since.Equal(first.Since) || f.Ready != want {
+		if f := c.AsOf(first.Since.AddDate(0, 0, days)).WardReport(report.ReportQuery{}).Findings[0]; !f.Since.Equal(first.Since) || f.Ready != want {
 			t.Errorf("after %d days: %+v", days, f)
 		}
 	}
@@ -132,7 +132,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 	if item := doc.Item; len(doc.Findings) != 1 || len(item.Findings) != 1 || len(item.Further) > 0 {
 		t.Fatalf("%+v of %+v", item, doc.Findings)
 	}
-	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{All: true, Top: 9})
+	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{All: true, Top: 9})
 	Must(t, err)
 	for _, text := range []string{render.Text(doc, i18n.EN), render.Text(report, i18n.EN)} {
 		if strings.Count(text, "not yet explained by") != 1 {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Two cities run the same scenario. One is swept all the time, the other hardly ever.
@@ -184,7 +184,7 @@ func TestAskingWritesNothing(t *testing.T) {
 		if got := e.CaseIDs(engine.Query{Overdue: true}); len(got) == 0 != !v.Overdue {
 			t.Errorf("%s: listed %q", name, got)
 		}
-		e.WardReport(view.ReportQuery{})
+		e.WardReport(report.ReportQuery{})
 	}
 	if v := c.Row("ward", id); v.State != "ask" {
 		t.Errorf("the case itself went to %s", v.State)

@@ -220,7 +220,7 @@ func (p *probed) questions() []question {
 			return found, err
 		}
 	}
-	reportOn := func(q view.ReportQuery) func(ctx, client, string) (any, error) {
+	reportOn := func(q report.ReportQuery) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) { return report.For(c).Report(ctx, q) }
 	}
 	resolve := func(noun errs.Noun, in engine.Scope, typed string) func(ctx, client, string) (any, error) {
@@ -294,10 +294,10 @@ func (p *probed) questions() []question {
 		}},
 		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return audit.For(c).Audit(ctx, ref) }},
 		{"Inspect", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return report.For(c).Inspect(ctx, view.InspectionQuery{Finding: "idle"})
+			return report.For(c).Inspect(ctx, report.InspectionQuery{Finding: "idle"})
 		}},
 		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return report.For(c).Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
+			return report.For(c).Inspect(ctx, report.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})
 		}},
 		{"Cases, a sample", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Cases(ctx, engine.Query{Sample: &view.Sampling{Size: 5, Seed: "1"}})
@@ -366,8 +366,8 @@ func (p *probed) questions() []question {
 		{"WorkLog", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "", "2026-03") }},
 		{"WorkLog, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return report.For(c).WorkLog(ctx, "chi", "2026-03") }},
 		{"ReceiptCode", ofCase, func(ctx ctx, c client, ref string) (any, error) { return c.ReceiptCode(ctx, ref) }},
-		{"Report", 0, reportOn(view.ReportQuery{Network: true, All: true})},
-		{"Report, of an owner", 0, reportOn(view.ReportQuery{Owner: "an", Unit: "desk"})},
+		{"Report", 0, reportOn(report.ReportQuery{Network: true, All: true})},
+		{"Report, of an owner", 0, reportOn(report.ReportQuery{Owner: "an", Unit: "desk"})},
 		{"Resolve, a case", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Resolve(ctx, errs.NounCase, engine.Scope{}, ref)
 		}},
@@ -443,7 +443,7 @@ func (p *probed) questions() []question {
 		{"Settings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
 		{"Settings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
 		{"SetSettings", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return notification.For(c).SetSettings(ctx, view.NotificationSettings{Topics: view.OfficerTopics})
+			return notification.For(c).SetSettings(ctx, notification.NotificationSettings{Topics: view.OfficerTopics})
 		}},
 		{"List", 0, func(ctx ctx, c client, _ string) (any, error) { return webhook.For(c).List(ctx) }},
 		{"Add", changing, func(ctx ctx, c client, _ string) (any, error) {

@@ -325,7 +325,7 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 	}
 
 	for officer, want := range map[string]int{"em": len(secrets) / 2, "an": 0, "son": 0} {
-		doc, err := report.For(with.AsOfficer("ward", officer)).Report(t.Context(), view.ReportQuery{Procedure: "secret"})
+		doc, err := report.For(with.AsOfficer("ward", officer)).Report(t.Context(), report.ReportQuery{Procedure: "secret"})
 		Must(t, err)
 		if d := doc.Districts[0]; (d.Cases.Received > 0) != (want > 0) || (len(d.Findings) > 0) != (want > 0) {
 			t.Errorf("the report of %s on the procedure counts %+v, with %d findings", officer, d.Cases, len(d.Findings))
@@ -440,7 +440,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 	Must(t, c.RunOnce(ctx))
 	coverage, err := admin.For(c.Client).Coverage(ctx)
 	Must(t, err)
-	permit := coverage.Procedures[slices.IndexFunc(coverage.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == "permit" })]
+	permit := coverage.Procedures[slices.IndexFunc(coverage.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == "permit" })]
 	if permit.Districts[0].Cases != 2 || permit.Versions[0].OpenCases != 2 || permit.Versions[1].OpenCases != 0 {
 		t.Errorf("the coverage is %+v, want the two ordinary cases", permit)
 	}

@@ -158,8 +158,8 @@ func TestReportsShowTheDelayOfAnAskedDistrict(t *testing.T) {
 	Must(t, d.send("ward", "chi", id, "consult"))
 	Must(t, d.RunOnce(t.Context()))
 	Must(t, d.Advance(t.Context(), march(6, 9)))
-	query := view.ReportQuery{Top: 5}
-	text := render.Text(view.Report{Query: query, Districts: []view.DistrictReport{d.WardReport(query)}}, i18n.EN)
+	query := report.ReportQuery{Top: 5}
+	text := render.Text(report.Report{Query: query, Districts: []report.DistrictReport{d.WardReport(query)}}, i18n.EN)
 	if strings.Contains(text, "No office has") || !strings.Contains(text, "Office, Await the opinion: waiting for an answer from Safety") {
 		t.Errorf("the ward's report:\n%s", text)
 	}

@@ -155,15 +155,15 @@ func (w *erring) correct(id string) {
 }
 
 // lateSteps returns the number of late steps of all units.
-func lateSteps(d view.DistrictReport) (n int) {
+func lateSteps(d report.DistrictReport) (n int) {
 	for _, u := range d.Units {
 		n += u.Late
 	}
 	return n
 }
 
-func (w *erring) report() view.DistrictReport {
-	doc, err := report.For(w.Client).Report(w.r.Context(), view.ReportQuery{})
+func (w *erring) report() report.DistrictReport {
+	doc, err := report.For(w.Client).Report(w.r.Context(), report.ReportQuery{})
 	w.must(err)
 	return doc.Districts[0]
 }
@@ -233,9 +233,9 @@ func (w *erring) checkTime(id string, cal *calendar.Calendar) {
 }
 
 // checkDues checks what each correction of a case did to its timers, and counts the corrections.
-func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[string]int) {
+func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[string]int) {
 	isReported := func(indicator string, seq int64) bool {
-		return slices.ContainsFunc(report.Findings, func(f view.CaseFinding) bool {
+		return slices.ContainsFunc(doc.Findings, func(f report.CaseFinding) bool {
 			return f.Case == id && f.Indicator == indicator && slices.Contains(f.Entries, seq)
 		})
 	}
@@ -285,7 +285,7 @@ func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[stri
 }
 
 // checkListed checks that the lists and the report agree with the rows on which cases are open.
-func (w *erring) checkListed(report *view.DistrictReport) {
+func (w *erring) checkListed(report *report.DistrictReport) {
 	var open []string
 	unsettled := 0
 	for _, id := range w.cases {

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // licenceOf opens a licence for an applicant whom only the form names.
@@ -150,7 +149,7 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	Must(t, err)
 	wantLate := func(want int) {
 		t.Helper()
-		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 		if Must(t, err); report.Districts[0].Cases.Due.Late != want {
 			t.Errorf("counted as %+v", report.Districts[0].Cases.Due)
 		}

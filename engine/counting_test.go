@@ -26,7 +26,7 @@ func wantMarchFigures(c *City, want marchFigures) {
 		}
 	}
 	for range 2 {
-		doc, err := report.For(client).Report(ctx, view.ReportQuery{From: "2026-03-01", To: "2026-03-31"})
+		doc, err := report.For(client).Report(ctx, report.ReportQuery{From: "2026-03-01", To: "2026-03-31"})
 		Must(c.T, err)
 		check("report", doc.Districts[0].Cases.New, doc.Districts[0].Cases.Due.Late)
 

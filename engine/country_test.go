@@ -26,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -170,7 +169,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	Must(t, err)
 	c.newNode(nil).Load(Replaced(Replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
 	type answers struct {
-		coverage view.Coverage
+		coverage admin.Coverage
 		audited  []string
 		signsIn  engine.Identity
 	}

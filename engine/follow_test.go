@@ -159,11 +159,11 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	check := func(want bool) {
 		t.Helper()
 		Must(t, c.Engine.RunOnce(t.Context()))
-		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
+		doc, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 		Must(t, err)
 		listed, err := c.Cases(t.Context(), engine.Query{Mine: "binh", Ended: true})
 		Must(t, err)
-		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "clock-stopped" })
+		inReport := slices.ContainsFunc(doc.Districts[0].Findings, func(f report.CaseFinding) bool { return f.Indicator == "clock-stopped" })
 		if inReport != want || len(listed.Cases) > 0 != want {
 			t.Errorf("in the report: %v; listed: %d; want %v", inReport, len(listed.Cases), want)
 		}

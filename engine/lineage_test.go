@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // tornStore is a store in which appending to a register fails after a number of calls.
@@ -116,7 +116,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 	if len(listed) != 2 || listed[old] != "ward" || listed[next.Case] != "city-ward" {
 		t.Errorf("listed %v", listed)
 	}
-	if r := c.WardReport(view.ReportQuery{}); r.Cases.Received != 2 {
+	if r := c.WardReport(report.ReportQuery{}); r.Cases.Received != 2 {
 		t.Errorf("reported %+v", r.Cases)
 	}
 	if err := c.RunOnce(t.Context()); err != nil {

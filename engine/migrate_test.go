@@ -301,7 +301,7 @@ func checkEverythingReads(c *City) {
 	t, ctx := c.T, c.T.Context()
 	Must(t, c.RunOnce(ctx))
 	c.CheckAudit()
-	c.WardReport(view.ReportQuery{Designed: true, Network: true})
+	c.WardReport(report.ReportQuery{Designed: true, Network: true})
 	Must(t, ErrOf(admin.For(c.Client).LookBack(t.Context(), engine.File{Name: "draft.yaml", Text: []byte(ProcedureTexts["permit"])}, admin.LookBackOptions{})))
 	_, err := report.For(c.Client).WorkLog(ctx, "chi", "2026-03")
 	Must(t, err)

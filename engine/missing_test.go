@@ -76,7 +76,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	}
 	_, err = clerk.Within("").Districts(ctx)
 	Must(t, err)
-	_, err = report.For(clerk).Report(ctx, view.ReportQuery{})
+	_, err = report.For(clerk).Report(ctx, report.ReportQuery{})
 	Must(t, err)
 	_, err = report.For(clerk.Within("")).Overview(ctx, report.OverviewQuery{})
 	Must(t, err)
@@ -197,7 +197,7 @@ func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	check(overview, overview.Missing, len(overview.Districts), err)
 	list, err := c.Cases(ctx, engine.Query{})
 	check(list, list.AsOf.Missing, len(list.AsOf.Positions), err)
-	report, err := report.For(c).Report(ctx, view.ReportQuery{})
+	report, err := report.For(c).Report(ctx, report.ReportQuery{})
 	check(report, report.AsOf.Missing, len(report.Districts), err)
 	districts, err := c.Districts(ctx)
 	check(districts, districts.AsOf.Missing, len(districts.Districts), err)

@@ -189,7 +189,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	wantBlame(c, id, "overdue held desk", "refiled held desk")
 	c.MustDo(id, "sign", "chi", march(9, 10))
 	Must(t, c.Advance(t.Context(), march(10, 9)))
-	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
+	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 	Must(t, err)
 	if got := report.Districts[0].Cases; got.Received != 1 || got.Due.Late != 1 || got.Due.Stopped != 0 {
 		t.Errorf("counted as %+v", got)
@@ -313,7 +313,7 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		expect(c, "", id, because(engine.Reopen, "binh", reopenedAt))
 		c.MustDo(id, engine.Confirm, "chi", reopenedAt)
 		c.MustDo(id, "sign", "chi", march(5, 10))
-		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 		Must(t, err)
 		for _, u := range report.Districts[0].Units {
 			if (u.Late == 1) != (u.Unit == unit) {
@@ -341,7 +341,7 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 			head, at = "an", march(31, 9)
 		}
 		c.MustDo(id, engine.Confirm, head, at)
-		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
+		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
 		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
 			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/external"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -258,7 +259,7 @@ func TestSummariesCountAsAReportDoes(t *testing.T) {
 	for _, g := range o.Groups {
 		sum.Late, sum.Settled, sum.SettledLate = sum.Late+g.Late, sum.Settled+g.Settled, sum.SettledLate+g.SettledLate
 	}
-	due := c.WardReport(view.ReportQuery{}).Cases.Due
+	due := c.WardReport(report.ReportQuery{}).Cases.Due
 	if sum.Settled != int64(due.Settled()) || sum.SettledLate != int64(due.Late) || sum.SettledLate != 1 || sum.Late != int64(due.Overdue) {
 		t.Errorf("%+v, the report %+v", sum, due)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -31,11 +32,11 @@ type published struct {
 // procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn. If there
 // is none, it takes the highest.
 func LoadCatalogue(
-	ctx context.Context, coverage view.Coverage, find func(ctx context.Context, name string, version int) (view.Procedure, error),
+	ctx context.Context, coverage admin.Coverage, find func(ctx context.Context, name string, version int) (view.Procedure, error),
 ) (c Catalogue, err error) {
 	for _, p := range coverage.Procedures {
-		isAdopted := func(v view.VersionCoverage) bool {
-			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, func(s view.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version })
+		isAdopted := func(v admin.VersionCoverage) bool {
+			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, func(s admin.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version })
 		}
 		last := p.Versions[len(p.Versions)-1]
 		base := last

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -312,8 +313,8 @@ func TestATableThatNoDistrictRunsIsUnchanged(t *testing.T) {
 	}{{"Giám đốc Sở Y tế", false, true}, {"Giám đốc Sở Y tế", true, false}, {"Chủ tịch UBND xã", false, false}} {
 		annex := tableOf(title, c.wording)
 		first := read(t, annex, Options{Decision: "1/QĐ"}).Procedures[0]
-		versions := []view.VersionCoverage{{Version: 1, Decision: "1/QĐ", IsWithdrawn: c.isWithdrawn}}
-		catalogue, err := LoadCatalogue(t.Context(), view.Coverage{Procedures: []view.ProcedureCoverage{{Procedure: first.Name, Versions: versions}}},
+		versions := []admin.VersionCoverage{{Version: 1, Decision: "1/QĐ", IsWithdrawn: c.isWithdrawn}}
+		catalogue, err := LoadCatalogue(t.Context(), admin.Coverage{Procedures: []admin.ProcedureCoverage{{Procedure: first.Name, Versions: versions}}},
 			func(context.Context, string, int) (view.Procedure, error) {
 				return view.Procedure{File: first.Text}, nil
 			})

@@ -46,7 +46,7 @@ func (c *call) revokeToken(in *struct {
 
 func (c *call) showApproval(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
-}) (view.Approval, error) {
+}) (admin.Approval, error) {
 	return admin.For(c.client.Within(in.District)).Approval(c.ctx())
 }
 
@@ -55,7 +55,7 @@ func (c *call) approve(in *struct {
 	Body     struct {
 		Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base from the response of GET /approval"`
 	}
-}) (view.Approval, error) {
+}) (admin.Approval, error) {
 	return admin.For(c.client.Within(in.District)).Approve(c.ctx(), in.Body.Base)
 }
 

@@ -56,7 +56,7 @@ func (c *call) loadDistrict(in *struct {
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
 	DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
 	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.LoadResult, err error) {
+}) (doc admin.LoadResult, err error) {
 	o := admin.LoadOptions{DryRun: in.DryRun}
 	if in.On != "" {
 		var ok bool
@@ -67,7 +67,7 @@ func (c *call) loadDistrict(in *struct {
 	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
 }
 
-func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (view.DistrictFile, error) {
+func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.DistrictFile, error) {
 	return admin.For(c.within(in.District)).DistrictFile(c.ctx())
 }
 
@@ -99,7 +99,7 @@ func (c *call) loadLists(in *struct {
 		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
 		Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}
-}) (doc view.ExternalLists, err error) {
+}) (doc external.ExternalLists, err error) {
 	if in.DryRun {
 		return external.For(c.within(in.District)).CheckLists(c.ctx(), in.Body.System, in.Body.Lists)
 	}
@@ -109,6 +109,6 @@ func (c *call) loadLists(in *struct {
 func (c *call) showList(in *struct {
 	wire.DistrictParam
 	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
-}) (doc view.StoredList, err error) {
+}) (doc external.StoredList, err error) {
 	return external.For(c.within(in.District)).ExternalList(c.ctx(), in.Digest)
 }

@@ -5,7 +5,7 @@
 //	h, err := httpapi.New(eng, httpapi.Config{Access: people})
 //	http.ListenAndServe("127.0.0.1:8080", h)
 //
-// Responses are the types of package view, the same that the command line prints with --json.
+// Responses are the types of package view and of the features, the same that the command line prints with --json.
 // Requests and errors are the types of the package internal/wire.
 // Errors are RFC 9457 problems, which never echo the caller's input. One table, in
 // operation.go, defines the routes, the OpenAPI description (/api/v1/openapi.json) and the

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -202,7 +203,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 
 	session, _, err := w.people.StartSession(t.Context(), "xa-a", "chi")
 	check(t, err)
-	var approval view.Approval
+	var approval admin.Approval
 	administrator := w.sessionHeader(t, "xa-a", "chi")
 	w.send(t, "", http.MethodGet, "/api/v1/approval", "", administrator).expect(http.StatusOK, &approval)
 	w.send(t, "", http.MethodPost, "/api/v1/approval", `{"base": "`+approval.Base+`"}`, administrator).expect(http.StatusOK)

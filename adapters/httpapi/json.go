@@ -6,23 +6,23 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 // jsonFormat is huma's, except that it does not hold all the text of a coverage at once. That of a
 // country has 30 MB.
 var jsonFormat = huma.Format{Unmarshal: huma.DefaultJSONFormat.Unmarshal, Marshal: func(w io.Writer, v any) error {
-	if doc, ok := v.(view.Coverage); ok && len(doc.Procedures) > 0 {
+	if doc, ok := v.(admin.Coverage); ok && len(doc.Procedures) > 0 {
 		return writeCoverage(w, doc)
 	}
 	return huma.DefaultJSONFormat.Marshal(w, v)
 }}
 
 // writeCoverage writes the JSON of a coverage procedure by procedure.
-func writeCoverage(w io.Writer, doc view.Coverage) error {
+func writeCoverage(w io.Writer, doc admin.Coverage) error {
 	const key = `"procedures":[` // no string can contain it, because of its quotes
 	procedures := doc.Procedures
-	doc.Procedures = []view.ProcedureCoverage{}
+	doc.Procedures = []admin.ProcedureCoverage{}
 	var rest, part bytes.Buffer
 	if err := huma.DefaultJSONFormat.Marshal(&rest, doc); err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 // pieces records the longest write.
@@ -23,7 +23,7 @@ func (p *pieces) Write(b []byte) (int, error) {
 
 func TestACoverageIsWrittenInPieces(t *testing.T) {
 	for _, procedures := range []int{0, 1, 20} {
-		doc := view.Coverage{Titles: map[string]string{"procedures": `<"procedures":[]>`}, Procedures: make([]view.ProcedureCoverage, procedures)}
+		doc := admin.Coverage{Titles: map[string]string{"procedures": `<"procedures":[]>`}, Procedures: make([]admin.ProcedureCoverage, procedures)}
 		var got, want pieces
 		if err := errors.Join(jsonFormat.Marshal(&got, doc), huma.DefaultJSONFormat.Marshal(&want, doc)); err != nil {
 			t.Fatal(err)

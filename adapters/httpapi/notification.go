@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) showNotificationSettings(*struct{}) (view.NotificationSettings, error) {
+func (c *call) showNotificationSettings(*struct{}) (notification.NotificationSettings, error) {
 	return notification.For(c.client).Settings(c.ctx(), "")
 }
 
@@ -16,8 +16,8 @@ func (c *call) setNotificationSettings(in *struct {
 		Language string   `json:"language,omitempty" maxLength:"3" doc:"The language of the notifications: vi, en, or that of an installed catalogue; defaults to the server's"`
 		Phone    string   `json:"phone,omitempty" maxLength:"32" doc:"A number for chat or SMS, which is then used instead of e-mail"`
 	}
-}) (view.NotificationSettings, error) {
-	s := view.NotificationSettings{Language: i18n.Lang(in.Body.Language), Phone: in.Body.Phone}
+}) (notification.NotificationSettings, error) {
+	s := notification.NotificationSettings{Language: i18n.Lang(in.Body.Language), Phone: in.Body.Phone}
 	for _, topic := range in.Body.Topics {
 		s.Topics = append(s.Topics, view.Topic(topic))
 	}

@@ -124,7 +124,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			check(t, err)
 		}
 		if s.body == "{approval}" {
-			var shown view.Approval
+			var shown admin.Approval
 			check(t, json.Unmarshal(answers["approval-show"].Response, &shown))
 			s.body = `{"base": "` + shown.Base + `"}`
 		}

@@ -25,7 +25,7 @@ func (c *call) showProcedure(in *struct {
 
 func (c *call) lintProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.Lint, err error) {
+}) (doc admin.Lint, err error) {
 	return admin.For(c.client).Lint(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 }
 
@@ -34,7 +34,7 @@ func (c *call) lookBack(in *struct {
 	From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
 	To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
 	RawBody  []byte `contentType:"application/yaml"`
-}) (doc view.LookBack, err error) {
+}) (doc admin.LookBack, err error) {
 	var o admin.LookBackOptions
 	o.From, _ = calendar.ParseDate(in.From) // the format was checked; none gives 0
 	o.To, _ = calendar.ParseDate(in.To)
@@ -60,7 +60,7 @@ func (c *call) adopt(in *struct {
 		Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
 		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
 	}
-}) (doc view.Rollout, err error) {
+}) (doc admin.Rollout, err error) {
 	b := &in.Body
 	a := admin.Adoption{
 		Procedure: b.Procedure, Version: b.Version, Decision: b.Decision, Districts: b.Districts, IsVariant: b.Variant,

@@ -1,13 +1,10 @@
 package httpapi
 
-import (
-	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/webhook"
-)
+import "github.com/motcua/motcua/engine/webhook"
 
 func (c *call) listWebhooks(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-}) (view.Webhooks, error) {
+}) (webhook.Webhooks, error) {
 	return webhook.For(c.within(in.District)).List(c.ctx())
 }
 
@@ -17,7 +14,7 @@ func (c *call) addWebhook(in *struct {
 		Procedures []string `json:"procedures,omitempty" maxItems:"100" doc:"Post only the cases of these procedures"`
 		District   string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	}
-}) (view.Webhook, error) {
+}) (webhook.Webhook, error) {
 	return webhook.For(c.within(in.Body.District)).Add(c.ctx(), webhook.Endpoint{URL: in.Body.URL, Procedures: in.Body.Procedures})
 }
 
@@ -33,11 +30,11 @@ func (c *call) changeWebhook(in *struct {
 		NewSecret bool   `json:"new_secret,omitempty" doc:"Replace the secret; the response shows the new one once"`
 		District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
 	}
-}) (view.Webhook, error) {
+}) (webhook.Webhook, error) {
 	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret})
 }
 
-func (c *call) removeWebhook(in *webhookParams) (doc view.Webhooks, err error) {
+func (c *call) removeWebhook(in *webhookParams) (doc webhook.Webhooks, err error) {
 	client := c.within(in.District)
 	dropped, err := webhook.For(client).Remove(c.ctx(), in.Webhook)
 	if err != nil {
@@ -48,7 +45,7 @@ func (c *call) removeWebhook(in *webhookParams) (doc view.Webhooks, err error) {
 	return doc, err
 }
 
-func (c *call) retryWebhook(in *webhookParams) (doc view.Webhooks, err error) {
+func (c *call) retryWebhook(in *webhookParams) (doc webhook.Webhooks, err error) {
 	client := c.within(in.District)
 	if err := webhook.For(client).Retry(c.ctx(), in.Webhook); err != nil {
 		return doc, err

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -12,7 +13,7 @@ import (
 const maxOverdue = 20
 
 // cityText returns the results, the worst loop and the overdue cases with their holders.
-func cityText(v view.City, lang i18n.Lang) string {
+func cityText(v report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(v.Missing, lang))
 	p.writeResults(&v)
@@ -20,7 +21,7 @@ func cityText(v view.City, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) writeResults(v *view.City) {
+func (p *Printer) writeResults(v *report.City) {
 	sum := v.Total()
 	p.Line("%s", p.Say("%s: %s settled, %d on time.", view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime))
 	p.Line("%s", p.Say("Now: %s overdue, %d with a late step, %d in a loop.", p.Cases(sum.ResultOverdue), sum.StepLate, sum.Circulating))
@@ -31,7 +32,7 @@ func (p *Printer) writeResults(v *view.City) {
 		p.Line("%s", omitsExternal.In(p.Lang))
 	}
 	sheets := []sheet{p.placeSheet(v), p.trendSheet(v)}
-	if len(v.Systems) > 0 || sum.External != (view.SourceCount{}) {
+	if len(v.Systems) > 0 || sum.External != (report.SourceCount{}) {
 		sheets = slices.Insert(sheets, 0, p.sourceSheet(v))
 	}
 	for _, s := range sheets {
@@ -54,7 +55,7 @@ func (p *Printer) writeResults(v *view.City) {
 }
 
 // praise names a praised unit or district with its results.
-func (p *Printer) praise(v *view.City, id string) string {
+func (p *Printer) praise(v *report.City, id string) string {
 	title, results := v.District(id).Title, v.District(id).Punctuality
 	if len(v.Districts) == 1 {
 		title, results = v.Unit(id).Title, v.Unit(id).Punctuality
@@ -63,7 +64,7 @@ func (p *Printer) praise(v *view.City, id string) string {
 }
 
 // writeFamilies writes the families in which something was found, and who lost the most time.
-func (p *Printer) writeFamilies(v *view.City) {
+func (p *Printer) writeFamilies(v *report.City) {
 	var rows [][]string
 	for _, f := range v.Families {
 		switch {
@@ -78,7 +79,7 @@ func (p *Printer) writeFamilies(v *view.City) {
 		p.Table("  ", 2, rows...)
 	}
 	if len(v.Lost) > 0 {
-		describe := func(t view.TimeLost) string { return t.Title + " (" + t.Amount().In(p.Lang) + ")" }
+		describe := func(t report.TimeLost) string { return t.Title + " (" + t.Amount().In(p.Lang) + ")" }
 		p.Line("\n%s", p.Say("Most working time lost: %s.", joinMapped(v.MostLost(), "; ", describe)))
 	}
 }
@@ -86,7 +87,7 @@ func (p *Printer) writeFamilies(v *view.City) {
 var omitsExternal = i18n.T("External cases are not counted; see each district.")
 
 // sourceSheet divides the figures between own and external cases.
-func (p *Printer) sourceSheet(v *view.City) sheet {
+func (p *Printer) sourceSheet(v *report.City) sheet {
 	sum := v.Total()
 	own := punctualityRow(sum.Own().Punctuality, p.Say("Received here"))
 	external := punctualityRow(sum.External.Punctuality, v.ListsTitle().In(p.Lang))
@@ -101,14 +102,14 @@ func resultHeading(p *Printer, first string) []any {
 	return []any{first, p.Say("Settled"), p.Say("On time"), p.Say("Late")}
 }
 
-func punctualityRow(n view.Punctuality, title string) []any {
+func punctualityRow(n report.Punctuality, title string) []any {
 	return []any{title, n.Settled, n.OnTime, n.Late()}
 }
 
 // placeSheet returns the results by unit for a single ward, and otherwise by ward.
-func (p *Printer) placeSheet(v *view.City) sheet {
+func (p *Printer) placeSheet(v *report.City) sheet {
 	if len(v.Districts) == 1 {
-		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Label().In(p.Lang)) })
+		rows := mapSlice(v.Units, func(u report.UnitCount) []any { return punctualityRow(u.Punctuality, u.Label().In(p.Lang)) })
 		rest := v.Districts[0].Punctuality
 		for _, u := range v.Units {
 			rest.Settled = rest.Settled - u.Settled
@@ -121,20 +122,20 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 	}
 	heading := append(resultHeading(p, p.Say("District")),
 		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Most delays at"))
-	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
+	rows := mapSlice(v.Districts, func(d report.DistrictCount) []any {
 		return append(punctualityRow(d.Punctuality, d.Title), d.ResultOverdue, d.StepLate, d.Circulating, d.Slowest)
 	})
 	return sheet{name: p.Say("By district"), rows: slices.Insert(rows, 0, heading)}
 }
 
-func (p *Printer) trendSheet(v *view.City) sheet {
-	rows := mapSlice(v.Trend, func(m view.MonthCount) []any {
+func (p *Printer) trendSheet(v *report.City) sheet {
+	rows := mapSlice(v.Trend, func(m report.MonthCount) []any {
 		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
 	})
 	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
 }
 
-func (p *Printer) writeOverdue(v *view.City) {
+func (p *Printer) writeOverdue(v *report.City) {
 	if len(v.Overdue) == 0 {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -16,7 +17,7 @@ import (
 // totals are followed by the periodic report by field and procedure, and by a row for each case, and the last sheet
 // has all rates and indices. The first sheet names any districts that could not be read.
 // Workbook fails only if writing to out fails.
-func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
+func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
 	sheets := []sheet{p.totalSheet(&v)}
 	if v.Rows != nil {
@@ -30,7 +31,7 @@ func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
 }
 
 // readingSheet has a row for each value of each rate and index.
-func (p *Printer) readingSheet(readings []view.Reading) sheet {
+func (p *Printer) readingSheet(readings []report.Reading) sheet {
 	s := sheet{name: p.Say("Rates and indices"), bold: map[int]bool{}}
 	s.rows = [][]any{{p.Say("Received here"), p.Say("Value"), p.Say("How the figures are counted")}}
 	for _, r := range readings {
@@ -47,7 +48,7 @@ func (p *Printer) readingSheet(readings []view.Reading) sheet {
 	return s
 }
 
-func (p *Printer) totalSheet(v *view.City) sheet {
+func (p *Printer) totalSheet(v *report.City) sheet {
 	s, sum := p.sourceSheet(v), v.Total()
 	scope := p.Say("%d {district|districts}", len(v.Districts))
 	if len(v.Districts) == 1 {
@@ -79,21 +80,21 @@ func (p *Printer) totalSheet(v *view.City) sheet {
 // lists allow: what was carried over or received equals what was settled, ended otherwise or remains.
 var periodicColumns = []struct {
 	title  i18n.Text
-	counts func(*view.CaseRow) bool
+	counts func(*report.CaseRow) bool
 }{
-	{i18n.T("Carried over"), func(r *view.CaseRow) bool { return r.IsCarriedOver }},
-	{i18n.T("in_period::Received"), func(r *view.CaseRow) bool { return r.IsNew }},
-	{i18n.T("Settled"), func(r *view.CaseRow) bool { return r.IsSettled }},
-	{i18n.T("On time"), func(r *view.CaseRow) bool { return r.IsSettled && !r.IsLate }},
-	{i18n.T("Late"), func(r *view.CaseRow) bool { return r.IsLate }},
-	{i18n.T("Ended otherwise"), func(r *view.CaseRow) bool { return r.IsDropped }},
-	{i18n.T("Remaining"), func(r *view.CaseRow) bool { return r.IsRemaining }},
-	{i18n.T("Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue && !r.IsStepLate }},
-	{i18n.T("Step late"), func(r *view.CaseRow) bool { return r.IsStepLate }},
+	{i18n.T("Carried over"), func(r *report.CaseRow) bool { return r.IsCarriedOver }},
+	{i18n.T("in_period::Received"), func(r *report.CaseRow) bool { return r.IsNew }},
+	{i18n.T("Settled"), func(r *report.CaseRow) bool { return r.IsSettled }},
+	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsSettled && !r.IsLate }},
+	{i18n.T("Late"), func(r *report.CaseRow) bool { return r.IsLate }},
+	{i18n.T("Ended otherwise"), func(r *report.CaseRow) bool { return r.IsDropped }},
+	{i18n.T("Remaining"), func(r *report.CaseRow) bool { return r.IsRemaining }},
+	{i18n.T("Overdue now"), func(r *report.CaseRow) bool { return r.IsOverdue && !r.IsStepLate }},
+	{i18n.T("Step late"), func(r *report.CaseRow) bool { return r.IsStepLate }},
 }
 
 // periodicSheet counts the rows in all, by field, and by procedure.
-func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
+func (p *Printer) periodicSheet(rows []report.CaseRow) sheet {
 	s := sheet{name: p.Say("Periodic report"), rows: [][]any{{p.Say("Field"), p.Say("Procedure")}}, bold: map[int]bool{}}
 	for _, column := range periodicColumns {
 		s.rows[0] = append(s.rows[0], column.title.In(p.Lang))
@@ -108,7 +109,7 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 		return line
 	}
 	rows = slices.Clone(rows)
-	slices.SortStableFunc(rows, func(a, b view.CaseRow) int {
+	slices.SortStableFunc(rows, func(a, b report.CaseRow) int {
 		return cmp.Or(cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)), cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)))
 	})
 	var field, procedure []any
@@ -134,7 +135,7 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 }
 
 // caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
-func (p *Printer) caseSheet(rows []view.CaseRow) sheet {
+func (p *Printer) caseSheet(rows []report.CaseRow) sheet {
 	heading := []any{
 		p.Say("Number"), p.Say("Source"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
 		p.Say("Received on"), p.Say("Due on"), p.Say("Decided on"), p.Say("Handed over on"),

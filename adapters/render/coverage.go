@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,7 +14,7 @@ import (
 // coverageText returns one row for each procedure. Below the table it lists the differences between
 // districts, the scheduled changes, the open cases of each version, and the time limits that districts
 // have shortened.
-func coverageText(c view.Coverage, lang i18n.Lang) string {
+func coverageText(c admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(c.Missing, lang))
 	if len(c.Districts) == 0 {
@@ -25,7 +26,7 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 		p.Say("cases"), p.Say("overdue or step late"), p.Say("on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
-		var sum view.CaseCounts
+		var sum admin.CaseCounts
 		for _, d := range x.Districts {
 			versions = append(versions, fmt.Sprint(d.Version))
 			sum = sum.Plus(d.CaseCounts)
@@ -58,7 +59,7 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) coveredPlaces(c view.Coverage, districts []string) string {
+func (p *Printer) coveredPlaces(c admin.Coverage, districts []string) string {
 	titles := make([]string, len(districts))
 	for i, d := range districts {
 		titles[i] = titleOf(c.Titles, d)
@@ -66,11 +67,11 @@ func (p *Printer) coveredPlaces(c view.Coverage, districts []string) string {
 	return p.places(titles)
 }
 
-func (p *Printer) writeDifferences(c view.Coverage) {
+func (p *Printer) writeDifferences(c admin.Coverage) {
 	for _, x := range c.Procedures {
-		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
+		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v admin.VersionCoverage) bool { return v.Districts == 0 })
 		if len(used) > 1 {
-			p.Line("%s %s: %s", p.Say("Versions differ:"), x.Title, joinMapped(used, ", ", func(v view.VersionCoverage) string {
+			p.Line("%s %s: %s", p.Say("Versions differ:"), x.Title, joinMapped(used, ", ", func(v admin.VersionCoverage) string {
 				return fmt.Sprintf("%d (%s)", v.Version, p.coveredPlaces(c, x.RunBy(v.Version)))
 			}))
 		}
@@ -84,17 +85,17 @@ func (p *Printer) writeDifferences(c view.Coverage) {
 		}
 	}
 	if len(c.Calendars) > 1 {
-		p.Line("%s %s", p.Say("Calendars differ:"), joinMapped(c.Calendars, ", ", func(x view.CalendarCoverage) string {
+		p.Line("%s %s", p.Say("Calendars differ:"), joinMapped(c.Calendars, ", ", func(x admin.CalendarCoverage) string {
 			return fmt.Sprintf("%s (%s)", x.Calendar, p.coveredPlaces(c, x.Districts))
 		}))
 	}
 }
 
-func (p *Printer) writeOpenCases(c view.Coverage) {
+func (p *Printer) writeOpenCases(c admin.Coverage) {
 	for _, x := range c.Procedures {
-		open := slices.DeleteFunc(slices.Clone(x.Versions), func(v view.VersionCoverage) bool { return v.OpenCases == 0 })
+		open := slices.DeleteFunc(slices.Clone(x.Versions), func(v admin.VersionCoverage) bool { return v.OpenCases == 0 })
 		if len(open) > 0 {
-			p.Line("%s %s: %s", p.Say("Open cases:"), x.Title, joinMapped(open, ", ", func(v view.VersionCoverage) string {
+			p.Line("%s %s: %s", p.Say("Open cases:"), x.Title, joinMapped(open, ", ", func(v admin.VersionCoverage) string {
 				return FormatCount(v.OpenCases) + p.Say(" under ") + p.Version(v.Version)
 			}))
 		}
@@ -105,7 +106,7 @@ func (p *Printer) writeOpenCases(c view.Coverage) {
 // empty if the district does not run the procedure, and a procedure that no district runs is left out. The
 // file starts with a byte order mark, which Excel needs to read Vietnamese. CoverageCSV fails only if
 // writing to out fails.
-func CoverageCSV(out io.Writer, c view.Coverage, lang i18n.Lang) error {
+func CoverageCSV(out io.Writer, c admin.Coverage, lang i18n.Lang) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil { // without it Excel garbles Vietnamese
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // Demo is the result of `motcua demo`: the parameters of a simulation and the city that it produced.
@@ -23,7 +23,7 @@ type Demo struct {
 	Refused  int            `json:"refused"`
 	Refusals []RefusalCount `json:"refusals"` // the most frequent first
 	Story    *Story         `json:"story"`    // the case that the text begins with; null if no case is open
-	view.City
+	report.City
 	ActiveDistricts int `json:"-"` // districts that received cases of their own
 }
 
@@ -86,7 +86,7 @@ func (p *Printer) writeStory(s *Story) {
 	}
 }
 
-func (p *Printer) writeDemoDistricts(districts []view.DistrictCount) {
+func (p *Printer) writeDemoDistricts(districts []report.DistrictCount) {
 	rows := [][]string{{p.Say("District"), p.Say("Cases"), p.Say("Still open"), p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop")}}
 	for _, d := range districts {
 		counts := []int{d.Cases, d.Open, d.ResultOverdue, d.StepLate, d.Circulating}

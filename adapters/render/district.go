@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -83,12 +84,12 @@ func joinTitles(titles map[string]string, names []string) string {
 }
 
 // districtFileText returns the file, under a comment that explains its base.
-func districtFileText(f view.DistrictFile, lang i18n.Lang) string {
+func districtFileText(f admin.DistrictFile, lang i18n.Lang) string {
 	return i18n.T("# Keep the line «base», so that loading this file does not undo other people's changes.\n").In(lang) + f.File
 }
 
 // loadResultText summarises the changes of each district.
-func loadResultText(l view.LoadResult, lang i18n.Lang) string {
+func loadResultText(l admin.LoadResult, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, d := range l.Districts {
 		switch {

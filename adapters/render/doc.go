@@ -1,4 +1,4 @@
-// Package render presents the responses of package view to people: as text for a terminal, as
+// Package render presents the responses of the engine and its features to people: as text for a terminal, as
 // SVG, as CSV and as an Excel workbook. The engine does not import it, so a program that only
 // reads responses or encodes them as JSON links none of this code.
 //

@@ -3,6 +3,8 @@ package render
 import (
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,7 +17,7 @@ func epochText(e view.Epoch, lang i18n.Lang) string {
 }
 
 // epochsText returns one line for each epoch.
-func epochsText(v view.Epochs, lang i18n.Lang) string {
+func epochsText(v backup.Epochs, lang i18n.Lang) string {
 	var b strings.Builder
 	for _, e := range v.Epochs {
 		b.WriteString(epochText(e, lang))
@@ -24,7 +26,7 @@ func epochsText(v view.Epochs, lang i18n.Lang) string {
 }
 
 // approvalText returns the epochs, and what their approval does.
-func approvalText(v view.Approval, lang i18n.Lang) string {
+func approvalText(v admin.Approval, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch {
 	case len(v.Epochs) == 0:
@@ -35,5 +37,5 @@ func approvalText(v view.Approval, lang i18n.Lang) string {
 		p.Line("%s", v.Precautions().In(lang))
 		p.Line("%s", v.Effects().In(lang))
 	}
-	return epochsText(view.Epochs{Epochs: v.Epochs}, lang) + p.String()
+	return epochsText(backup.Epochs{Epochs: v.Epochs}, lang) + p.String()
 }

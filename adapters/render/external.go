@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,18 +44,18 @@ func (p *Printer) writeExternal(v *view.CaseDetail) {
 }
 
 // externalListsText returns one row per system.
-func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
+func externalListsText(w external.ExternalLists, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s: %s", w.Title, p.Say("external cases"))
 	for i, l := range w.Lists {
-		if l.Effect != view.ListAdded || len(l.Warnings) > 0 || i == len(w.Lists)-1 {
+		if l.Effect != external.ListAdded || len(l.Warnings) > 0 || i == len(w.Lists)-1 {
 			p.Line("  %s", strings.Join(append([]string{l.Message().In(lang)}, l.Warnings...), " "))
 		}
 	}
 	p.writeSystems(w.Systems)
 	if len(w.Unmatched) > 0 {
 		p.Line("%s", p.Say("Names that do not match exactly one officer: %s",
-			joinMapped(w.Unmatched, "; ", func(n view.UnmatchedName) string { return n.ListedAs })))
+			joinMapped(w.Unmatched, "; ", func(n external.UnmatchedName) string { return n.ListedAs })))
 	}
 	return p.String()
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,7 +14,7 @@ func clockHoldText(h view.ClockHold, lang i18n.Lang) string {
 }
 
 // clockConfirmedText returns one line.
-func clockConfirmedText(c view.ClockConfirmed, lang i18n.Lang) string {
+func clockConfirmedText(c admin.ClockConfirmed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", p.Say("The clock is confirmed: from %s to %s. Time limits kept running in between.",
 		view.FormatTime(c.From, c.Zone), view.FormatTime(c.To, c.Zone)))

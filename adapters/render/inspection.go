@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // inspectionText prints a line for each case.
-func inspectionText(d view.Inspection, lang i18n.Lang) string {
+func inspectionText(d report.Inspection, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", d.Heading().In(lang))
 	rows := [][]string{{p.Say("CASE"), p.Say("ENTRIES"), p.Say("WHAT WAS FOUND")}}
@@ -26,7 +26,7 @@ func inspectionText(d view.Inspection, lang i18n.Lang) string {
 // InspectionCSV writes one row for each case of an inspection, with headings in lang and times in the
 // district's time zone. The file starts with a byte order mark, which Excel needs to read Vietnamese.
 // InspectionCSV fails only if writing to out fails.
-func InspectionCSV(out io.Writer, d view.Inspection, lang i18n.Lang) error {
+func InspectionCSV(out io.Writer, d report.Inspection, lang i18n.Lang) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err
 	}

@@ -1,12 +1,12 @@
 package render
 
 import (
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // lintText returns one fault per line, as compilers do.
-func lintText(l view.Lint, lang i18n.Lang) string {
+func lintText(l admin.Lint, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, f := range l.Files {
 		for _, x := range f.Faults {

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // lookBackText gives the headline, a row for each limit, the removed moves, and what cannot be known.
-func lookBackText(d view.LookBack, lang i18n.Lang) string {
+func lookBackText(d admin.LookBack, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s:\n  %s", d.Period(lang), d.Headline(lang))
 	if d.Cases == 0 {

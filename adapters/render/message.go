@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -95,7 +96,7 @@ func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 
 // OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have its urgent
 // cases. Nobody is named for an external case whose due date has passed only since its latest list.
-func OverviewMessage(v view.City, lang i18n.Lang) string {
+func OverviewMessage(v report.City, lang i18n.Lang) string {
 	p, sum := NewPrinter(lang), v.Total()
 	m := message{nextDay: v.NextWorkingDayName(), doubts: func(int) (all []string) {
 		for _, s := range v.Systems {

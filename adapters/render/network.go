@@ -3,11 +3,11 @@ package render
 import (
 	"fmt"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // unitTitle returns the title of a unit, or its id.
-func unitTitle(d view.DistrictReport, unit string) string {
+func unitTitle(d report.DistrictReport, unit string) string {
 	for i := range d.Units {
 		if d.Units[i].Unit == unit {
 			return d.Units[i].Title
@@ -16,7 +16,7 @@ func unitTitle(d view.DistrictReport, unit string) string {
 	return unit
 }
 
-func (p *reportPrinter) network(d *view.DistrictReport) {
+func (p *reportPrinter) network(d *report.DistrictReport) {
 	p.heading("HANDOVERS BETWEEN UNITS")
 	units := &d.Network.Units
 	rows := Table{{"", p.Say("cases"), p.Say("back and forth"),

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // notificationSettingsText returns the addresses, and each topic with whether it is chosen.
-func notificationSettingsText(s view.NotificationSettings, lang i18n.Lang) string {
+func notificationSettingsText(s notification.NotificationSettings, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Table("", 2,
 		[]string{"E-mail:", s.Email + textIf(s.Email == "", "-")},

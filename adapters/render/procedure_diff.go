@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,7 +21,7 @@ type ProcedureDiff struct {
 	Differences []Difference `json:"differences"`
 	SameSteps   int          `json:"same_steps"` // states without any difference
 	// LookBack counts the limits of To over recorded cases. It is omitted if nothing was counted.
-	LookBack *view.LookBack `json:"look_back,omitempty"`
+	LookBack *admin.LookBack `json:"look_back,omitempty"`
 }
 
 // The values of Difference.Change.

@@ -10,25 +10,26 @@ import (
 
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // reportPrinter writes a report as text.
 type reportPrinter struct {
 	*Printer
-	view.ReportQuery
+	report.ReportQuery
 	isAbridged bool // something was left out
 }
 
 // reportText starts with the on-time rate, backlogs, findings and praise, followed by the underlying
 // figures.
-func reportText(r view.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
+func reportText(r report.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
 
-// IsAbridged reports whether the text of a report leaves out lines, which a higher [view.ReportQuery.Top]
-// or [view.ReportQuery.All] would show.
-func IsAbridged(r view.Report) bool { return printReport(&r, i18n.EN).isAbridged }
+// IsAbridged reports whether the text of a report leaves out lines, which a higher [report.ReportQuery.Top]
+// or [report.ReportQuery.All] would show.
+func IsAbridged(r report.Report) bool { return printReport(&r, i18n.EN).isAbridged }
 
-func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
+func printReport(r *report.Report, lang i18n.Lang) *reportPrinter {
 	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query}
 	p.WriteString(asOfText(r.AsOf, lang) + missingText(r.AsOf.Missing, lang))
 	if len(r.Districts) == 0 {
@@ -44,7 +45,7 @@ func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
 // heading starts a section.
 func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Say(msg, args...)) }
 
-func (p *reportPrinter) district(d *view.DistrictReport) {
+func (p *reportPrinter) district(d *report.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(d.Title), p.period(d))
 	switch {
 	case p.Owner != "":
@@ -90,14 +91,14 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 }
 
 // vacancy describes a vacancy and its remedy.
-func (p *reportPrinter) vacancy(x view.Vacancy) string {
+func (p *reportPrinter) vacancy(x report.Vacancy) string {
 	return p.Say("nobody in %s has the role «%s»; %s waiting; an administrator must add an officer",
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
 // backlogs lists the backlogs that have late cases.
-func (p *reportPrinter) backlogs(d *view.DistrictReport) {
-	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b view.Backlog) bool { return b.Late == 0 })
+func (p *reportPrinter) backlogs(d *report.DistrictReport) {
+	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b report.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
 		p.heading("No office has an overdue case or a late step.")
 		return
@@ -124,7 +125,7 @@ func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	p.more(len(late) - p.Top)
 }
 
-func (p *reportPrinter) period(d *view.DistrictReport) string {
+func (p *reportPrinter) period(d *report.DistrictReport) string {
 	if d.From == nil {
 		return p.Say("until ") + view.FormatTime(d.To, d.Zone)
 	}
@@ -141,7 +142,7 @@ func (p *reportPrinter) more(n int) {
 
 func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
-func (p *reportPrinter) offices(d *view.DistrictReport) {
+func (p *reportPrinter) offices(d *report.DistrictReport) {
 	if len(d.Offices) > 0 {
 		p.heading("ACROSS CASES (not a fault in any one case)")
 	}
@@ -157,7 +158,7 @@ func (p *reportPrinter) offices(d *view.DistrictReport) {
 }
 
 // manifestations lists each kind of conduct with its count, or the reason why it has none.
-func (p *reportPrinter) manifestations(d *view.DistrictReport) {
+func (p *reportPrinter) manifestations(d *report.DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
@@ -171,8 +172,8 @@ func (p *reportPrinter) manifestations(d *view.DistrictReport) {
 
 // foundCell formats the count of a manifestation. One that cannot be measured must not read as
 // 0. An indicator that measures several does not say which of them a finding shows, so its count is only an upper bound.
-func (p *reportPrinter) foundCell(m view.Manifestation, all []view.Manifestation) string {
-	sharesIndicator := func(other view.Manifestation) bool {
+func (p *reportPrinter) foundCell(m report.Manifestation, all []report.Manifestation) string {
+	sharesIndicator := func(other report.Manifestation) bool {
 		return other.ID != m.ID && slices.ContainsFunc(other.Indicators, func(id string) bool { return slices.Contains(m.Indicators, id) })
 	}
 	switch {
@@ -188,14 +189,14 @@ func (p *reportPrinter) foundCell(m view.Manifestation, all []view.Manifestation
 	return strconv.Itoa(*m.Found)
 }
 
-func (p *reportPrinter) accounts(d *view.DistrictReport) {
-	var sum view.TimeAccount
+func (p *reportPrinter) accounts(d *report.DistrictReport) {
+	var sum report.TimeAccount
 	p.heading("CASES HANDLED BY %s (working time in the period)", d.Owner)
 	rows := Table{{
 		"", "", p.Say("worked"), p.Say("monitored"),
 		p.Say("with others"), p.Say("their share"), "",
 	}}
-	row := func(x view.TimeAccount, mark string) {
+	row := func(x report.TimeAccount, mark string) {
 		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
 		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)),
 			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
@@ -216,7 +217,7 @@ func (p *reportPrinter) accounts(d *view.DistrictReport) {
 }
 
 // ranking compares districts, if there are several.
-func (p *reportPrinter) ranking(list []view.DistrictRank) {
+func (p *reportPrinter) ranking(list []report.DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
@@ -232,21 +233,21 @@ func (p *reportPrinter) ranking(list []view.DistrictRank) {
 }
 
 // onTime formats the share of the cases due that met their first due date.
-func (p *reportPrinter) onTime(x view.DistrictRank) string {
+func (p *reportPrinter) onTime(x report.DistrictRank) string {
 	due := x.First.Settled() + x.First.Overdue
 	timely := x.First.Early + x.First.InTime
 	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(due)), timely, due)
 }
 
 // rankText returns the rank, or a dash.
-func rankText(s view.Score) string {
+func rankText(s report.Score) string {
 	if s.Rank == nil {
 		return "–"
 	}
 	return fmt.Sprint(*s.Rank)
 }
 
-func (p *reportPrinter) units(d *view.DistrictReport) {
+func (p *reportPrinter) units(d *report.DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
@@ -262,7 +263,7 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-func (p *reportPrinter) agencies(d *view.DistrictReport) {
+func (p *reportPrinter) agencies(d *report.DistrictReport) {
 	if len(d.Agencies) == 0 {
 		return
 	}
@@ -274,7 +275,7 @@ func (p *reportPrinter) agencies(d *view.DistrictReport) {
 	p.Table("  ", 1, rows...)
 }
 
-func (p *reportPrinter) items(d *view.DistrictReport) {
+func (p *reportPrinter) items(d *report.DistrictReport) {
 	rows := Table{{p.Say("UNIT"), p.Say("DOCUMENTS")}}
 	for _, u := range d.Units {
 		if u.Items > 0 {
@@ -294,7 +295,7 @@ func (p *reportPrinter) caseHeads() []string {
 		p.Say("no limit"), p.Say("stopped"), p.Say("open"), p.Say("already::overdue")}
 }
 
-func flowCells(c view.CaseFlow) []string {
+func flowCells(c report.CaseFlow) []string {
 	x := &c.Due
 	return []string{
 		FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late),
@@ -303,20 +304,20 @@ func flowCells(c view.CaseFlow) []string {
 }
 
 // procedureRows returns a row per procedure, the total, and a row for child cases.
-func (p *reportPrinter) procedureRows(d *view.DistrictReport) (rows []view.ProcedureCount) {
+func (p *reportPrinter) procedureRows(d *report.DistrictReport) (rows []report.ProcedureCount) {
 	for _, x := range d.Procedures {
 		if x.Cases.Received > 0 {
 			rows = append(rows, x)
 		}
 	}
-	rows = append(rows, view.ProcedureCount{Title: p.Say("Total"), Cases: d.Cases})
+	rows = append(rows, report.ProcedureCount{Title: p.Say("Total"), Cases: d.Cases})
 	if d.Children.Received > 0 {
-		rows = append(rows, view.ProcedureCount{Title: p.Say("In addition: work for other cases"), Cases: d.Children})
+		rows = append(rows, report.ProcedureCount{Title: p.Say("In addition: work for other cases"), Cases: d.Children})
 	}
 	return rows
 }
 
-func (p *reportPrinter) cases(d *view.DistrictReport) {
+func (p *reportPrinter) cases(d *report.DistrictReport) {
 	p.heading("CASES (by current due date)")
 	rows := Table{append([]string{""}, p.caseHeads()...)}
 	for _, x := range p.procedureRows(d) {
@@ -325,7 +326,7 @@ func (p *reportPrinter) cases(d *view.DistrictReport) {
 	p.Table("  ", 1, rows...)
 }
 
-func (p *reportPrinter) readings(list []view.Reading) {
+func (p *reportPrinter) readings(list []report.Reading) {
 	for _, r := range list {
 		p.Line("  %s", r.Title)
 		var rows Table
@@ -337,7 +338,7 @@ func (p *reportPrinter) readings(list []view.Reading) {
 }
 
 // readingValue formats a number with its unit, or the reason why there is none.
-func (p *Printer) readingValue(v view.ReadingValue) string {
+func (p *Printer) readingValue(v report.ReadingValue) string {
 	switch {
 	case !v.Measurable:
 		return p.Say("not measurable")
@@ -353,7 +354,7 @@ func (p *Printer) readingValue(v view.ReadingValue) string {
 
 // selectReadings returns either the on-time rate or the other readings. It skips the reading "flow", which the table of
 // cases shows in full.
-func selectReadings(d view.DistrictReport, rates bool) (some []view.Reading) {
+func selectReadings(d report.DistrictReport, rates bool) (some []report.Reading) {
 	for _, x := range d.Readings {
 		if x.Reading != "flow" && (x.Reading == "on-time") == rates {
 			some = append(some, x)
@@ -362,7 +363,7 @@ func selectReadings(d view.DistrictReport, rates bool) (some []view.Reading) {
 	return some
 }
 
-func (p *reportPrinter) corrections(d *view.DistrictReport) {
+func (p *reportPrinter) corrections(d *report.DistrictReport) {
 	if len(d.Corrections) == 0 {
 		return
 	}

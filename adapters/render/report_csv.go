@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,7 +21,7 @@ var reportColumns = []string{
 // and each time account. The first column gives the kind of the row. The headings are the same in every
 // language, times are RFC 3339, and durations are seconds of working time. ReportCSV fails only if writing
 // to out fails.
-func ReportCSV(out io.Writer, r view.Report) error {
+func ReportCSV(out io.Writer, r report.Report) error {
 	w := NewCSV(out)
 	_ = w.Write(reportColumns...) // Flush reports failures at the end
 	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
@@ -62,6 +63,6 @@ func ReportCSV(out io.Writer, r view.Report) error {
 }
 
 // answerCell joins the answers to a finding into one cell.
-func answerCell(f *view.CaseFinding) string {
+func answerCell(f *report.CaseFinding) string {
 	return joinMapped(f.Answers, "\n", func(e view.Entry) string { return e.By + ": " + e.ReasonText })
 }

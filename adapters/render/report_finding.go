@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 var severityTexts = map[finding.Severity]i18n.Text{
@@ -18,7 +18,7 @@ var severityTexts = map[finding.Severity]i18n.Text{
 
 // findings lists the findings under their families and indicators, by which a report has sorted them. Unless the report
 // is for one unit, a finding is shown only once it is ready.
-func (p *reportPrinter) findings(d *view.DistrictReport) {
+func (p *reportPrinter) findings(d *report.DistrictReport) {
 	switch {
 	case d.Indicators == nil:
 		p.heading("This district has no indicators; load its file again.")
@@ -30,7 +30,7 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 	if d.IsTranslated {
 		p.Line("  %s", p.Say("The indicators of an earlier release were read as their present successors, with the present thresholds."))
 	}
-	shown := slices.DeleteFunc(slices.Clone(d.Findings), func(f view.CaseFinding) bool { return !f.Ready && !p.All && p.Unit == "" })
+	shown := slices.DeleteFunc(slices.Clone(d.Findings), func(f report.CaseFinding) bool { return !f.Ready && !p.All && p.Unit == "" })
 	for rest := shown; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].Indicator == rest[0].Indicator {
@@ -46,8 +46,8 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 }
 
 // indicator writes the findings of one indicator with their evidence, those that lost the most working time first.
-func (p *reportPrinter) indicator(found []view.CaseFinding, at calendar.Zone) {
-	slices.SortStableFunc(found, func(a, b view.CaseFinding) int { return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds) })
+func (p *reportPrinter) indicator(found []report.CaseFinding, at calendar.Zone) {
+	slices.SortStableFunc(found, func(a, b report.CaseFinding) int { return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds) })
 	first := &found[0]
 	p.Line("\n  %s: %s (%d, %s)", first.Family.Title().In(p.Lang), first.Title, len(found), severityTexts[first.Severity].In(p.Lang))
 	shown := found
@@ -67,7 +67,7 @@ func (p *reportPrinter) indicator(found []view.CaseFinding, at calendar.Zone) {
 }
 
 // findingNotes returns the remarks that follow the citations of a finding.
-func (p *reportPrinter) findingNotes(f *view.CaseFinding) string {
+func (p *reportPrinter) findingNotes(f *report.CaseFinding) string {
 	lost := p.Say("lost ") + finding.FormatWorkingTime(fromSeconds(f.WorkingSeconds)).In(p.Lang)
 	isLost := f.Family == finding.BuckPassing || f.Family == finding.Delay // the others measure time that was left or gained
 	return textIf(isLost && f.WorkingSeconds > 0, "; "+lost) + textIf(f.Designed, p.Say("; by design of the procedure"))

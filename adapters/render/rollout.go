@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // rolloutText returns one line for each outcome, with its districts, and what became of open cases.
-func rolloutText(r view.Rollout, lang i18n.Lang) string {
+func rolloutText(r admin.Rollout, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	_, edition, _ := strings.Cut(r.Calendar, "@")
 	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", edition ")+edition))
@@ -62,7 +62,7 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 }
 
 // writeRemarks writes the warnings. Districts with the same line share it.
-func (p *Printer) writeRemarks(r view.Rollout) {
+func (p *Printer) writeRemarks(r admin.Rollout) {
 	var lines []string
 	titles := map[string][]string{}
 	for _, d := range r.Districts {
@@ -78,17 +78,17 @@ func (p *Printer) writeRemarks(r view.Rollout) {
 }
 
 // rolloutOutcome says what happened in a district.
-func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string {
+func (p *Printer) rolloutOutcome(r admin.Rollout, d *admin.RolloutDistrict) string {
 	switch d.Status {
-	case view.RolloutUnchanged:
+	case admin.RolloutUnchanged:
 		return p.Say("in force already")
-	case view.RolloutCancelled:
+	case admin.RolloutCancelled:
 		return p.Say("no longer scheduled")
-	case view.RolloutBarred:
+	case admin.RolloutBarred:
 		return p.Say("withdrawn while not in force")
-	case view.RolloutRefused:
+	case admin.RolloutRefused:
 		return p.Say("not ready")
-	case view.RolloutLeft:
+	case admin.RolloutLeft:
 		return p.Say("not written yet")
 	}
 	when := p.Say("from now")

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Seals are the seals of several districts.
 type Seals struct {
-	Seals []view.Seal `json:"seals"`
+	Seals []audit.Seal `json:"seals"`
 }
 
 // Witnessed is one round of a witness.
@@ -20,16 +21,16 @@ type Witnessed struct {
 }
 
 // sealedLogsText returns one id on each line.
-func sealedLogsText(l view.SealedLogs, _ i18n.Lang) string {
+func sealedLogsText(l audit.SealedLogs, _ i18n.Lang) string {
 	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
 }
 
 // sealText returns the seal as it is handed over.
-func sealText(s view.Seal, _ i18n.Lang) string { return s.Signed }
+func sealText(s audit.Seal, _ i18n.Lang) string { return s.Signed }
 
 // sealsText returns the seals with an empty line between them.
 func sealsText(s Seals, lang i18n.Lang) string {
-	return joinMapped(s.Seals, "\n", func(s view.Seal) string { return sealText(s, lang) })
+	return joinMapped(s.Seals, "\n", func(s audit.Seal) string { return sealText(s, lang) })
 }
 
 // witnessedText returns one line for each district. A witness has no calendars, so times are in the

@@ -6,13 +6,14 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
 )
 
 // webhookText returns only the secret, so that a script can use the output as it is.
-func webhookText(w view.Webhook, _ i18n.Lang) string { return w.Secret + "\n" }
+func webhookText(w webhook.Webhook, _ i18n.Lang) string { return w.Secret + "\n" }
 
 // webhooksText returns a table with one row per webhook, and below it what is wrong with any.
-func webhooksText(v view.Webhooks, lang i18n.Lang) string {
+func webhooksText(v webhook.Webhooks, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(v.Webhooks) == 0 {
 		p.Line("%s", p.Say("There are no webhooks."))

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // workLogText returns the totals, then each piece of work with its dates.
-func workLogText(v view.WorkLog, lang i18n.Lang) string {
+func workLogText(v report.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("month %s-%s", v.Month[:4], v.Month[5:]),
 		p.Say("%d {work item|work items}", v.Count))

@@ -31,7 +31,7 @@ type administration struct {
 	cal      *calendar.Calendar
 	today    calendar.Date
 	// exported is the district as a file, and file is the same for editing. Only loadFile sets them.
-	exported view.DistrictFile
+	exported admin.DistrictFile
 	file     *organisation.File
 }
 

@@ -147,7 +147,7 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 }
 
 // dropOldWarnings leaves the warnings that the district does not have without the change.
-func (c *change) dropOldWarnings(d *view.LoadedDistrict) error {
+func (c *change) dropOldWarnings(d *admin.LoadedDistrict) error {
 	if len(d.Cautions) == 0 {
 		return nil
 	}
@@ -186,7 +186,7 @@ func (c *change) askDate() {
 // maxTouchedRows is how many cases a preview shows unfolded.
 const maxTouchedRows = 10
 
-func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
+func (c *change) newPreview(d *admin.LoadedDistrict, digest string) *preview {
 	p := &preview{Digest: digest, Confirm: c.say("Confirm"), Warnings: c.warnings}
 	if c.on != 0 {
 		p.Caveat = c.say("These are today's open cases. The change is recorded on %s, and does not undo earlier work.", c.cal.Zone().FormatDate(c.on))

@@ -64,7 +64,7 @@ func (c *change) officersWithUnits(only []string) []view.Choice {
 }
 
 // addListed makes an officer of a name, in the unit that the list gives. It adds the unit if need be.
-func (c *change) addListed(n view.UnmatchedName, isTaken func(id string) bool) {
+func (c *change) addListed(n external.UnmatchedName, isTaken func(id string) bool) {
 	title := cmp.Or(n.Unit, c.district.Title)
 	titled := organisation.UnitsTitled(c.file.Units, title)
 	at := slices.IndexFunc(c.file.Units, func(u organisation.Unit) bool {

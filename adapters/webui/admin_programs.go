@@ -143,15 +143,15 @@ func (a *administration) webhooks() error {
 	}
 	query.Del("dropped")
 	address := form.ask("url", "url", a.say("Address"), "")
-	var submit func() (view.Webhook, error)
+	var submit func() (webhook.Webhook, error)
 	if changed == "" {
 		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Leave all unticked to include every procedure.")).Values}
-		submit = func() (view.Webhook, error) { return hooks.Add(a.ctx(), asked) }
+		submit = func() (webhook.Webhook, error) { return hooks.Add(a.ctx(), asked) }
 	} else {
 		p.Submit = a.say("Confirm")
 		address.hint(a.say("Leave it empty to keep the address. Undelivered events are then posted at once."))
 		secret := form.tick("secret", a.say("Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Make a new secret")}})
-		submit = func() (view.Webhook, error) {
+		submit = func() (webhook.Webhook, error) {
 			return hooks.Change(a.ctx(), changed, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
 		}
 	}
@@ -166,7 +166,7 @@ func (a *administration) webhooks() error {
 	case form.posted.Has("retry"):
 		err = hooks.Retry(a.ctx(), form.posted.Get("retry"))
 	case form.posted != nil:
-		var made view.Webhook
+		var made webhook.Webhook
 		made, err = submit()
 		p.Secret = made.Secret
 	}
@@ -185,7 +185,7 @@ func (a *administration) webhooks() error {
 	return a.showPrograms(p, err)
 }
 
-func (a *administration) webhookRow(w view.Webhook) programRow {
+func (a *administration) webhookRow(w webhook.Webhook) programRow {
 	row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("All procedures"))}
 	if w.IsPartial {
 		row.Detail += a.say("; from before a merger, so it gets only some of the cases")

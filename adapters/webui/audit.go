@@ -20,13 +20,13 @@ import (
 // auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
-	Epochs          []string      // the breaks in the history of the audited district
-	Districts       []view.Choice // those that the user may audit
-	Audited         string        // the selected district
-	Job             view.AuditJob // the latest audit; zero if there is none
-	Requested       string        // the time of Job
-	IsPending       bool          // Job is queued or running
-	Reloads         bool          // the page reloads itself, so it has no fields to type in
+	Epochs          []string       // the breaks in the history of the audited district
+	Districts       []view.Choice  // those that the user may audit
+	Audited         string         // the selected district
+	Job             audit.AuditJob // the latest audit; zero if there is none
+	Requested       string         // the time of Job
+	IsPending       bool           // Job is queued or running
+	Reloads         bool           // the page reloads itself, so it has no fields to type in
 	Result          *auditResult
 	Findings, Units []view.Choice // of the selected district, to look for cases by
 	// From and To are the period that the forms offer.
@@ -78,7 +78,7 @@ func (req *request) showAudit() error {
 	if err != nil {
 		return err
 	}
-	p := auditPage{Audited: district, Job: job, IsPending: job.State == view.AuditQueued || job.State == view.AuditRunning}
+	p := auditPage{Audited: district, Job: job, IsPending: job.State == audit.AuditQueued || job.State == audit.AuditRunning}
 	if job.Audit != nil {
 		p.Result = req.newAuditResult(job.Audit)
 	}

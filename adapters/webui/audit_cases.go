@@ -55,7 +55,7 @@ func (req *request) showInspection() error {
 	if err != nil {
 		return err
 	}
-	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), view.InspectionQuery{
+	doc, err := report.For(req.client.Within(district)).Inspect(req.ctx(), report.InspectionQuery{
 		Finding: params.Get("finding"), Between: [2]string{params.Get("between"), params.Get("and")}, From: from.String(), To: to.String(),
 	})
 	if err != nil {

@@ -93,9 +93,9 @@ func (req *request) showCaseList() error {
 }
 
 // figureOf returns the query, the name and the value of the figure that a URL's parameters select.
-func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query, name string, value int) {
+func (req *request) figureOf(doc *report.City, params url.Values) (q engine.Query, name string, value int) {
 	total, source := doc.Total(), ""
-	n := view.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
+	n := report.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
 	switch q.Own, q.External = params.Has("own"), params.Has("external"); {
 	case q.External:
 		n, source = total.External, req.say(", on official lists")

@@ -189,11 +189,11 @@ func TestWorkOnADayOffCountsForTheUnitThatDidIt(t *testing.T) {
 }
 
 // rowOf returns the row of a case in the periodic report.
-func rowOf(act *fixture, number string) view.CaseRow {
+func rowOf(act *fixture, number string) report.CaseRow {
 	act.check(act.RunOnce(act.t.Context()))
 	doc, err := report.For(act.in("xa-a")).Overview(act.t.Context(), report.OverviewQuery{Rows: true})
 	act.check(err)
-	return doc.Rows[slices.IndexFunc(doc.Rows, func(r view.CaseRow) bool { return r.Number == number })]
+	return doc.Rows[slices.IndexFunc(doc.Rows, func(r report.CaseRow) bool { return r.Number == number })]
 }
 
 func TestTheHandOverIsToldApartFromTheDecision(t *testing.T) {

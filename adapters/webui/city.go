@@ -26,7 +26,7 @@ import (
 // external cases together.
 type cityHead struct {
 	layout
-	Doc      *view.City
+	Doc      *report.City
 	Dateline string
 	Results  string // the first sentence of the headline
 	IsEmpty  bool
@@ -85,7 +85,7 @@ type figureRow struct {
 const maxLateRows = 5
 
 // overview returns the overview of a district, or of all that the user may see for "".
-func (req *request) overview(district string, q report.OverviewQuery) (view.City, error) {
+func (req *request) overview(district string, q report.OverviewQuery) (report.City, error) {
 	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
 	req.missing = doc.Missing
 	return doc, err
@@ -150,7 +150,7 @@ func (req *request) downloadCity() error {
 // cityBuilder turns an overview into the parts of its page.
 type cityBuilder struct {
 	*request
-	doc          *view.City
+	doc          *report.City
 	district     string // as the URL names it
 	showsDetails bool
 }
@@ -181,7 +181,7 @@ func groupDigits(n int, lang i18n.Lang) string {
 }
 
 // resultRow returns the results of the period in a district, narrowed by filters.
-func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...string) figureRow {
+func (b *cityBuilder) resultRow(p report.Punctuality, district string, filters ...string) figureRow {
 	filters = slices.Clip(append(filters, "settled", string(b.doc.Period)))
 	return figureRow{
 		Settled: b.figure(p.Settled, district, filters...),
@@ -190,7 +190,7 @@ func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...
 	}
 }
 
-func (b *cityBuilder) districtRow(district string, n *view.DistrictCount) figureRow {
+func (b *cityBuilder) districtRow(district string, n *report.DistrictCount) figureRow {
 	row := b.resultRow(n.Punctuality, district)
 	row.Title, row.Slowest = n.Title, n.Slowest
 	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
@@ -199,7 +199,7 @@ func (b *cityBuilder) districtRow(district string, n *view.DistrictCount) figure
 	return row
 }
 
-func (b *cityBuilder) unitRow(u view.UnitCount) figureRow {
+func (b *cityBuilder) unitRow(u report.UnitCount) figureRow {
 	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
 	row.Title = u.Label().In(b.lang)
 	row.URL = row.Settled.URL
@@ -238,7 +238,7 @@ func (b *cityBuilder) completeHead(head *cityHead) {
 		scope = doc.Districts[0].Title
 	}
 	head.Dateline = b.say("%s · %s · as of %s", scope, head.Period, view.FormatTime(doc.Until, doc.Zone))
-	hasFindings := slices.ContainsFunc(doc.Families, func(f view.FamilyCount) bool { return f.Count() > 0 })
+	hasFindings := slices.ContainsFunc(doc.Families, func(f report.FamilyCount) bool { return f.Count() > 0 })
 	head.IsEmpty = !hasFindings && total.Cases+total.Children+total.Settled+total.Overdue+doc.Behind+len(doc.Systems) == 0
 	switch {
 	case head.IsEmpty:
@@ -288,7 +288,7 @@ func (b *cityBuilder) overviewPage(head cityHead) (cityPage, error) {
 // maxTileIndicators is the most indicators that a tile names.
 const maxTileIndicators = 2
 
-func (b *cityBuilder) tile(f *view.FamilyCount) tile {
+func (b *cityBuilder) tile(f *report.FamilyCount) tile {
 	t := tile{
 		figure: b.figure(f.Count(), b.district, "family", string(f.Family), "period", string(b.doc.Period)),
 		Title:  f.Family.Title().In(b.lang), Tone: "warning",

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // cityDetailsPage has the full tables of an overview, its trend and the message for the group.
@@ -61,14 +61,14 @@ func (b *cityBuilder) detailsPage(head cityHead) cityDetailsPage {
 }
 
 // sources returns the figures of the own cases and, if there are lists, those of the external cases and the total.
-func (b *cityBuilder) sources(total *view.DistrictCount) []figureRow {
+func (b *cityBuilder) sources(total *report.DistrictCount) []figureRow {
 	sum := b.districtRow(b.district, total)
 	sum.Title = b.say("Total")
 	own := b.resultRow(total.Own().Punctuality, b.district, "own", "")
 	own.Title = b.say("Received here")
 	own.Overdue = b.figure(total.ResultOverdue-total.External.Overdue, b.district, "overdue", "", "own", "")
 	own.StepLate = sum.StepLate
-	if len(b.doc.Systems) == 0 && total.External == (view.SourceCount{}) {
+	if len(b.doc.Systems) == 0 && total.External == (report.SourceCount{}) {
 		return []figureRow{own}
 	}
 	external := b.resultRow(total.External.Punctuality, b.district, "external", "")
@@ -91,10 +91,10 @@ func (b *cityBuilder) districtRows() (rows []figureRow) {
 // trend returns the bars of the late results, or nil if no month has results.
 func (b *cityBuilder) trend() (bars []trendBar) {
 	const base, tallest, pitch = 150, 116, 70
-	if !slices.ContainsFunc(b.doc.Trend, func(m view.MonthCount) bool { return m.Settled > 0 }) {
+	if !slices.ContainsFunc(b.doc.Trend, func(m report.MonthCount) bool { return m.Settled > 0 }) {
 		return nil
 	}
-	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y view.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
+	most := max(1, slices.MaxFunc(b.doc.Trend, func(x, y report.MonthCount) int { return cmp.Compare(x.Late(), y.Late()) }).Late())
 	for i, m := range b.doc.Trend {
 		first, _, _ := m.Month.Dates()
 		year, month, _ := first.Civil()

@@ -18,7 +18,7 @@ import (
 type habitsPage struct {
 	layout
 	Heading string
-	Units   []view.UnitHabits
+	Units   []report.UnitHabits
 }
 
 // namesCountedCases reports whether a URL asks for the cases of a figure that no query selects. The overview names
@@ -76,7 +76,7 @@ func (req *request) showCountedCases() error {
 }
 
 // countedCases returns the name and the cases of the figure that a URL's parameters select.
-func (req *request) countedCases(doc *view.City, family *view.FamilyCount, params url.Values) (name string, keys []view.CaseKey) {
+func (req *request) countedCases(doc *report.City, family *report.FamilyCount, params url.Values) (name string, keys []report.CaseKey) {
 	period := doc.Period.Title().In(req.lang)
 	switch {
 	case family != nil:
@@ -93,7 +93,7 @@ func (req *request) countedCases(doc *view.City, family *view.FamilyCount, param
 	case params.Has("step-late"):
 		return req.say("To follow up today"), slices.Concat(doc.ResultOverdue, doc.StepLate)
 	}
-	return req.say("Overdue now"), slices.DeleteFunc(doc.ResultOverdue, func(k view.CaseKey) bool {
+	return req.say("Overdue now"), slices.DeleteFunc(doc.ResultOverdue, func(k report.CaseKey) bool {
 		if k.IsExternal {
 			return params.Has("own")
 		}
@@ -102,7 +102,7 @@ func (req *request) countedCases(doc *view.City, family *view.FamilyCount, param
 }
 
 // readCases returns the cases with the given keys, the most urgent first. q says how much to read of each.
-func (req *request) readCases(keys []view.CaseKey, q engine.Query) (view.Cases, error) {
+func (req *request) readCases(keys []report.CaseKey, q engine.Query) (view.Cases, error) {
 	ids := map[string][]string{}
 	for _, k := range keys {
 		ids[k.District] = append(ids[k.District], k.ID)

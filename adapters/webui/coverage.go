@@ -119,7 +119,7 @@ func (req *request) cancelAdoption() error {
 // coverage turns a document into rows.
 type coverage struct {
 	*request
-	doc      *view.Coverage
+	doc      *admin.Coverage
 	mayAdopt bool
 }
 
@@ -128,7 +128,7 @@ type coverage struct {
 func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 	for i := range c.doc.Procedures {
 		p := &c.doc.Procedures[i]
-		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
+		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v admin.VersionCoverage) bool { return v.Districts == 0 })
 		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && last.Decision == "" && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
 			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, ""))
 		}
@@ -158,7 +158,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 	return differing, waiting, common
 }
 
-func (c *coverage) newRow(p *view.ProcedureCoverage, version int) coverageRow {
+func (c *coverage) newRow(p *admin.ProcedureCoverage, version int) coverageRow {
 	return coverageRow{Title: p.Title, URL: procedureVersionURL(p.Procedure, version), Most: c.version(version), Version: version}
 }
 
@@ -175,11 +175,11 @@ func (c *coverage) offer(row coverageRow, procedure, query string) coverageRow {
 }
 
 func (c *coverage) isScheduled(procedure string, version int) bool {
-	return slices.ContainsFunc(c.doc.Scheduled, func(s view.ScheduledAdoption) bool { return s.Procedure == procedure && s.Version == version })
+	return slices.ContainsFunc(c.doc.Scheduled, func(s admin.ScheduledAdoption) bool { return s.Procedure == procedure && s.Version == version })
 }
 
 // openCases describes the open cases under other versions than one, and the versions that were withdrawn.
-func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []string) {
+func (c *coverage) openCases(p *admin.ProcedureCoverage, except int) (remarks []string) {
 	for _, v := range slices.Backward(p.Versions) {
 		switch {
 		case v.IsWithdrawn && v.OpenCases > 0:
@@ -194,7 +194,7 @@ func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []s
 }
 
 // migrations returns a link for each amended or withdrawn version that has open cases, to migrate them to the version in force.
-func (c *coverage) migrations(p *view.ProcedureCoverage, inForce int) (links []view.Choice) {
+func (c *coverage) migrations(p *admin.ProcedureCoverage, inForce int) (links []view.Choice) {
 	for _, v := range p.Versions {
 		if c.mayAdopt && v.Districts == 0 && v.OpenCases > 0 {
 			links = append(links, view.Choice{
@@ -254,8 +254,8 @@ func (c *coverage) decisionRows() (rows []coverageRow) {
 
 // isOfDecision reports whether a published version names a decision.
 func (c *coverage) isOfDecision(procedure string, version int) bool {
-	at := slices.IndexFunc(c.doc.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == procedure })
-	return at >= 0 && slices.ContainsFunc(c.doc.Procedures[at].Versions, func(v view.VersionCoverage) bool { return v.Version == version && v.Decision != "" })
+	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
+	return at >= 0 && slices.ContainsFunc(c.doc.Procedures[at].Versions, func(v admin.VersionCoverage) bool { return v.Version == version && v.Decision != "" })
 }
 
 // calendarRows returns one row if the wards' calendars differ.
@@ -263,7 +263,7 @@ func (c *coverage) calendarRows() []coverageRow {
 	if len(c.doc.Calendars) < 2 {
 		return nil
 	}
-	label := func(x view.CalendarCoverage) string {
+	label := func(x admin.CalendarCoverage) string {
 		_, edition, _ := strings.Cut(x.Calendar, "@")
 		return c.say("%s, edition %s", x.Title, edition)
 	}
@@ -307,11 +307,11 @@ const maxChanges = 2
 
 // changes returns the first differences between the version that most wards run and another.
 func (c *coverage) changes(procedure string, version int) []string {
-	at := slices.IndexFunc(c.doc.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == procedure })
+	at := slices.IndexFunc(c.doc.Procedures, func(p admin.ProcedureCoverage) bool { return p.Procedure == procedure })
 	if at < 0 {
 		return nil
 	}
-	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b view.VersionCoverage) int { return cmp.Compare(a.Districts, b.Districts) })
+	usual := slices.MaxFunc(c.doc.Procedures[at].Versions, func(a, b admin.VersionCoverage) int { return cmp.Compare(a.Districts, b.Districts) })
 	from, fromErr := c.client.Procedure(c.ctx(), procedure, usual.Version)
 	to, toErr := c.client.Procedure(c.ctx(), procedure, version)
 	if usual.Districts == 0 || fromErr != nil || toErr != nil { // the row is complete without them

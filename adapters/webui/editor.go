@@ -212,7 +212,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 		}
 	}
 	if len(found) > 0 {
-		doc = view.NewLint(&source.Error{Faults: found})
+		doc = admin.NewLint(&source.Error{Faults: found})
 	}
 	p.Errors, p.Warnings = doc.Errors, doc.Warnings
 	for _, file := range doc.Files {

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // listsPart is the part of the overview that takes the lists of official systems, and shows what only they can tell.
@@ -25,7 +24,7 @@ type listsPart struct {
 	DailyReport  *dailyReportPage // nil without a list, or without the right to see it
 	MayApologise bool
 	// Unmatched is set for those who load lists, and MayMatch for administrators.
-	Unmatched []view.UnmatchedName
+	Unmatched []external.UnmatchedName
 	MayMatch  bool
 }
 
@@ -66,7 +65,7 @@ func (req *request) loadLists(p *listsPart) error {
 	if err != nil {
 		return err
 	}
-	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l view.CheckedList) bool { return len(l.Warnings) > 0 })
+	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l external.CheckedList) bool { return len(l.Warnings) > 0 })
 	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Nothing is loaded. Check the files:")}
 	if !p.IsDoubted {
 		if doc, err = external.For(req.client).Load(req.ctx(), "", up.Lists); err != nil {
@@ -76,7 +75,7 @@ func (req *request) loadLists(p *listsPart) error {
 		setCookie(req.w, applicantsCookie, "keep", "/", []int{-1, aboutAYear}[btoi(p.KeepsApplicants)])
 	}
 	for i, l := range doc.Lists {
-		if isNews := l.Effect != view.ListAdded || i == len(doc.Lists)-1; len(l.Warnings) > 0 || isNews && !p.IsDoubted {
+		if isNews := l.Effect != external.ListAdded || i == len(doc.Lists)-1; len(l.Warnings) > 0 || isNews && !p.IsDoubted {
 			p.Notice.Lines = append(append(p.Notice.Lines, l.Message().In(req.lang)), l.Warnings...)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 type notificationsPage struct {
 	layout
 	Notice   *banner
-	Settings view.NotificationSettings
+	Settings notification.NotificationSettings
 	Inputs   []*input
 }
 
@@ -47,7 +47,7 @@ func (req *request) chooseNotifications() error {
 }
 
 // askNotifications adds the questions of the page to a form, and returns the settings with their answers.
-func (req *request) askNotifications(form *inputs, s view.NotificationSettings) view.NotificationSettings {
+func (req *request) askNotifications(form *inputs, s notification.NotificationSettings) notification.NotificationSettings {
 	var current []string
 	var choices []view.Choice
 	for _, topic := range s.Topics {

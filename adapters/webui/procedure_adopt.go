@@ -33,7 +33,7 @@ type adoptPage struct {
 
 // rolloutPart is the preview or the result of an adoption.
 type rolloutPart struct {
-	Versions []view.RolloutVersion
+	Versions []admin.RolloutVersion
 	Wards    int
 	Unplaced int // the Versions that an adoption brings to no ward
 	Refusals []wardRefusal
@@ -132,7 +132,7 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 		"The procedures with one code are variants, and run side by side")}})
 	a.IsVariant, a.DryRun = variant.Has("yes"), true
 	doc, err := client.Adopt(req.ctx(), a)
-	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
+	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate }) {
 		p.Variant = variant
 	}
 	for _, v := range doc.Versions {
@@ -164,7 +164,7 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 
 // previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation does not
 // undo an adoption that somebody made after the preview.
-func previewDigest(a *admin.Adoption, preview *view.Rollout) string {
+func previewDigest(a *admin.Adoption, preview *admin.Rollout) string {
 	h := sha256.New()
 	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant)
 	for _, f := range a.Files {
@@ -205,10 +205,10 @@ func (req *request) administeredWards() ([]view.District, error) {
 }
 
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.
-func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
+func (req *request) addRefusals(p *rolloutPart, doc *admin.Rollout) {
 	p.Wards, p.Versions = len(doc.Districts), doc.Versions
 	for _, d := range doc.Districts {
-		if d.Status != view.RolloutRefused {
+		if d.Status != admin.RolloutRefused {
 			continue
 		}
 		var reasons, likely []string

@@ -95,7 +95,7 @@ func scorableIndicators(framework *finding.Framework) []string {
 
 // allFindings returns the findings of every district, about cases and about offices.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
-	report, err := report.For(eng.Operator()).Report(ctx, view.ReportQuery{})
+	report, err := report.For(eng.Operator()).Report(ctx, report.ReportQuery{})
 	for i := range report.Districts {
 		r := &report.Districts[i]
 		for _, f := range r.Findings {

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func auditSealCmd(a *app) *cobra.Command {
@@ -28,19 +27,19 @@ but before the witness receives it, will look backdated.`),
 		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
 			sealer := audit.NewSealer(s.engine)
 			if district != "" {
-				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
+				doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
 				if errors.Is(err, engine.ErrNotFound) { // not an id; resolving it first would pass over a district that was merged
 					if err := s.within(ctx, &district); err != nil {
 						return a.PrintResult(doc, err)
 					}
-					doc, err = sealer.Seal(ctx, district, view.SealSizes{})
+					doc, err = sealer.Seal(ctx, district, audit.SealSizes{})
 				}
 				return a.PrintResult(doc, err)
 			}
 			logs, err := sealer.Logs(ctx)
-			all := render.Seals{Seals: []view.Seal{}}
+			all := render.Seals{Seals: []audit.Seal{}}
 			for _, district := range logs.Districts {
-				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
+				doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
 				if err == nil {
 					all.Seals = append(all.Seals, doc)
 				} else if !errors.Is(err, engine.ErrNotFound) {

@@ -113,8 +113,8 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 
 // sealSource is an engine's sealer, or a server in front of one.
 type sealSource interface {
-	Logs(ctx context.Context) (view.SealedLogs, error)
-	Seal(ctx context.Context, district string, since view.SealSizes) (view.Seal, error)
+	Logs(ctx context.Context) (audit.SealedLogs, error)
+	Seal(ctx context.Context, district string, since audit.SealSizes) (audit.Seal, error)
 }
 
 // takeFromDatabase opens the database anew for each round, because the file may have been replaced.
@@ -163,7 +163,7 @@ func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, distri
 	if err != nil {
 		return doc, err
 	}
-	sent, err := from.Seal(ctx, district, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	sent, err := from.Seal(ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
 	if err != nil {
 		return doc, err
 	}
@@ -240,14 +240,14 @@ type sealServer struct{ url *url.URL }
 // sealTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
 const sealTimeout = time.Minute
 
-func (s sealServer) Logs(ctx context.Context) (doc view.SealedLogs, err error) {
+func (s sealServer) Logs(ctx context.Context) (doc audit.SealedLogs, err error) {
 	if err = s.get(ctx, &doc, nil, "seals"); err != nil {
 		err = cli.Failed(err, "cannot take seals from %s", s.url.Redacted())
 	}
 	return doc, err
 }
 
-func (s sealServer) Seal(ctx context.Context, district string, since view.SealSizes) (doc view.Seal, err error) {
+func (s sealServer) Seal(ctx context.Context, district string, since audit.SealSizes) (doc audit.Seal, err error) {
 	query := url.Values{"since": {strconv.FormatInt(since.Entries, 10)}, "register_since": {strconv.FormatInt(since.Records, 10)}}
 	err = s.get(ctx, &doc, query, "districts", url.PathEscape(district), "seal")
 	return doc, err

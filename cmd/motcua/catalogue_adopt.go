@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -142,14 +141,14 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 }
 
 // advise names the commands for what is left to do.
-func (o *catalogueAdopt) advise(s *session, doc *view.Rollout) {
-	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.Status == view.RolloutRefused }) {
+func (o *catalogueAdopt) advise(s *session, doc *admin.Rollout) {
+	if slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.Status == admin.RolloutRefused }) {
 		s.advise("Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
 	}
-	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
+	if slices.ContainsFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.IsDuplicate }) {
 		s.advise("If they are variants of one procedure, add --variant.")
 	}
-	if i := slices.IndexFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.OpenCases > 0 && 0 < d.To && d.To < d.From }); i >= 0 {
+	if i := slices.IndexFunc(doc.Districts, func(d admin.RolloutDistrict) bool { return d.OpenCases > 0 && 0 < d.To && d.To < d.From }); i >= 0 {
 		command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", doc.Procedure, doc.Districts[i].From, doc.Districts[i].To)
 		s.advise("To move them off a faulty version: %s", command)
 	}

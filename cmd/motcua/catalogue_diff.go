@@ -84,7 +84,7 @@ func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error)
 
 // lookBack counts the limits of a version over the recorded cases. text is its file, and arg what the user called it.
 // The result is nil if there is no district.
-func (s *session) lookBack(ctx context.Context, arg string, text []byte, o admin.LookBackOptions) (*view.LookBack, error) {
+func (s *session) lookBack(ctx context.Context, arg string, text []byte, o admin.LookBackOptions) (*admin.LookBack, error) {
 	bar := s.app.Progress(-1, s.app.Say("counting cases"))
 	defer bar.Done()
 	o.Progress = bar.Set

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -87,7 +86,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	if err := addCensus(ctx, operator, &summary); err != nil {
 		return err
 	}
-	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })
+	summary.Districts = slices.DeleteFunc(summary.Districts, func(c report.DistrictCount) bool { return c.District == procedures.CityOffices })
 	doc := render.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
 	doc.Story, err = city.ChooseStory(ctx, operator)

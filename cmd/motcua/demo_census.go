@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -16,13 +17,13 @@ const maxCensusCases = 50_000
 
 // addCensus adds to an overview what only the cases themselves tell: the counts by state, and all overdue
 // cases. It lists every case of the overview's districts.
-func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
+func addCensus(ctx context.Context, c *engine.Client, city *report.City) error {
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
 	city.Cases = 0
 	city.Children = new(0)
-	city.States = []view.StateCount{}
+	city.States = []report.StateCount{}
 	city.Overdue = []view.OverdueCase{}
 	for i := range city.Districts {
 		district := &city.Districts[i]
@@ -53,7 +54,7 @@ func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
 
 // countStoredCases divides all cases of a district by their status. Unlike a report, it includes voided and child
 // cases, so that its figures match the counts by state.
-func countStoredCases(district *view.DistrictCount, cases []view.ListedCase) {
+func countStoredCases(district *report.DistrictCount, cases []view.ListedCase) {
 	var working, waiting, suspended int
 	ended := map[procedure.Outcome]int{}
 	for _, c := range cases {
@@ -76,20 +77,20 @@ func countStoredCases(district *view.DistrictCount, cases []view.ListedCase) {
 }
 
 // countStates counts the cases of a district in each state, sorted by procedure and state.
-func countStates(district string, cases []view.ListedCase) []view.StateCount {
-	counts := map[[2]string]view.StateCount{}
+func countStates(district string, cases []view.ListedCase) []report.StateCount {
+	counts := map[[2]string]report.StateCount{}
 	for _, c := range cases {
 		key := [2]string{c.Procedure, c.State}
 		count, ok := counts[key]
 		if !ok {
-			count = view.StateCount{District: district, Procedure: c.Procedure, ProcedureTitle: c.Title, State: c.State, Title: c.StateTitle, Outcome: c.Outcome}
+			count = report.StateCount{District: district, Procedure: c.Procedure, ProcedureTitle: c.Title, State: c.State, Title: c.StateTitle, Outcome: c.Outcome}
 		}
 		if count.Cases++; c.Overdue {
 			count.Overdue++
 		}
 		counts[key] = count
 	}
-	return slices.SortedFunc(maps.Values(counts), func(a, b view.StateCount) int {
+	return slices.SortedFunc(maps.Values(counts), func(a, b report.StateCount) int {
 		return cmp.Or(cmp.Compare(a.Procedure, b.Procedure), cmp.Compare(a.State, b.State))
 	})
 }

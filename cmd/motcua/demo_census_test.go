@@ -175,7 +175,7 @@ func TestACensusCountsCasesByState(t *testing.T) {
 	if want := []string{"ward letter check 0/1", "ward permit ask 0/1", "ward permit check 1/2", "ward permit withdrawn 0/1"}; !slices.Equal(states, want) {
 		t.Errorf("states: %q", states)
 	}
-	var d view.DistrictCount
+	var d report.DistrictCount
 	if countStoredCases(&d, cases); *d.Working != 2 || *d.Waiting != 1 || *d.Suspended != 1 {
 		t.Errorf("%d working, %d waiting, %d suspended", *d.Working, *d.Waiting, *d.Suspended)
 	}

@@ -125,7 +125,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) (err error) {
 			return err
 		}
 	}
-	doc := view.LoadResult{Districts: []view.LoadedDistrict{}}
+	doc := admin.LoadResult{Districts: []admin.LoadedDistrict{}}
 	for _, file := range l.districts {
 		options := l.LoadOptions
 		if !isPath(file.Name) { // a sample names other samples, and is meant to be tried alone
@@ -140,7 +140,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) (err error) {
 		}
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
-	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly }) {
+	if slices.ContainsFunc(doc.Districts, func(d admin.LoadedDistrict) bool { return d.IsEarly }) {
 		defer s.advise("To load a file for a later date, use --on DATE.")
 	}
 	return s.app.Print(doc)

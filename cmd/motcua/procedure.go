@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/bpmn"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -150,24 +151,24 @@ func procedureLintCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			report := view.Lint{}
+			lint := admin.Lint{}
 			others := lookupInFiles(files...)
 			for _, file := range files {
 				r, err := readProcedureFile(file, others)
 				if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
 					a.PrintError(err)
-					report.AddUnreadable(file, unreadable.Message)
+					lint.AddUnreadable(file, unreadable.Message)
 					continue
 				}
-				report.Add(file, r.machine, r.definition, r.faults)
+				lint.Add(file, r.machine, r.definition, r.faults)
 			}
-			if err := a.Print(report); err != nil {
+			if err := a.Print(lint); err != nil {
 				return err
 			}
 			switch {
-			case report.Errors > 0:
+			case lint.Errors > 0:
 				return cli.ErrBadInput
-			case strict && report.Warnings > 0:
+			case strict && lint.Warnings > 0:
 				return cli.ErrRejected
 			}
 			return nil

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func reportCmd(a *app) *cobra.Command {
@@ -23,12 +22,12 @@ func reportCmd(a *app) *cobra.Command {
 
 // reportFindings is `motcua report findings`.
 type reportFindings struct {
-	view.ReportQuery
+	report.ReportQuery
 	district, at, format, indicators, failOn string
 }
 
 func reportFindingsCmd(a *app) *cobra.Command {
-	r := &reportFindings{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
+	r := &reportFindings{ReportQuery: report.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
 	c := &cobra.Command{
 		Use:   "findings",
 		Short: a.Say("Report loops, stalled and overdue cases, good work and on-time rates"),
@@ -123,15 +122,15 @@ func (r *reportFindings) resolveOwner(ctx context.Context, s *session) error {
 }
 
 // adviseOnReport names the flags that show what the text of a report lacks.
-func adviseOnReport(s *session, doc *view.Report) {
-	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return d.Indicators == nil }) {
+func adviseOnReport(s *session, doc *report.Report) {
+	if slices.ContainsFunc(doc.Districts, func(d report.DistrictReport) bool { return d.Indicators == nil }) {
 		s.advise("For a district without indicators, use --indicators standard.")
 	}
 	if !render.IsAbridged(*doc) {
 		return
 	}
-	awaitsAnswer := func(f view.CaseFinding) bool { return !f.IsAnswered }
-	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return slices.ContainsFunc(d.Findings, awaitsAnswer) }) {
+	awaitsAnswer := func(f report.CaseFinding) bool { return !f.IsAnswered }
+	if slices.ContainsFunc(doc.Districts, func(d report.DistrictReport) bool { return slices.ContainsFunc(d.Findings, awaitsAnswer) }) {
 		s.advise("Whoever is named, or the head of a unit that is named, explains a finding with motcua case answer. A head asks for that with motcua case do CASE ask_explanation --officer OFFICER --reason TEXT --as HEAD.")
 	}
 	s.advise("--top N shows more lines, and --all shows every finding.")

@@ -8,11 +8,10 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func reportCasesCmd(a *app) *cobra.Command {
-	var q view.InspectionQuery
+	var q report.InspectionQuery
 	var district, between, at string
 	format := "text"
 	c := &cobra.Command{

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,7 +24,7 @@ func runReport(t *testing.T, db string, more ...string) string {
 
 // A report counts every case once, and every format has the same findings.
 func testReport(t *testing.T, db string) {
-	var doc view.Report
+	var doc report.Report
 	must(t, json.Unmarshal([]byte(runReport(t, db, "--json")), &doc))
 	_, out, _ := run("", "case", "list", "--lang", "en", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
@@ -45,10 +46,10 @@ func testReport(t *testing.T, db string) {
 	if cases != len(listed.Cases) || findings == 0 {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))
 	}
-	var later view.Report
+	var later report.Report
 	must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--from", "2026-12-08")), &later))
 	for _, u := range later.Districts[1].Units {
-		var own view.Report
+		var own report.Report
 		must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own))
 		worked := 0.0
 		for _, c := range own.Districts[0].Accounts {

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/adapters/httppost"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
 
@@ -67,7 +66,7 @@ func webhookListCmd(a *app) *cobra.Command {
 				return err
 			}
 			doc, err := webhook.For(s.Client).List(ctx)
-			if slices.ContainsFunc(doc.Webhooks, func(w view.Webhook) bool {
+			if slices.ContainsFunc(doc.Webhooks, func(w webhook.Webhook) bool {
 				return w.Failure != nil && w.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(a.Lang)
 			}) {
 				defer adviseAllowing(s)

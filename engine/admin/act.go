@@ -205,7 +205,7 @@ func (x *act) refusal(ctx context.Context) error {
 	for _, l := range x.concerned {
 		var own []i18n.Text
 		for _, t := range l.parts {
-			if t.status == view.RolloutRefused {
+			if t.status == RolloutRefused {
 				own = appendNew(own, districts.ObstaclesText(t.obstacles, t.machine))
 			}
 			for _, role := range t.obstacles.Unbound {
@@ -312,8 +312,8 @@ func (x *act) write(ctx context.Context) error {
 
 // describe returns the response. If the act succeeded, the response counts the open cases that remain on the replaced
 // versions.
-func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error) {
-	doc := view.Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []view.RolloutDistrict{}, Warnings: x.warnings}
+func (x *act) describe(ctx context.Context, succeeded bool) (Rollout, error) {
+	doc := Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []RolloutDistrict{}, Warnings: x.warnings}
 	switch first := x.rollouts[0]; {
 	case x.Calendar != nil:
 		doc.Calendar = districts.CalendarEdition(x.Calendar.Data())
@@ -325,7 +325,7 @@ func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error
 	default:
 		doc.Title = view.Capitalise(x.subjectText().In(x.Lang))
 		for _, r := range x.rollouts {
-			v := view.RolloutVersion{
+			v := RolloutVersion{
 				Procedure: r.Procedure, Version: r.Version, Title: r.subject.Title.In(x.Lang), Districts: len(r.targets), Replaces: []int{}, IsAmended: r.isAmended,
 			}
 			for _, t := range r.targets {
@@ -344,12 +344,12 @@ func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error
 }
 
 // statusOrder lists the statuses by weight. A district has the weightiest status of its procedures.
-var statusOrder = []view.RolloutStatus{
-	view.RolloutUnchanged, view.RolloutBarred, view.RolloutCancelled, view.RolloutAdopted, view.RolloutScheduled, view.RolloutRefused,
+var statusOrder = []RolloutStatus{
+	RolloutUnchanged, RolloutBarred, RolloutCancelled, RolloutAdopted, RolloutScheduled, RolloutRefused,
 }
 
-func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (view.RolloutDistrict, error) {
-	d := view.RolloutDistrict{District: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
+func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (RolloutDistrict, error) {
+	d := RolloutDistrict{District: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
 	adjusted, failure := x.WithoutHiddenMoves(ctx, l.adjusted)
 	for _, a := range adjusted {
 		d.MovedDues += len(a.Dues)
@@ -365,11 +365,11 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 			d.From, d.To = t.From, t.To
 		}
 		for _, role := range slices.Concat(t.obstacles.Unbound, t.obstacles.Vacant) {
-			unfilled := view.UnfilledRole{Role: role, Title: t.machine.Role(role).Title.In(x.Lang)}
+			unfilled := UnfilledRole{Role: role, Title: t.machine.Role(role).Title.In(x.Lang)}
 			if _, unit := l.likelyUnit(role); unit != nil {
 				unfilled.Unit = unit.Title.In(x.Lang)
 			}
-			if !slices.ContainsFunc(d.Unfilled, func(u view.UnfilledRole) bool { return u.Role == role }) {
+			if !slices.ContainsFunc(d.Unfilled, func(u UnfilledRole) bool { return u.Role == role }) {
 				d.Unfilled = append(d.Unfilled, unfilled)
 			}
 		}
@@ -386,7 +386,7 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 		}
 	}
 	if l.err != nil {
-		d.Status = view.RolloutLeft
+		d.Status = RolloutLeft
 	}
 	return d, failure
 }

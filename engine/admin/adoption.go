@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Adoption tells [Client.Adopt] what to put in force, where and when. Exactly one of Procedure, Decision, Files and
@@ -81,23 +80,23 @@ type Adoption struct {
 //
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
-func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
+func (c Client) Adopt(ctx context.Context, a Adoption) (Rollout, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
-		return view.Rollout{}, err
+		return Rollout{}, err
 	}
 	if err := call.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
-		return view.Rollout{}, err
+		return Rollout{}, err
 	}
 	if err := a.check(); err != nil {
-		return view.Rollout{}, err
+		return Rollout{}, err
 	}
 	x := &act{call: call, Adoption: a, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}
 	if err := x.findSubjects(ctx); err != nil {
-		return view.Rollout{}, err
+		return Rollout{}, err
 	}
 	if err := x.check(ctx); err != nil {
-		return view.Rollout{}, err
+		return Rollout{}, err
 	}
 	if err = x.refusal(ctx); err == nil && !a.DryRun {
 		err = x.write(ctx)

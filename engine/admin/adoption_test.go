@@ -78,7 +78,7 @@ func (p testProvince) publish(files ...engine.File) {
 }
 
 // adopt adopts a version of the letter, or the calendar, which must succeed.
-func (p testProvince) adopt(a admin.Adoption) view.Rollout {
+func (p testProvince) adopt(a admin.Adoption) admin.Rollout {
 	p.T.Helper()
 	if a.Calendar == nil {
 		a.Procedure = "letter"
@@ -88,7 +88,7 @@ func (p testProvince) adopt(a admin.Adoption) view.Rollout {
 	return doc
 }
 
-func (p testProvince) coverage() view.Coverage {
+func (p testProvince) coverage() admin.Coverage {
 	p.T.Helper()
 	doc, err := admin.For(p.Client).Coverage(p.T.Context())
 	Must(p.T, err)
@@ -225,7 +225,7 @@ func (p testProvince) runs(district string) string {
 func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	p := newProvince(t, faulty)
-	adopt := func(a admin.Adoption, want string) (view.Rollout, error) {
+	adopt := func(a admin.Adoption, want string) (admin.Rollout, error) {
 		t.Helper()
 		doc, err := admin.For(p.Client).Adopt(t.Context(), a)
 		if got := p.runs("a") + "," + p.runs("b"); got != want {
@@ -553,7 +553,7 @@ func TestAdoptACalendar(t *testing.T) {
 func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	p := virtualProvince(t)
 	data := stormCalendar(t).Data()
-	adopt := func(edition string) (view.Rollout, error) {
+	adopt := func(edition string) (admin.Rollout, error) {
 		data.Edition = edition
 		cal, err := calendar.New(data)
 		Must(t, err)

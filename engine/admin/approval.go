@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -19,16 +20,34 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Approval describes the approval of a database that was restored or moved, or has lost work.
+type Approval struct {
+	Epochs   []view.Epoch `json:"epochs"`   // the epochs that await approval, or that were just approved; empty if there are none
+	Messages int          `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notification that was waiting
+	Base     string       `json:"base"`     // identifies the epochs; send it with the approval, so that a later epoch is not approved by accident
+	IsDone   bool         `json:"done"`     // whether this request has recorded the approval
+}
+
+// Effects says what the approval does, in full sentences.
+func (a Approval) Effects() i18n.Text {
+	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
+}
+
+// Precautions says what to do before the approval, in full sentences.
+func (Approval) Precautions() i18n.Text {
+	return i18n.T("Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again. Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
+}
+
 // Approval says what [Client.Approve] would approve, and how many messages that would cause. It changes nothing. The
 // response has no epochs if nothing awaits approval.
 //
 // It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
 // [auth.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
 // Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
-func (c Client) Approval(ctx context.Context) (view.Approval, error) {
+func (c Client) Approval(ctx context.Context) (Approval, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
-		return view.Approval{}, err
+		return Approval{}, err
 	}
 	doc, _, err := call.approval(ctx)
 	return doc, cmp.Or(err, call.unlessOperatorMisses())
@@ -37,15 +56,15 @@ func (c Client) Approval(ctx context.Context) (view.Approval, error) {
 // Approve confirms that a database which was restored or moved, or has lost work, is the one in use. Until then its
 // districts send nothing, call no handler or worker, and accept no token; see package backup. Each register records
 // who approved. Approve revives the tokens and webhooks of the backup, and notifies applicants of the restored
-// status. So first repeat the work that was lost; see [view.Approval.Precautions].
+// status. So first repeat the work that was lost; see [Approval.Precautions].
 //
 // It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
 // now. After any other error some districts may be approved; call Approve again for the rest.
-func (c Client) Approve(ctx context.Context, base string) (view.Approval, error) {
+func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
-		return view.Approval{}, err
+		return Approval{}, err
 	}
 	doc, waiting, err := call.approval(checkCtx)
 	if err != nil {
@@ -90,7 +109,7 @@ func (c *call) unlessOperatorMisses() error {
 const approvalsAtOnce = 8
 
 // approval returns the response of [Client.Approval], and the registers of the districts that wait.
-func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*register.State, err error) {
+func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.State, err error) {
 	doc.Epochs = []view.Epoch{}
 	districts, err := c.DistrictsFor(ctx, auth.OpEpochApprove)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -13,6 +14,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// ClockConfirmed is a gap in time that somebody has confirmed to be real.
+type ClockConfirmed struct {
+	From time.Time `json:"from"` // the last trusted time before it
+	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
+
+	// Zone is the local time in which the text shows times.
+	Zone calendar.Zone `json:"-"`
+}
 
 // Hold returns the engine's current hold, or nil if the engine trusts the system clock. A hold keeps a wrong clock from
 // firing timers and dating entries. It begins
@@ -39,27 +49,27 @@ func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
 //
 // The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
 // stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
-func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
+func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (ClockConfirmed, error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
-		return view.ClockConfirmed{}, err
+		return ClockConfirmed{}, err
 	}
 	if err := call.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
-		return view.ClockConfirmed{}, err
+		return ClockConfirmed{}, err
 	}
 	hold, err := call.Districts.Hold(ctx)
 	if err != nil {
-		return view.ClockConfirmed{}, err
+		return ClockConfirmed{}, err
 	}
 	if err := call.checkStated(ctx, hold, stated); err != nil {
-		return view.ClockConfirmed{}, err
+		return ClockConfirmed{}, err
 	}
 	if backUp != nil {
 		if err := backUp(ctx); err != nil {
-			return view.ClockConfirmed{}, err
+			return ClockConfirmed{}, err
 		}
 	}
-	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, call.recordConfirmation(ctx, hold)
+	return ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, call.recordConfirmation(ctx, hold)
 }
 
 // checkStated checks that there is a hold, that the stated time agrees with the system clock, and that no entry is

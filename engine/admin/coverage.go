@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Coverage reports which district runs which version of each procedure, with its on-time rate, and which adoptions are
@@ -26,33 +25,33 @@ import (
 // The caller needs [auth.OpProcedureShow]. The response has figures only for the districts in which the caller also
 // has [auth.OpReport]. Open cases are counted there, and also where the caller has [auth.OpProcedureAdopt].
 // Confidential cases are in no figure.
-func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
+func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
-		return view.Coverage{}, err
+		return Coverage{}, err
 	}
 	if err := call.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
-		return view.Coverage{}, err
+		return Coverage{}, err
 	}
 	published, err := call.Districts.Node.Machines.List(ctx)
 	if err != nil {
-		return view.Coverage{}, errmap.Wrap(err)
+		return Coverage{}, errmap.Wrap(err)
 	}
 	covered, err := call.coveredDistricts(ctx)
 	if err != nil {
-		return view.Coverage{}, err
+		return Coverage{}, err
 	}
-	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
+	doc := Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []ProcedureCoverage{}, Common: []string{}}
 	for _, d := range covered {
 		doc.Districts = append(doc.Districts, d.District)
 		doc.Titles[d.District] = d.Title
 	}
 	if doc.Scheduled, err = call.scheduledAdoptions(ctx, covered, published); err != nil {
-		return view.Coverage{}, err
+		return Coverage{}, err
 	}
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
 	if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
-		return view.Coverage{}, errmap.Wrap(err)
+		return Coverage{}, errmap.Wrap(err)
 	}
 	for len(published) > 0 {
 		n := 1
@@ -61,9 +60,9 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		}
 		p, err := call.coverageOf(ctx, published[:n], covered, withdrawals)
 		if err != nil {
-			return view.Coverage{}, err
+			return Coverage{}, err
 		}
-		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }) {
+		if slices.ContainsFunc(p.Versions, func(v VersionCoverage) bool { return len(covered) > 0 && v.Districts == len(covered) }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
 		doc.Procedures = append(doc.Procedures, p)
@@ -80,7 +79,7 @@ const minSettled = 20
 // coveredDistrict is a district with the counts of its cases, by procedure.
 type coveredDistrict struct {
 	districts.TitledDistrict
-	counts      map[string]view.CaseCounts
+	counts      map[string]CaseCounts
 	open        map[string]int // empty if the caller may not see them
 	showFigures bool
 }
@@ -99,7 +98,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 	for _, d := range all {
 		if !d.OnlyOversees {
 			logs = append(logs, append([]string{d.District}, d.Continues...))
-			covered = append(covered, coveredDistrict{TitledDistrict: d, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+			covered = append(covered, coveredDistrict{TitledDistrict: d, counts: map[string]CaseCounts{}, open: map[string]int{}})
 		}
 	}
 	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
@@ -119,7 +118,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 		}
 		d.showFigures = report > auth.ReachNothing
 		for _, n := range counts[i] {
-			d.counts[n.Procedure] = d.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
+			d.counts[n.Procedure] = d.counts[n.Procedure].Plus(CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
 			if n.Outcome == "" && max(report, adopt) > auth.ReachNothing {
 				d.open[n.Procedure] += int(n.Cases)
 			}
@@ -129,10 +128,10 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (view.ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
-	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
+	doc := ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []DistrictCoverage{}, Lacking: []string{}}
 	untightened := presenter.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
 	uses := map[int]int{}
 	open := map[int]int{}
@@ -165,14 +164,14 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered [
 			doc.Best, bestShare = new(d.District), *x.OnTime
 		}
 		if !d.showFigures {
-			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
+			x.CaseCounts, x.OnTime = CaseCounts{}, nil
 		}
 		doc.Districts = append(slices.Grow(doc.Districts, len(covered)-i), x)
 		uses[running]++
 	}
 	for _, v := range versions {
 		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
-		doc.Versions = append(doc.Versions, view.VersionCoverage{
+		doc.Versions = append(doc.Versions, VersionCoverage{
 			Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn, Decision: v.Decision,
 		})
 	}
@@ -180,8 +179,8 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered [
 }
 
 // coverage describes how the district runs version v of a procedure.
-func (d *coveredDistrict) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
-	x := view.DistrictCoverage{District: d.District, Version: v.Version, Identity: v.Identity, CaseCounts: d.counts[v.Name]}
+func (d *coveredDistrict) coverage(run register.Run, v *node.Listed) DistrictCoverage {
+	x := DistrictCoverage{District: d.District, Version: v.Version, Identity: v.Identity, CaseCounts: d.counts[v.Name]}
 	if since := d.Adopted(run); !since.IsZero() {
 		x.Since = &since
 	}
@@ -216,8 +215,8 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 }
 
 // scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
-func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
-	list := []view.ScheduledAdoption{}
+func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []node.Listed) ([]ScheduledAdoption, error) {
+	list := []ScheduledAdoption{}
 	if c.Districts.Present != nil { // plans leave no history
 		return list, nil
 	}
@@ -288,8 +287,8 @@ func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district 
 }
 
 // describeScheduled describes a planned adoption. published must be sorted by name and version.
-func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
-	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
+func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []node.Listed) ScheduledAdoption {
+	s := ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
 		s.Calendar = districts.CalendarEdition(*a.Calendar)
 		s.Title = a.Calendar.Title.In(c.Lang)
@@ -305,18 +304,18 @@ func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, publis
 }
 
 // calendarsOf groups districts by their base calendar, the most used first.
-func (c *call) calendarsOf(covered []coveredDistrict) []view.CalendarCoverage {
-	list := []view.CalendarCoverage{}
+func (c *call) calendarsOf(covered []coveredDistrict) []CalendarCoverage {
+	list := []CalendarCoverage{}
 	for _, d := range covered {
 		data := calendar.Data{Name: d.Calendar, Edition: d.Edition, Title: d.CalendarTitle}
 		edition := districts.CalendarEdition(data)
-		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
+		at := slices.IndexFunc(list, func(x CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
 			at = len(list)
-			list = append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
+			list = append(list, CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
 		}
 		list[at].Districts = append(list[at].Districts, d.District)
 	}
-	slices.SortStableFunc(list, func(a, b view.CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
+	slices.SortStableFunc(list, func(a, b CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
 	return list
 }

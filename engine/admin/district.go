@@ -21,6 +21,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// DistrictFile is a district in the form in which it is loaded.
+type DistrictFile struct {
+	District string `json:"district"` // the id of the district
+	Base     string `json:"base"`     // names the state that was exported; the file has it too
+	File     string `json:"file"`     // the district file, in YAML
+	// Adopted names the procedures that were adopted or withdrawn, which no file can add or drop.
+	Adopted []string `json:"adopted,omitempty"`
+}
+
 // LoadOptions tells [Client.LoadDistrict] how to load a file. The zero value records the file now.
 type LoadOptions struct {
 	// On is the date on which the file takes effect, or 0 for now. A register record cannot have a future date, so the
@@ -71,7 +80,7 @@ type LoadOptions struct {
 //     client to another district;
 //   - [engine.ErrConflict] if the file's revision is lower than one that the district has had, if it conflicts with a
 //     change that was made after its base, or if its base is from another database or was lost by a restore.
-func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) (view.LoadResult, error) {
+func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) (LoadResult, error) {
 	return c.loadDistrict(ctx, f, districts.LoadOptions{On: o.On, DryRun: o.DryRun, By: o.By, Alongside: o.Alongside})
 }
 
@@ -79,23 +88,23 @@ func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) 
 // district, edit the file and pass it to [Client.LoadDistrict]. The file names its base.
 //
 // The file contains logins and addresses, so the caller needs [auth.OpDistrictLoad].
-func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
+func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
-		return view.DistrictFile{}, err
+		return DistrictFile{}, err
 	}
 	district, err := call.DistrictFor(checkCtx, auth.OpDistrictLoad)
 	if err != nil {
-		return view.DistrictFile{}, err
+		return DistrictFile{}, err
 	}
 	f, _, err := call.Districts.CurrentFile(ctx, district)
 	if err != nil {
-		return view.DistrictFile{}, err
+		return DistrictFile{}, err
 	}
 	for i := range f.Procedures {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
-	doc := view.DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
+	doc := DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
 	for key := range call.Districts.Node.Districts.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
@@ -138,32 +147,32 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 }
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
-func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.LoadOptions) (view.LoadResult, error) {
+func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.LoadOptions) (LoadResult, error) {
 	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
-		return view.LoadResult{}, err
+		return LoadResult{}, err
 	}
 	call.ActAs(o.By)
 	o.By, err = call.authorOf(checkCtx, &f, o.By)
 	if err != nil {
-		return view.LoadResult{}, err
+		return LoadResult{}, err
 	}
 	if o.IsAlone = !call.isCentral(checkCtx); f.Beside != nil && o.IsAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	l, err := call.Districts.Load(ctx, f, o)
 	if err != nil {
-		return view.LoadResult{}, err
+		return LoadResult{}, err
 	}
 	confidential := countConfidentialLifts(l.Adjusted)
 	l.Adjusted, err = call.WithoutHiddenMoves(ctx, l.Adjusted)
 	if err != nil {
-		return view.LoadResult{}, err
+		return LoadResult{}, err
 	}
 	doc, err := call.describeLoad(ctx, &l, o.On)
 	doc.DryRun = o.DryRun
 	doc.ConfidentialNoLongerLate = confidential
-	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
+	return LoadResult{Districts: []LoadedDistrict{doc}}, err
 }
 
 // countConfidentialLifts returns the number of confidential cases that meet a time limit which they had missed.
@@ -216,11 +225,11 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 }
 
 // describeLoad describes the result of loading a file that takes effect on the given date, or now for 0.
-func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
+func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calendar.Date) (doc LoadedDistrict, err error) {
 	lang := c.Lang
-	doc = view.LoadedDistrict{
+	doc = LoadedDistrict{
 		District: l.District, Title: c.Districts.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
-		Reorganised: []view.ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
+		Reorganised: []ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
 		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
 	}
 	if on != 0 {
@@ -238,7 +247,7 @@ func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calenda
 		c.Assume(l.Foreseen)
 	}
 	for _, r := range l.Continued {
-		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
+		doc.Continued = append(doc.Continued, ContinuedDistrict{
 			District: r.District, Title: c.Districts.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
 		})
 	}
@@ -248,10 +257,10 @@ func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calenda
 			return doc, err
 		}
 		if r.From != r.To {
-			doc.Reorganised = append(doc.Reorganised, view.ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
+			doc.Reorganised = append(doc.Reorganised, ReorganisedCase{Case: r.Case, Number: r.Number, From: d.Holder(r.From), To: d.Holder(r.To)})
 		}
 		if r.Leave != nil || r.IsVacant {
-			doc.Unattended = append(doc.Unattended, d.Unattended(r.Case, r.Number, r.To, r.Due, r.Leave, r.Blocked))
+			doc.Unattended = append(doc.Unattended, describeUnattended(d, r.Case, r.Number, r.To, r.Due, r.Leave, r.Blocked))
 		}
 		for _, due := range r.Dues {
 			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))

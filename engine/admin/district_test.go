@@ -191,7 +191,7 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 	c := VirtualCity(t)
 	check := func(when string) {
 		text := editedFile(c, func(*organisation.File) {})
-		if l := c.Load(text); l.Records != 0 || slices.ContainsFunc(l.Continued, func(d view.ContinuedDistrict) bool { return d.Records != 0 }) {
+		if l := c.Load(text); l.Records != 0 || slices.ContainsFunc(l.Continued, func(d admin.ContinuedDistrict) bool { return d.Records != 0 }) {
 			t.Errorf("%s: %d records, %v from\n%s", when, l.Records, l.Continued, text)
 		}
 	}

@@ -70,7 +70,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	c.Load(WardWithMail)
 	Must(t, c.Advance(ctx, Monday))
 	c.Load(wardWithLogin)
-	_, err := notification.For(c.Client).SetSettings(ctx, view.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
+	_, err := notification.For(c.Client).SetSettings(ctx, notification.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
 	Must(t, err)
 	id := c.OpenWithContact("lan@home.example")
 	c.Act(id, "pass", "binh")

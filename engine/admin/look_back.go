@@ -3,16 +3,81 @@ package admin
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// LookBack applies the time limits of a draft to recorded cases. Recorded times do not change. It has only the cases
+// that the caller may see, and names none of them.
+type LookBack struct {
+	Procedure string        `json:"procedure"` // the name of the procedure
+	Title     string        `json:"title"`     // its title in the draft
+	From      calendar.Date `json:"from"`      // the first day on which a counted case may have been opened
+	To        calendar.Date `json:"to"`        // the last such day
+	Districts int           `json:"districts"` // how many districts were read
+	// LookBackCount counts a case as late if a limit of the whole case ran out. If it has none, those of its steps count.
+	LookBackCount
+	Clocks       []LookBackLimit `json:"clocks"`            // the draft's limits of the whole case
+	Steps        []LookBackLimit `json:"steps"`             // the draft's steps in which an office works, in the order of the file
+	RemovedMoves []RemovedMove   `json:"removed_moves"`     // the moves that cases made and the draft lacks, the most used first
+	Unknown      []string        `json:"unknown"`           // the limits of this estimate, in sentences
+	Missing      view.Missing    `json:"missing,omitempty"` // the districts that could not be read
+}
+
+// LookBackCount counts cases, each of them once.
+type LookBackCount struct {
+	Cases       int `json:"cases"`         // the cases counted
+	WereLate    int `json:"were_late"`     // the cases that the journal records as late
+	WouldBeLate int `json:"would_be_late"` // the cases that would have been late under the draft
+}
+
+// LookBackLimit counts the cases that have had one step or clock.
+type LookBackLimit struct {
+	Name  string `json:"name"`  // the name of the state or clock
+	Title string `json:"title"` // its title in the draft
+	LookBackCount
+}
+
+// RemovedMove is a move that recorded cases made, and that the draft does not have in that state.
+type RemovedMove struct {
+	State      string `json:"state"`       // the name of the state in which it was made
+	StateTitle string `json:"state_title"` // the title of that state
+	Event      string `json:"event"`       // the name of the move
+	Title      string `json:"title"`       // its title
+	Cases      int    `json:"cases"`       // how many cases made it
+}
+
+// Period says which cases were counted.
+func (d *LookBack) Period(lang i18n.Lang) string {
+	return i18n.T("If it had applied to the cases opened from %s to %s, under any version", view.FormatDate(d.From), view.FormatDate(d.To)).In(lang)
+}
+
+// Headline gives the result in one sentence, with the step at which most cases would have been late.
+func (d *LookBack) Headline(lang i18n.Lang) string {
+	p := view.Printer{Lang: lang}
+	if d.Cases == 0 {
+		return p.Say("There is no case to count.")
+	}
+	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
+	cases := p.Say("%[2]s {case|cases}", d.Cases, number(d.Cases))
+	s := p.Say("%s of %s would have been late, against %s in fact", number(d.WouldBeLate), cases, number(d.WereLate))
+	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
+		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
+			s += p.Say("; most often at «%s»", worst.Title)
+		}
+	}
+	return s + "."
+}
 
 // LookBackOptions selects the cases of [Client.LookBack].
 type LookBackOptions struct {
@@ -35,44 +100,44 @@ const lookBackDays = 90
 // The caller needs [auth.OpReport] in the client's district. If the client has no district, LookBack covers all in
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
 // draft has errors, all of which it carries as a [*source.Error].
-func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (view.LookBack, error) {
+func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (LookBack, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
-		return view.LookBack{}, err
+		return LookBack{}, err
 	}
 	ids, err := call.DistrictsToReport(ctx)
 	if err != nil {
-		return view.LookBack{}, err
+		return LookBack{}, err
 	}
 	p, err := call.Districts.Node.Machines.Check(ctx, draft, districts.Beside(draft, engine.File{Beside: call.Config.Procedures}))
 	if err != nil {
-		return view.LookBack{}, errmap.Wrap(err)
+		return LookBack{}, errmap.Wrap(err)
 	}
 	if p.Machine == nil {
-		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
+		return LookBack{}, errs.Invalid(p.Warnings.Err())
 	}
 	if o.To == 0 {
 		if o.To, err = call.latestDate(ctx, ids); err != nil {
-			return view.LookBack{}, err
+			return LookBack{}, err
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
-		return view.LookBack{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
+		return LookBack{}, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	}
-	sum := presenter.NewLookBack(p.Machine, p.Definition, call.Lang)
+	sum := newLookBackCounter(p.Machine, p.Definition, call.Lang)
 	n := 0
 	for _, district := range ids {
 		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *presenter.Case) error {
 			if n++; o.Progress != nil {
 				o.Progress(n)
 			}
-			return sum.Add(d)
+			return sum.add(d)
 		})
 		if err != nil {
-			return view.LookBack{}, err
+			return LookBack{}, err
 		}
 	}
-	doc := sum.Document()
+	doc := sum.result()
 	doc.From, doc.To = o.From, o.To
 	doc.Districts = len(ids)
 	doc.Missing = call.MissingDistricts()

@@ -10,10 +10,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/view"
 )
 
-func lookBack(t *testing.T, c *engine.Client, draft string) view.LookBack {
+func lookBack(t *testing.T, c *engine.Client, draft string) admin.LookBack {
 	t.Helper()
 	doc, err := admin.For(c).LookBack(t.Context(), engine.File{Name: "draft.yaml", Text: []byte(draft)}, admin.LookBackOptions{})
 	Must(t, err)
@@ -25,13 +24,13 @@ func TestTheLookBackAgreesWithRunningTheDraft(t *testing.T) {
 	was := ProcedureTexts["permit"]
 	is := Replaced(was, "within: 5 working days,", "within: [{when: data.size > 4, within: 2 working days}, 8 working days],")
 	is = Replaced(is, "Ký | Sign\n    within: 1 working day", "Ký | Sign\n    within: 20 working hours")
-	counts := func(doc view.LookBack, of func(view.LookBackCount) int) (all []int) {
-		for _, l := range slices.Concat([]view.LookBackLimit{{LookBackCount: doc.LookBackCount}}, doc.Clocks, doc.Steps) {
+	counts := func(doc admin.LookBack, of func(admin.LookBackCount) int) (all []int) {
+		for _, l := range slices.Concat([]admin.LookBackLimit{{LookBackCount: doc.LookBackCount}}, doc.Clocks, doc.Steps) {
 			all = append(all, l.Cases, of(l.LookBackCount))
 		}
 		return all
 	}
-	were, would := func(n view.LookBackCount) int { return n.WereLate }, func(n view.LookBackCount) int { return n.WouldBeLate }
+	were, would := func(n admin.LookBackCount) int { return n.WereLate }, func(n admin.LookBackCount) int { return n.WouldBeLate }
 	for seed := range uint64(3) {
 		a, b := CityRunning(t, was), CityRunning(t, is)
 		a.WorkAtRandom(seed, 150)
@@ -53,7 +52,7 @@ func TestTheLookBackSaysWhatItCannotKnow(t *testing.T) {
 	c.MustDo(id, "sign", "chi", Monday.AddDate(0, 0, 9))
 	draft := strings.NewReplacer("to: sign}", "to: seal}", "  sign:\n", "  seal:\n", "Ký | Sign\n", "Đóng dấu | Seal\n", "stops: [collect], paused_in: [ask],", "stops: [collect],").Replace(ProcedureTexts["permit"])
 	doc := lookBack(t, c.Client, draft)
-	if want := []view.RemovedMove{{State: "sign", StateTitle: "Sign", Event: "sign", Title: "Sign", Cases: 1}}; !slices.Equal(doc.RemovedMoves, want) {
+	if want := []admin.RemovedMove{{State: "sign", StateTitle: "Sign", Event: "sign", Title: "Sign", Cases: 1}}; !slices.Equal(doc.RemovedMoves, want) {
 		t.Errorf("removed: %+v", doc.RemovedMoves)
 	}
 	for _, want := range []string{

@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -129,7 +128,7 @@ func TestTheOfficeThatWasAskedAnswersForItsOwnDelay(t *testing.T) {
 	c.MustDo(roads, "agree", "em", friday)
 	Must(t, c.RunOnce(t.Context()))
 	var found []string
-	for _, f := range c.WardReport(view.ReportQuery{}).Findings {
+	for _, f := range c.WardReport(report.ReportQuery{}).Findings {
 		for _, party := range f.Parties {
 			found = append(found, f.Indicator+" "+party.Unit+": "+f.ProcedureTitle)
 		}

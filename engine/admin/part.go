@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts. Such a
@@ -42,7 +41,7 @@ func (x *act) checkParts(ctx context.Context) error {
 				case x.Withdraw:
 					t.warnings = append(t.warnings, misfits...)
 				case misfits != nil:
-					t.status = view.RolloutRefused
+					t.status = RolloutRefused
 					t.obstacles.Others = append(t.obstacles.Others, misfits...)
 				}
 			}

@@ -60,7 +60,7 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 // and with Config.Procedures, not beside the file, and does not require national statuses.
 //
 // The caller needs [auth.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
-func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
+func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err

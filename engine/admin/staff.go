@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Staff is the organisation of a district, as a program keeps it in its own tables.
@@ -40,7 +39,7 @@ type Staff struct {
 //
 // The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
-func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
+func (c Client) SetStaff(ctx context.Context, s Staff) (doc LoadResult, err error) {
 	if _, _, err := c.begin(ctx, feature.Change); err != nil {
 		return doc, err
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // lineage is a district as an [act] has read it, once for all its procedures.
@@ -40,7 +39,7 @@ type target struct {
 	replaced  []districts.Plan      // the plans that the call cancels or replaces
 	rewritten []districts.Plan      // the plans that a withdrawal changes
 	on        calendar.Date         // 0 for now
-	status    view.RolloutStatus
+	status    RolloutStatus
 	machine   node.Published // the version To
 	obstacles source.Obstacles
 	// isDuplicate reports that one of the obstacles is another procedure with the same code.
@@ -119,8 +118,8 @@ func (r *rollout) checkTargets(ctx context.Context) (err error) {
 		}
 		t.parts = append(t.parts, t)
 		if r.Cancel || r.Withdraw && !r.isInForce(t) {
-			if t.status, t.To = view.RolloutCancelled, t.From; !r.takesBack(t) {
-				t.status = view.RolloutBarred
+			if t.status, t.To = RolloutCancelled, t.From; !r.takesBack(t) {
+				t.status = RolloutBarred
 			}
 		} else if err := r.checkTarget(ctx, t); err != nil {
 			return err
@@ -204,7 +203,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	}
 	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("ask them to change it")}
 	isCommon := func(p districts.Plan) bool { return p.Adoption.IsCommon }
-	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
+	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != RolloutCancelled && t.UndoesCommon(t.state) {
 		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.call.Districts.DistrictTitle(ctx, t.district))
 		return denied
 	}
@@ -255,13 +254,13 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 	}
 	switch {
 	case hasAny(t.obstacles):
-		t.status = view.RolloutRefused
+		t.status = RolloutRefused
 	case isSame:
-		t.status, t.on = view.RolloutUnchanged, 0
+		t.status, t.on = RolloutUnchanged, 0
 	case t.on != 0:
-		t.status = view.RolloutScheduled
+		t.status = RolloutScheduled
 	default:
-		t.status = view.RolloutAdopted
+		t.status = RolloutAdopted
 	}
 	return err
 }
@@ -406,11 +405,11 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 		replaced = append(replaced, t.replaced...)
 		rewritten = append(rewritten, t.rewritten...)
 		switch t.status {
-		case view.RolloutScheduled:
+		case RolloutScheduled:
 			planned = append(planned, districts.Plan{
 				District: l.district, ID: t.PlanID(t.on), At: l.state.LatestCalendar().Midnight(t.on), By: l.by, Adoption: &t.Adoption,
 			})
-		case view.RolloutAdopted, view.RolloutUnchanged:
+		case RolloutAdopted, RolloutUnchanged:
 			now = append(now, &t.Adoption)
 		}
 	}

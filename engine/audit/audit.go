@@ -18,6 +18,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// CaseAudit is the result of auditing one case.
+type CaseAudit struct {
+	view.Audit
+	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
+	Hashes []string `json:"hashes"`
+
+	// Case is the id of the case, or "" if a whole district was audited.
+	Case string `json:"-"`
+}
+
 // Audit checks that each entry of a case was decided by the rules, and that the case's journal, stored state and values
 // agree. ref names the case, as for [engine.Client.Case]. Audit checks what is written now, whatever the client's time.
 // A discrepancy is part of the response, not an error.
@@ -28,7 +38,7 @@ import (
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
-func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
+func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
@@ -49,7 +59,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 }
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
-func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
+func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
 	k, err := c.FindOwnCase(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return doc, err

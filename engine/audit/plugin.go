@@ -80,9 +80,9 @@ func (w *worker) run(ctx context.Context, s scope) error {
 		return err
 	case err != nil:
 		w.Config.Log.ErrorContext(ctx, "an audit could not be completed", "district", s.District, "error", err)
-		job.State = view.AuditFailed
+		job.State = AuditFailed
 	default:
-		job.State = view.AuditDone
+		job.State = AuditDone
 		job.Audit = &verdict
 		job.Done, job.Total = verdict.Entries, verdict.Entries
 	}
@@ -119,7 +119,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 	if err != nil {
 		return view.Audit{}, err
 	}
-	job.State = view.AuditRunning
+	job.State = AuditRunning
 	job.Total = 0
 	for _, d := range source.live {
 		job.Total += d.Log

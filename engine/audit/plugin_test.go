@@ -18,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // link is one node's connection to a shared store. It runs a function when an audit reads cases, and can be cut.
@@ -52,15 +51,15 @@ func requestedAudit(t *testing.T) *City {
 	c.Open("")
 	c.Open("")
 	Must(t, ErrOf(audit.For(c.Client).Request(t.Context())))
-	wantJob(t, c.Client, view.AuditQueued, 0, 0)
+	wantJob(t, c.Client, audit.AuditQueued, 0, 0)
 	return c
 }
 
-func wantJob(t *testing.T, c *engine.Client, state view.AuditState, done, total int64) {
+func wantJob(t *testing.T, c *engine.Client, state audit.AuditState, done, total int64) {
 	t.Helper()
 	job, err := audit.For(c).Latest(t.Context())
 	Must(t, err)
-	wantOK := state == view.AuditDone && total > 0 // an audit without cases never passes
+	wantOK := state == audit.AuditDone && total > 0 // an audit without cases never passes
 	if job.State != state || job.Done != done || job.Total != total || Deref(job.Audit).OK != wantOK {
 		t.Fatalf("got %+v (%v), want %s with %d of %d", job, Deref(job.Audit).Verdict, state, done, total)
 	}
@@ -87,14 +86,14 @@ func TestASecondNodeTakesOverAnAuditOnlyIfTheFirstDies(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		Must(t, ErrOf(audit.For(second.Client).Request(t.Context())))
 		Must(t, second.RunOnce(t.Context()))
-		wantJob(t, second.Client, view.AuditRunning, 0, 2)
+		wantJob(t, second.Client, audit.AuditRunning, 0, 2)
 
 		l.isCut.Store(true) // the claim is neither renewed nor released
 		if <-ended == nil {
 			t.Error("the first node has not noticed the loss of its claim")
 		}
 		Must(t, second.RunOnce(t.Context()))
-		wantJob(t, second.Client, view.AuditDone, 2, 2)
+		wantJob(t, second.Client, audit.AuditDone, 2, 2)
 	})
 }
 
@@ -104,16 +103,16 @@ func TestAnOutageDelaysAnAuditAndAPanicFailsIt(t *testing.T) {
 	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
-	wantJob(t, c.Client, view.AuditRunning, 0, 2)
+	wantJob(t, c.Client, audit.AuditRunning, 0, 2)
 	l.onRead = func(context.Context) error { panic("broken") }
 	Must(t, c.RunOnce(t.Context()))
-	wantJob(t, c.Client, view.AuditFailed, 0, 2)
+	wantJob(t, c.Client, audit.AuditFailed, 0, 2)
 }
 
 func TestANewEpochDiscardsTheStoredAudit(t *testing.T) {
 	c := requestedAudit(t)
 	Must(t, c.RunOnce(t.Context()))
-	wantJob(t, c.Client, view.AuditDone, 2, 2)
+	wantJob(t, c.Client, audit.AuditDone, 2, 2)
 	Must(t, ErrOf(backup.BeginEpoch(t.Context(), c.Engine, "ward")))
 	wantNoJob(t, c.Client)
 }
@@ -138,6 +137,6 @@ func TestOnlyAuditorsGetAStoredAuditOfConfidentialCases(t *testing.T) {
 	wantNoJob(t, head)
 	Must(t, ErrOf(audit.For(head).Request(t.Context())))
 	Must(t, c.RunOnce(t.Context()))
-	wantJob(t, c.Client, view.AuditDone, 1, 1)
-	wantJob(t, head, view.AuditDone, 0, 0)
+	wantJob(t, c.Client, audit.AuditDone, 1, 1)
+	wantJob(t, head, audit.AuditDone, 0, 0)
 }

@@ -3,6 +3,7 @@ package audit
 import (
 	"context"
 	"maps"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
@@ -14,21 +15,46 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// AuditJob is an audit of a district that runs in the background.
+type AuditJob struct {
+	// State says how far the audit has come.
+	State AuditState `json:"state"`
+	// RequestedAt is when the audit was requested. It covers at least the entries made before then.
+	RequestedAt time.Time `json:"requested_at"`
+	// Done is the progress, in entries. It returns to 0 if the audit is interrupted and starts again.
+	Done int64 `json:"done"`
+	// Total is the number of entries to audit. It is 0 while the audit is queued, and the result's count once it is done.
+	Total int64 `json:"total"`
+	// Audit is the result. It is null unless the state is "done".
+	Audit *view.Audit `json:"audit"`
+}
+
+// AuditState says how far an [AuditJob] has come.
+type AuditState string
+
+// The states of an audit.
+const (
+	AuditQueued  AuditState = "queued"  // no server has started it yet
+	AuditRunning AuditState = "running" // a server has started it
+	AuditDone    AuditState = "done"    // it has a result, which may be a discrepancy
+	AuditFailed  AuditState = "failed"  // it could not be completed; the server log says why
+)
+
 // Request asks for an audit of the client's district in the background, and returns at once. While one is queued or
 // running, it returns that one. The audit is that of [Client.Audit], and [Client.Latest] reports on it.
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
-func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
+func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
-		return view.AuditJob{}, err
+		return AuditJob{}, err
 	}
 	s, err := call.scope(ctx)
 	if err != nil {
-		return view.AuditJob{}, err
+		return AuditJob{}, err
 	}
 	if _, ok := feature.PluginOf[*Plugin](call.Host); !ok {
-		return view.AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
+		return AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
 	}
 	job, found, err := readJob(ctx, call.Districts, kv.AuditQueue, s)
 	if err != nil || found {
@@ -36,13 +62,13 @@ func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
 	}
 	now, err := call.Engine.Now(ctx)
 	if err != nil {
-		return view.AuditJob{}, err
+		return AuditJob{}, err
 	}
 	epochs, err := readEpochs(ctx, call.Districts, s.District)
 	if err != nil {
-		return view.AuditJob{}, errmap.Wrap(err)
+		return AuditJob{}, errmap.Wrap(err)
 	}
-	job = storedJob{Scope: s, Epochs: epochs, AuditJob: view.AuditJob{State: view.AuditQueued, RequestedAt: now}}
+	job = storedJob{Scope: s, Epochs: epochs, AuditJob: AuditJob{State: AuditQueued, RequestedAt: now}}
 	err = kv.AuditQueue.Put(ctx, call.Districts.Store, kv.WholeStore, s.name(), job)
 	return job.AuditJob, errmap.Wrap(err)
 }
@@ -53,14 +79,14 @@ func (c Client) Request(ctx context.Context) (view.AuditJob, error) {
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if no audit has been requested since the
 // district was last restored or merged.
-func (c Client) Latest(ctx context.Context) (view.AuditJob, error) {
+func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
-		return view.AuditJob{}, err
+		return AuditJob{}, err
 	}
 	s, err := call.scope(ctx)
 	if err != nil {
-		return view.AuditJob{}, err
+		return AuditJob{}, err
 	}
 	for _, table := range []kv.Table{kv.AuditQueue, kv.AuditResult} { // the order in which a job passes through them
 		job, found, err := readJob(ctx, call.Districts, table, s)
@@ -68,7 +94,7 @@ func (c Client) Latest(ctx context.Context) (view.AuditJob, error) {
 			return job.AuditJob, errmap.Wrap(err)
 		}
 	}
-	return view.AuditJob{}, errs.New(engine.ErrNotFound, "no audit of this district has been requested")
+	return AuditJob{}, errs.New(engine.ErrNotFound, "no audit of this district has been requested")
 }
 
 // scope says which district is audited, and for whom.
@@ -97,7 +123,7 @@ func (c *call) scope(ctx context.Context) (scope, error) {
 
 // storedJob is an item of [kv.AuditQueue] or [kv.AuditResult].
 type storedJob struct {
-	view.AuditJob
+	AuditJob
 	Scope scope
 	// Epochs are those of the audited logs at the time of the request.
 	Epochs map[string]string

@@ -6,8 +6,41 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/view"
 )
+
+// Seal is a signed checkpoint of one district's log and register.
+type Seal struct {
+	// District is the id of the district.
+	District string `json:"district"`
+	SealSizes
+	// Root is the RFC 6962 root of the log, in base64.
+	Root string `json:"root"`
+	// Epoch is the id of the latest restore or other break in the history. It is omitted if there is none.
+	Epoch string `json:"epoch,omitempty"`
+	// Key is the public key that verifies the signature.
+	Key string `json:"key"`
+	// Signed is the seal itself, a C2SP checkpoint. Keep this text: the fields above only repeat it.
+	Signed string `json:"seal"`
+	// Proof is the RFC 6962 consistency proof from the earlier size of the log that was asked for,
+	// in base64. It is empty if none was, or if the log is not longer than that.
+	Proof []string `json:"proof"`
+	// RegisterProof is the same for the register.
+	RegisterProof []string `json:"register_proof"`
+}
+
+// SealSizes says how much a seal covers.
+type SealSizes struct {
+	// Entries is the number of entries of the district's log.
+	Entries int64 `json:"size"`
+	// Records is the number of records of its register.
+	Records int64 `json:"register_size"`
+}
+
+// SealedLogs lists the districts that have a seal.
+type SealedLogs struct {
+	// Districts are their ids, sorted. They include districts that another has taken over.
+	Districts []string `json:"districts"`
+}
 
 // Sealer makes the seals of an engine's districts. Its methods check no right, so that a witness needs no account that
 // the operator could withdraw. A seal reveals only how many entries and records there are.
@@ -24,9 +57,9 @@ func NewSealer(e *engine.Engine) *Sealer { return &Sealer{feature.HostOf(e), mak
 
 // Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
 // continues to be sealed by itself. Logs fails only if the store does.
-func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
+func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 	all, err := s.host.Districts.Store.Directory(ctx)
-	doc := view.SealedLogs{Districts: []string{}}
+	doc := SealedLogs{Districts: []string{}}
 	for _, d := range all {
 		doc.Districts = append(doc.Districts, d.Name)
 	}
@@ -39,7 +72,7 @@ func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
 //
 // Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
 // the log. It returns [engine.ErrNotFound] if the district is unknown.
-func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes) (doc view.Seal, err error) {
+func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (doc Seal, err error) {
 	select {
 	case s.turn <- struct{}{}:
 		defer func() { <-s.turn }()
@@ -55,8 +88,8 @@ func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes
 		return doc, errmap.Wrap(err)
 	}
 	proof, err := trees.ProveSince(since.Entries, since.Records)
-	return view.Seal{
-		District: made.District, SealSizes: view.SealSizes{Entries: made.Log.N, Records: made.Register.N},
+	return Seal{
+		District: made.District, SealSizes: SealSizes{Entries: made.Log.N, Records: made.Register.N},
 		Root: made.Log.Hash.String(), Epoch: made.Epoch, Key: made.Key, Signed: made.Text,
 		Proof: proof.Log, RegisterProof: proof.Register,
 	}, errmap.Wrap(err)

@@ -18,6 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Epochs lists the epochs that were just begun.
+type Epochs struct {
+	Epochs []view.Epoch `json:"epochs"` // one for each district
+}
+
 // Restore copies a backup into the engine's store in one transaction, reads it back, and begins an epoch in each
 // restored district. It returns those epochs. The districts then await approval; see the package's documentation. If
 // Restore fails, nothing has changed, except that some attachments may have been added.
@@ -96,9 +101,9 @@ func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string
 // done in the other database is lost.
 //
 // The error is [engine.ErrNotFound] if the district is unknown.
-func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Epochs, error) {
+func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs, error) {
 	host := feature.HostOf(e)
-	doc := view.Epochs{Epochs: []view.Epoch{}}
+	doc := Epochs{Epochs: []view.Epoch{}}
 	logs, err := host.Districts.Logs(ctx, district)
 	if err != nil {
 		return doc, err

@@ -14,11 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // checkLists reports the effect that storing each incoming list would have, and warns of likely mistakes.
-func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming []districts.List) (checked []view.CheckedList, err error) {
+func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming []districts.List) (checked []CheckedList, err error) {
 	stored, err := c.Districts.Lists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
@@ -28,11 +27,11 @@ func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming [
 	}))
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
-		if effect != view.ListUnchanged {
+		if effect != ListUnchanged {
 			earlier := slices.Concat(stored, incoming[:i])
 			warnings = slices.Concat(warnings, checkListDistrict(&list, d.Names.District, earlier), checkListUnits(&list, d.Organisation().Units(), earlier))
 		}
-		if all := listsOf(after, list.System); effect != view.ListUnchanged && latestDay(all) == list.Day {
+		if all := listsOf(after, list.System); effect != ListUnchanged && latestDay(all) == list.Day {
 			report, err := districts.ReadLists(all, d, time.Time{})
 			if err != nil {
 				return nil, errs.Invalid(err)
@@ -43,7 +42,7 @@ func (c *call) checkLists(ctx context.Context, d *presenter.District, incoming [
 				}
 			}
 		}
-		x := view.CheckedList{File: list.File, Day: list.Day, System: list.System, ExternalCases: len(list.Cases), Effect: effect}
+		x := CheckedList{File: list.File, Day: list.Day, System: list.System, ExternalCases: len(list.Cases), Effect: effect}
 		for _, w := range warnings {
 			x.Warnings = append(x.Warnings, w.In(d.Lang))
 		}
@@ -71,11 +70,11 @@ func latestDay(lists []externallist.List) (day calendar.Date) {
 }
 
 // compareList compares a list with the stored lists of its system, and returns the effect of storing it.
-func compareList(list *districts.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
+func compareList(list *districts.List, stored []externallist.List) (effect ListEffect, warnings []i18n.Text) {
 	warn := func(msg i18n.Msg, args ...any) { warnings = append(warnings, i18n.T(msg, args...)) }
 	latest := latestDay(stored)
-	if effect = view.ListAdded; list.Day < latest {
-		effect = view.ListEarlier
+	if effect = ListAdded; list.Day < latest {
+		effect = ListEarlier
 	}
 	for _, old := range stored {
 		if old.Day != list.Day {
@@ -84,15 +83,15 @@ func compareList(list *districts.List, stored []externallist.List) (effect view.
 		same, changed := overlap(list, &old)
 		switch lost := len(old.Cases) - same - changed; {
 		case same == len(list.Cases) && lost == 0:
-			return view.ListUnchanged, nil
+			return ListUnchanged, nil
 		case old.File != list.File && changed > 0:
 			warn("The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
 		case old.File != list.File:
 		case list.Day < latest:
-			effect = view.ListReplaces
+			effect = ListReplaces
 			warn("It replaces the list of a past day, so the cases' history changes.")
 		default:
-			if effect = view.ListReplaces; 2*lost > len(old.Cases) {
+			if effect = ListReplaces; 2*lost > len(old.Cases) {
 				warn("It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
 			}
 		}
@@ -185,4 +184,27 @@ func communeIn(title string) (name string, isCommune bool) {
 		}
 	}
 	return name, false
+}
+
+// unmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
+func unmatchedNames(all []presenter.ExternalCase) (names []UnmatchedName) {
+	at := map[string]int{}
+	for i := range all {
+		for _, h := range all[i].Holders() {
+			found := all[i].Staff.Candidates(h)
+			if len(found) == 1 {
+				continue
+			}
+			n := UnmatchedName{Name: h.Officer, Unit: h.Unit, ListedAs: h.Officer}
+			if len(found) > 1 {
+				n.ListedAs, n.Officers = presenter.NameWithUnit(h), found
+			}
+			if _, isKnown := at[n.ListedAs]; !isKnown {
+				at[n.ListedAs], names = len(names), append(names, n)
+			}
+			names[at[n.ListedAs]].Open++
+		}
+	}
+	slices.SortFunc(names, func(a, b UnmatchedName) int { return cmp.Compare(a.ListedAs, b.ListedAs) })
+	return names
 }

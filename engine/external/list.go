@@ -21,7 +21,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Load stores lists of an official system in the client's district, so that their cases appear as external cases.
@@ -40,7 +39,7 @@ import (
 //   - [engine.ErrInvalid] if a list has a future date, which would make cases look late until then. Only the operator
 //     may store such a list;
 //   - [engine.ErrUnavailable] while the engine does not trust the system clock.
-func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
+func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc ExternalLists, err error) {
 	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return doc, err
@@ -53,7 +52,7 @@ func (c Client) Load(ctx context.Context, system string, lists []externallist.Li
 // day. lists may be empty.
 //
 // The caller needs [auth.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
-func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
+func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc ExternalLists, err error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return doc, err
@@ -66,7 +65,7 @@ func (c Client) CheckLists(ctx context.Context, system string, lists []externall
 //
 // The caller needs [auth.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
 // [engine.ErrCorrupt] if the stored list no longer matches its digest.
-func (c Client) ExternalList(ctx context.Context, digest string) (doc view.StoredList, err error) {
+func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList, err error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
@@ -82,7 +81,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 			return doc, errmap.Wrap(err)
 		}
 		i := slices.IndexFunc(items, func(item store.Item) bool { return strings.HasPrefix(item.Name, digest) })
-		if i < 0 || len(digest) < view.ShortDigest {
+		if i < 0 || len(digest) < shortDigest {
 			continue
 		}
 		list, err := unpackList(items[i])
@@ -90,7 +89,7 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 			return doc, errmap.Wrap(items[i].Unreadable(err))
 		}
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
-		return view.StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
+		return StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
 	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "no list has that digest").
 		WithHint("take the digest from the district's history"))
@@ -109,7 +108,7 @@ func unpackList(item store.Item) (districts.List, error) {
 }
 
 // load checks lists, and stores them if stores is set.
-func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc view.ExternalLists, err error) {
+func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc ExternalLists, err error) {
 	name, err := c.DistrictFor(ctx, auth.OpCaseExternal)
 	if err != nil {
 		return doc, err
@@ -150,8 +149,8 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 		}
 	}
 	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
-	return view.ExternalLists{
-		District: name, Title: d.Title(), Systems: presenter.CountSystems(all, ""), Lists: checked, Unmatched: presenter.UnmatchedNames(all),
+	return ExternalLists{
+		District: name, Title: d.Title(), Systems: presenter.CountSystems(all, ""), Lists: checked, Unmatched: unmatchedNames(all),
 	}, err
 }
 

@@ -229,19 +229,19 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	if a.By == register.CommandLine {
 		by = i18n.T("the operator").In(settings.Language)
 	}
-	about := view.AccountNotification{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
+	about := accountNotification{name: names.Officer(a.To.Officer), login: a.Login, by: by, at: a.At, zone: r.district.Calendar().Zone()}
 	if l := a.Leave; l != nil {
-		about.Substitute = names.Officer(l.Substitute)
-		about.From = l.From
-		about.To = l.To
+		about.substitute = names.Officer(l.Substitute)
+		about.from = l.From
+		about.to = l.To
 	}
 	for _, id := range a.Units {
 		if u := r.district.Unit(id); u != nil {
 			id = u.Title.In(settings.Language)
 		}
-		about.Units = append(about.Units, id)
+		about.units = append(about.units, id)
 	}
-	n := about.Notification(settings.Language)
+	n := about.notification(settings.Language)
 	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
 	if now.Sub(a.At) <= maxNewsAge && r.plugin.reaches(a.To) && !r.attempt(ctx, n, now) {
 		return false, nil

@@ -18,7 +18,7 @@ import (
 func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	chi := engine.Identity{District: "ward", Officer: "chi"}
-	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), view.NotificationSettings{Language: i18n.EN})
+	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), notification.NotificationSettings{Language: i18n.EN})
 	Must(t, err)
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {

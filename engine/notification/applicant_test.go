@@ -28,7 +28,7 @@ import (
 func cityOfApplicants(t *testing.T, permit string) *notifyingCity {
 	c := newNotifyingCity(t, permit, nil)
 	for _, officer := range []string{"an", "binh", "chi"} {
-		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer})))
+		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: officer})))
 	}
 	return c
 }
@@ -272,7 +272,7 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 	gateway := &failsFor{officer: "an"}
 	c := newNotifyingCity(t, ProcedureTexts["permit"], gateway)
 	for _, officer := range []string{"an", "binh"} {
-		settings := view.NotificationSettings{Officer: officer, Topics: view.OfficerTopics, Phone: "0912345678"}
+		settings := notification.NotificationSettings{Officer: officer, Topics: view.OfficerTopics, Phone: "0912345678"}
 		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), settings)))
 	}
 	for _, officer := range []string{"an", "binh"} {
@@ -339,7 +339,7 @@ func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
 func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], &failsFor{officer: "an"})
 	isDueAfter := func(d time.Duration, topics ...view.Topic) bool {
-		Must(t, ErrOf(notification.For(c.Client).SetSettings(ctx, view.NotificationSettings{Officer: "an", Topics: topics, Phone: "0912345678"})))
+		Must(t, ErrOf(notification.For(c.Client).SetSettings(ctx, notification.NotificationSettings{Officer: "an", Topics: topics, Phone: "0912345678"})))
 		id := c.OpenWithContact("")
 		c.Act(id, "pass", "an")
 		c.Act(id, "back", "chi")

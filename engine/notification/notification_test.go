@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -113,8 +114,8 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 	if got := c.CaseIDs(engine.Query{Overdue: true}); !slices.Equal(got, []string{id}) {
 		t.Errorf("overdue cases: %v", got)
 	}
-	d := c.WardReport(view.ReportQuery{})
-	isCounted := slices.ContainsFunc(d.Units, func(u view.UnitReport) bool { return u.Unit == "desk" && u.Late == 1 })
+	d := c.WardReport(report.ReportQuery{})
+	isCounted := slices.ContainsFunc(d.Units, func(u report.UnitReport) bool { return u.Unit == "desk" && u.Late == 1 })
 	if !isCounted || len(d.Findings) > 0 {
 		t.Errorf("units %+v, findings %+v", d.Units, d.Findings)
 	}
@@ -122,7 +123,7 @@ func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
 
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), view.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN})
+	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), notification.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN})
 	Must(t, err)
 	id := c.OpenWithContact("")
 	c.Act(id, "pass", "an")
@@ -160,7 +161,7 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 func TestTheHeadAboveALoopIsToldOfItOnce(t *testing.T) {
 	c := newNotifyingCity(t, Replaced(ProcedureTexts["permit"], "at_most: 2, ", ""), nil)
 	for _, officer := range []string{"an", "binh", "chi"} {
-		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
+		_, err := notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
 		Must(t, err)
 	}
 	const loops = 12 // more than a notification lists under other headings
@@ -185,7 +186,7 @@ func TestHeadsAreToldOnceOfALateCaseWithoutAFinding(t *testing.T) {
 	withAgency := Replaced(ProcedureTexts["permit"], "Check\n    within: 1 working day", "Check\n    waits_for: agency\n    within: 5 working days")
 	c := newNotifyingCity(t, withAgency, nil)
 	for _, officer := range []string{"an", "binh", "chi"} {
-		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
+		_, err := notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: officer, Topics: []view.Topic{view.TopicLate}})
 		Must(t, err)
 	}
 	id := c.OpenWithContact("") // due next Monday
@@ -201,7 +202,7 @@ func TestHeadsAreToldOnceOfALateCaseWithoutAFinding(t *testing.T) {
 
 func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: "binh"})
+	_, err := notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: "binh"})
 	Must(t, err)
 	c.IsDown = true
 	done, undone, waiting := c.OpenWithContact(citizen), c.OpenWithContact(""), c.OpenWithContact("")
@@ -255,7 +256,7 @@ func TestAnApplicantIsTold(t *testing.T) {
 	gateway := new(Outbox)
 	c := newNotifyingCity(t, ProcedureTexts["permit"], gateway)
 	for _, officer := range []string{"an", "binh", "chi"} {
-		_, err := notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer})
+		_, err := notification.For(c.Client).SetSettings(t.Context(), notification.NotificationSettings{Officer: officer})
 		Must(t, err)
 	}
 	id, byPhone, erased, silent := c.OpenWithContact("0912 345 678, "+citizen), c.OpenWithContact("0987.654.321"), c.OpenWithContact(citizen), c.OpenWithContact("không có")
@@ -315,12 +316,12 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	gateway := new(Outbox)
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], gateway)
 	an := c.As(engine.Identity{District: "ward", Officer: "an"})
-	for _, s := range []view.NotificationSettings{{Officer: "binh"}, {Topics: []view.Topic{view.TopicResult}}, {Language: "fr"}, {Phone: "0912"}, {Phone: "0912345678 or so"}} {
+	for _, s := range []notification.NotificationSettings{{Officer: "binh"}, {Topics: []view.Topic{view.TopicResult}}, {Language: "fr"}, {Phone: "0912"}, {Phone: "0912345678 or so"}} {
 		if _, err := notification.For(an).SetSettings(ctx, s); !errors.Is(err, engine.ErrInvalid) && !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}
-	_, err := notification.For(an).SetSettings(ctx, view.NotificationSettings{Topics: []view.Topic{view.TopicReminder}, Phone: "+84 912 345 678"})
+	_, err := notification.For(an).SetSettings(ctx, notification.NotificationSettings{Topics: []view.Topic{view.TopicReminder}, Phone: "+84 912 345 678"})
 	Must(t, err)
 	id := c.OpenWithContact("")
 	c.Act(id, "pass", "an")

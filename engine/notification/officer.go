@@ -57,7 +57,7 @@ type told struct {
 // keyedItem is an item of a notification, with a key that keeps it from being told twice. An item without a key is
 // repeated every morning.
 type keyedItem struct {
-	view.NotificationItem
+	workItem
 	key string
 }
 
@@ -187,14 +187,14 @@ func (t *told) add(items []keyedItem, now time.Time) {
 
 // workNotification composes an officer's notification. A repeated attempt has the same id, unless its items differ.
 func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []keyedItem) view.Notification {
-	w := view.WorkNotification{Name: r.district.Names.Officer(to.Officer), Site: r.site, Now: now, Calendar: r.district.Calendar()}
+	w := workNotification{name: r.district.Names.Officer(to.Officer), site: r.site, now: now, calendar: r.district.Calendar()}
 	sum := sha256.New()
 	fmt.Fprintln(sum, to.Officer, t.Day, t.Sent)
 	for _, item := range items {
-		w.Items = append(w.Items, item.NotificationItem)
+		w.items = append(w.items, item.workItem)
 		fmt.Fprintln(sum, item.Topic, item.Case.ID, item.key)
 	}
-	n := w.Notification(lang)
+	n := w.notification(lang)
 	n.ID = fmt.Sprintf("%s_%x", r.districtID, sum.Sum(nil)[:12])
 	n.To = to
 	return n
@@ -235,10 +235,10 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 		items = append(items, news...)
 		due, cal := c.DueAt(now), r.district.Calendar()
 		if left := cal.Between(now, due); due.After(now) && left <= dueLead && left <= cal.Between(c.At, now) {
-			items = append(items, keyedItem{view.NotificationItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
+			items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
 		}
 		if isMorning {
-			items = append(items, keyedItem{NotificationItem: view.NotificationItem{Topic: view.TopicDigest, Case: &c.Case}})
+			items = append(items, keyedItem{workItem: workItem{Topic: view.TopicDigest, Case: &c.Case}})
 		}
 	}
 	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.id) && len(r.district.Organisation().StandsInFor(officer.id, now)) == 0 {
@@ -258,7 +258,7 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 	for i := range cases {
 		c := &cases[i]
 		for _, f := range c.FollowUp {
-			item := view.NotificationItem{Topic: view.TopicLate, Case: &c.Case, Finding: &f}
+			item := workItem{Topic: view.TopicLate, Case: &c.Case, Finding: &f}
 			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
 		}
 	}
@@ -271,9 +271,9 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		if !r.staysLateUnder(officer.id, c, now) {
 			continue
 		}
-		item := view.NotificationItem{Topic: view.TopicLate, Case: c}
+		item := workItem{Topic: view.TopicLate, Case: c}
 		if c.External != nil {
-			items = append(items, keyedItem{NotificationItem: item})
+			items = append(items, keyedItem{workItem: item})
 			continue
 		}
 		d, err := r.readNow(ctx, record.CaseKey(c.District, c.ID), officer.lang)
@@ -342,7 +342,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	for _, p := range c.Prompts {
 		isOwn := slices.ContainsFunc(l.Prompts, func(q casefile.Prompt) bool { return q.Seq == p.Seq && q.By == officer })
 		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && !isOthers(c)) {
-			items = append(items, keyedItem{view.NotificationItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
+			items = append(items, keyedItem{workItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
 		}
 	}
 	return items, nil
@@ -362,7 +362,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerC
 			continue
 		}
 		e := &d.History.Entries[n.Seq-1]
-		item := keyedItem{view.NotificationItem{Topic: n.Topic, Case: &c.Case}, n.name()}
+		item := keyedItem{workItem{Topic: n.Topic, Case: &c.Case}, n.name()}
 		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
 			isTheirs := later.Actor == officer.id && later.Kind != casefile.TakenBack
 			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded

@@ -16,19 +16,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// NotificationSettings are which notifications an officer has chosen, and where they are sent.
+type NotificationSettings struct {
+	Officer  string       `json:"officer"`  // the id of the officer
+	Topics   []view.Topic `json:"topics"`   // the chosen topics: reminder, returned, due, digest, late
+	Language i18n.Lang    `json:"language"` // the language of the officer's notifications
+	Email    string       `json:"email"`    // their address in the district's file; empty if it has none
+	Phone    string       `json:"phone"`    // their number for chat or SMS; empty if they gave none
+
+	// HasMail and HasGateway report by which means this engine sends notifications.
+	HasMail    bool `json:"-"`
+	HasGateway bool `json:"-"`
+}
+
 // Settings returns the topics, language and addresses of an officer's notifications. officer is an id or a name, or ""
 // for the caller. By default an officer gets all topics, in the Language of [engine.Config].
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown.
-func (c Client) Settings(ctx context.Context, officer string) (view.NotificationSettings, error) {
+func (c Client) Settings(ctx context.Context, officer string) (NotificationSettings, error) {
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
-		return view.NotificationSettings{}, err
+		return NotificationSettings{}, err
 	}
 	district, officer, err := call.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
-		return view.NotificationSettings{}, err
+		return NotificationSettings{}, err
 	}
 	return call.settings(ctx, district, officer)
 }
@@ -42,7 +55,7 @@ func (c Client) Settings(ctx context.Context, officer string) (view.Notification
 // [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
-func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (doc view.NotificationSettings, err error) {
+func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
 	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return doc, err
@@ -84,7 +97,7 @@ func otherTopics(topics []view.Topic) []view.Topic {
 }
 
 // settings is [notifier.settingsOf] for the call's engine, which need not have the plugin.
-func (c *call) settings(ctx context.Context, district, officer string) (view.NotificationSettings, error) {
+func (c *call) settings(ctx context.Context, district, officer string) (NotificationSettings, error) {
 	nf := notifier{Host: c.Host}
 	if p, ok := feature.PluginOf[*Plugin](c.Host); ok {
 		nf.plugin = p.config
@@ -93,13 +106,13 @@ func (c *call) settings(ctx context.Context, district, officer string) (view.Not
 }
 
 // settingsOf returns the settings of an officer.
-func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc view.NotificationSettings, err error) {
+func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc NotificationSettings, err error) {
 	names, err := nf.Districts.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	choice, _, err := kv.Get[choices](ctx, nf.Districts.Store, kv.Choice, district, officer)
-	return view.NotificationSettings{
+	return NotificationSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
 		HasMail: nf.plugin.Mail != nil, HasGateway: nf.plugin.Gateway != nil,

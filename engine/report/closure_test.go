@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // march returns an hour of a day in March 2026 in Viet Nam. Days after the 31st are in April.
@@ -23,8 +22,8 @@ const storms = `closures:
 units:`
 
 // findingsOf returns the findings of one indicator in a report.
-func findingsOf(r view.DistrictReport, indicator string) []view.CaseFinding {
-	return slices.DeleteFunc(slices.Clone(r.Findings), func(f view.CaseFinding) bool { return f.Indicator != indicator })
+func findingsOf(r report.DistrictReport, indicator string) []report.CaseFinding {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f report.CaseFinding) bool { return f.Indicator != indicator })
 }
 
 // The permits of Monday 2 March were due on the 9th, and are due on the 11th with the storm. The permit of 23 March was
@@ -44,7 +43,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	Must(t, c.Advance(t.Context(), march(31+28, 9))) // nothing can be reopened any more
 	Must(t, c.RunOnce(t.Context()))
 
-	month := view.ReportQuery{From: "2026-03-01", To: "2026-03-31"}
+	month := report.ReportQuery{From: "2026-03-01", To: "2026-03-31"}
 	before := c.WardReport(month)
 	if want := (finding.Outcomes{Late: 3, Overdue: 1}); before.Cases.Due != want {
 		t.Fatalf("before the closure: %+v, want %+v", before.Cases.Due, want)
@@ -59,7 +58,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	if after.Cases.First != before.Cases.First {
 		t.Errorf("by the first due date: %+v, but before %+v", after.Cases.First, before.Cases.First)
 	}
-	i := slices.IndexFunc(after.Units, func(u view.UnitReport) bool { return u.Unit == "office" })
+	i := slices.IndexFunc(after.Units, func(u report.UnitReport) bool { return u.Unit == "office" })
 	if office := after.Units[i]; office.InTime != 1 || office.Late != 1 {
 		t.Errorf("the steps of the office: %+v", office)
 	}
@@ -72,7 +71,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 		t.Errorf("the report as it was known before the closure has changed: %s", diff)
 	}
 
-	april := c.WardReport(view.ReportQuery{From: "2026-04-01"})
+	april := c.WardReport(report.ReportQuery{From: "2026-04-01"})
 	if len(april.Offices) != 1 || april.Offices[0].Indicator != "due-moved" || len(findingsOf(april, "due-moved")) > 0 {
 		t.Fatalf("the closure gives %+v and %+v", april.Offices, april.Findings)
 	}
@@ -86,7 +85,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 
 	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 	Must(t, err)
-	if got, want := overview.Districts[0].Punctuality, (view.Punctuality{Settled: 2, OnTime: 1}); got != want {
+	if got, want := overview.Districts[0].Punctuality, (report.Punctuality{Settled: 2, OnTime: 1}); got != want {
 		t.Errorf("the overview has %+v, want %+v", got, want)
 	}
 	c.CheckAudit()

@@ -23,8 +23,8 @@
 // # Scope
 //
 // The figures of a district include those of its predecessors, the districts that have merged into it. They are
-// computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are types of
-// package view, in the client's language.
+// computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are in the
+// client's language.
 //
 // Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, from a [Client.Report]
 // whose query names the confidential procedure.
@@ -33,8 +33,8 @@
 //
 // An indicator framework says which findings motcua looks for, and sets their thresholds. [Framework] returns a shipped
 // one. All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own,
-// start from a YAML file in the folder engine/internal/indicator/shipped, parse it with [ReadFramework], and return it from
-// engine.Config.Indicators.
+// start from the YAML file of a shipped one, to which cmd/motcua/docs/reference/findings.md links. Parse it with
+// [ReadFramework], and return it from engine.Config.Indicators.
 //
 // # Errors
 //

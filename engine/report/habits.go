@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -39,7 +38,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, unit := range s.Habits(found) {
+	for _, unit := range s.habits(found) {
 		family.Units = append(family.Units, unit)
 		o.blamed[unit.Unit] = true
 		for _, f := range unit.Findings {
@@ -52,7 +51,7 @@ func (o *overview) addHabits(ctx context.Context, district string) error {
 }
 
 // findHabits returns the habits that a report on the survey's period finds, and the number of entries that it has read.
-func (c *call) findHabits(ctx context.Context, s *presenter.Survey) (found []finding.OfficeFinding, entries int, err error) {
+func (c *call) findHabits(ctx context.Context, s *survey) (found []finding.OfficeFinding, entries int, err error) {
 	for _, state := range append([]*register.State{s.District.Register}, s.Continued...) {
 		s.Survey.Register = surveyedRegister{State: state, survey: s}
 		err := c.readLog(ctx, logQueryOf(s, state.District), func(id uuid.UUID, e *casefile.Entry) error {
@@ -67,9 +66,25 @@ func (c *call) findHabits(ctx context.Context, s *presenter.Survey) (found []fin
 		}
 	}
 	for _, f := range s.Offices {
-		if presenter.IsHabit(f) {
+		if isHabit(f) {
 			found = append(found, f)
 		}
 	}
 	return found, entries, nil
+}
+
+// isHabit reports whether a finding about an office concerns its habits, rather than one act.
+func isHabit(f finding.OfficeFinding) bool { return f.CasesOf == "" }
+
+// habits describes findings about habits by unit. Those about the whole district have a group of their own.
+func (s *survey) habits(found []finding.OfficeFinding) []UnitHabits {
+	var units []UnitHabits
+	for _, f := range found {
+		i := indexOrLen(units, func(u UnitHabits) bool { return u.Unit == f.Unit })
+		if i == len(units) {
+			units = append(units, UnitHabits{DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit)})
+		}
+		units[i].Findings = append(units[i].Findings, s.officeFinding(&f))
+	}
+	return units
 }

@@ -1,26 +1,77 @@
 package report
 
 import (
+	"cmp"
 	"context"
+	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// InspectionQuery asks for the cases with one kind of finding, or for those that looped between two units.
+type InspectionQuery struct {
+	// Finding is the id or title of an indicator that looks at single cases, such as "ping-pong".
+	Finding string
+	// Between are two units, by id or name. A case went round if one got it back from the other.
+	Between [2]string
+	// From, To and Designed are as in [ReportQuery].
+	From, To string
+	Designed bool
+}
+
+// Inspection lists the cases that an inspector has asked for.
+type Inspection struct {
+	District string          `json:"district"` // the id of the district
+	Title    string          `json:"title"`    // what was looked for, in the reader's language
+	From     *time.Time      `json:"from"`     // the start of the period; null if it is from the beginning
+	To       time.Time       `json:"to"`       // the end of the period
+	Cases    []InspectedCase `json:"cases"`    // by number; a case with several such findings comes once for each
+	Offset   calendar.Offset `json:"offset"`   // the offset of local time from UTC at the end of the period, such as "+07:00"
+	Zone     calendar.Zone   `json:"zone"`     // the district's time zone, such as "Europe/London", or its fixed offset
+	AsOf     view.AsOf       `json:"as_of"`    // the time and the log positions that the response reflects
+}
+
+// InspectedCase is a case with what was found in it.
+type InspectedCase struct {
+	CaseRef
+	From    time.Time `json:"from"`                   // when it began
+	To      time.Time `json:"to"`                     // when it ended, or the end of the period
+	Count   int       `json:"count"`                  // how often it happened; 0 if the indicator does not count
+	Unit    string    `json:"unit_title,omitempty"`   // the name of the first unit that the finding names
+	Officer string    `json:"officer_name,omitempty"` // the name of its officer, if the finding names one
+	Entries []int64   `json:"entries"`                // the sequence numbers of the entries that prove it
+	Message string    `json:"message"`                // what was found, in a sentence
+}
+
+// Heading says what was looked for, in which period, and how many rows there are.
+func (d Inspection) Heading() i18n.Text {
+	period := i18n.T("until %s", view.FormatTime(d.To, d.Zone))
+	if d.From != nil {
+		period = i18n.T("from %s %v", view.FormatTime(*d.From, d.Zone), period)
+	}
+	return i18n.T("%s: %d found, %v", d.Title, len(d.Cases), period)
+}
 
 // Inspect returns the cases of the client's district that had one kind of finding in a period, or that looped between
 // two units in that period. Like [Client.Report], it reads the journals of the period's cases.
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
 // indicator or two different known units, or if the period is malformed or ends before it starts.
-func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc view.Inspection, err error) {
+func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspection, err error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return doc, err
@@ -36,28 +87,28 @@ func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc vi
 	if err := call.resolveInspection(ctx, d, &query); err != nil {
 		return doc, err
 	}
-	rounds := &presenter.Rounds{Between: query.Between, Designed: query.Designed}
-	period := view.ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
-	s, err := call.survey(ctx, d, &period, &finding.Survey{Each: rounds.Add})
+	rounds := &roundFinder{between: query.Between, designed: query.Designed}
+	period := ReportQuery{From: query.From, To: query.To, Designed: query.Designed, MinCases: 1}
+	s, err := call.survey(ctx, d, &period, &finding.Survey{Each: rounds.add})
 	if err != nil {
 		return doc, err
 	}
 	var keys []store.Key
-	for _, r := range rounds.Found {
-		keys = append(keys, record.CaseKey(r.District, r.Case))
+	for _, r := range rounds.found {
+		keys = append(keys, record.CaseKey(r.district, r.caseID))
 	}
 	numbers, err := call.Numbers(ctx, keys)
 	if err != nil {
 		return doc, err
 	}
-	doc = s.Inspection(&query, rounds.Found, numbers)
+	doc = s.inspection(&query, rounds.found, numbers)
 	doc.AsOf, err = call.AsOf(ctx, district)
 	return doc, err
 }
 
 // resolveInspection replaces the names in a query with ids, and checks that the query asks for either one indicator or
 // two units.
-func (c *call) resolveInspection(ctx context.Context, d *presenter.District, query *view.InspectionQuery) (err error) {
+func (c *call) resolveInspection(ctx context.Context, d *presenter.District, query *InspectionQuery) (err error) {
 	switch one, other := &query.Between[0], &query.Between[1]; {
 	case query.Finding != "" && *one+*other == "":
 		var known match.Candidates
@@ -81,4 +132,90 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 		}
 	}
 	return errs.New(errs.ErrInvalid, "name either a finding or two different units")
+}
+
+// inspection returns the rounds that were found in a survey, whose cases have these numbers, and its
+// findings of the kind that a query asks for.
+func (s *survey) inspection(q *InspectionQuery, rounds []caseRound, numbers map[string]string) Inspection {
+	report, _ := s.report()
+	doc := Inspection{District: report.District, From: report.From, To: report.To, Offset: report.Offset, Zone: report.Zone, Cases: []InspectedCase{}}
+	for _, x := range s.CaseIndicators() {
+		if x.ID == q.Finding {
+			doc.Title = x.Title.In(s.Lang)
+		}
+	}
+	districts := map[string]*presenter.District{} // by case
+	for i := range s.Cases {
+		districts[s.Cases[i].Case] = s.member(s.Cases[i].District)
+	}
+	for _, f := range report.Findings {
+		if f.Indicator != q.Finding {
+			continue
+		}
+		row := InspectedCase{CaseRef: f.CaseRef, From: f.From, To: f.To, Count: f.Count, Entries: f.Entries, Message: f.Message}
+		if len(f.Parties) > 0 {
+			row.Unit = districts[f.Case].UnitTitleAt(f.Parties[0].Unit, f.Since)
+			row.Officer = districts[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
+		}
+		doc.Cases = append(doc.Cases, row)
+	}
+	one := s.unitTitleAtEnd(q.Between[0])
+	other := s.unitTitleAtEnd(q.Between[1])
+	if q.Finding == "" {
+		doc.Title = i18n.T("In a loop between %s and %s", one, other).In(s.Lang)
+	}
+	for _, r := range rounds {
+		doc.Cases = append(doc.Cases, InspectedCase{
+			CaseRef: CaseRef{Case: r.caseID, CaseNumber: numbers[r.caseID], Procedure: r.machine.Name, ProcedureTitle: r.machine.Title.In(s.Lang)},
+			From:    r.from, To: r.to, Count: r.returns, Entries: r.entries,
+			Message: i18n.T("Handovers between the two units: %d; returns in the period: %d", len(r.entries), r.returns).In(s.Lang),
+		})
+	}
+	slices.SortStableFunc(doc.Cases, func(a, b InspectedCase) int { return cmp.Compare(a.CaseNumber, b.CaseNumber) })
+	return doc
+}
+
+// roundFinder collects the cases that went round between two units: one of them handed the case to the other,
+// and in the period got it back from there.
+type roundFinder struct {
+	between [2]string
+	// designed includes cases in which the procedure prescribes every one of these handovers.
+	designed bool
+	found    []caseRound
+}
+
+// add looks at the history of a case up to the end of a period that began at from.
+func (r *roundFinder) add(h *history.History, from time.Time) {
+	round := caseRound{district: h.Case.District, caseID: h.Case.ID, machine: h.Machine}
+	holds := h.Holds[history.Units]
+	hasSent := map[string]bool{}
+	isDetour := false
+	for i := 1; i < len(holds); i++ {
+		sender, hold := holds[i-1].Holder, &holds[i]
+		if r.between != [2]string{sender, hold.Holder} && r.between != [2]string{hold.Holder, sender} {
+			continue
+		}
+		if hasSent[hold.Holder] && !hold.At.Before(from) {
+			round.returns++
+		}
+		hasSent[sender] = true
+		isDetour = isDetour || hold.Route.IsDetour()
+		round.entries = append(round.entries, hold.Seq)
+		round.from = cmp.Or(round.from, hold.At)
+		round.to = hold.At
+	}
+	if round.returns > 0 && (isDetour || r.designed) {
+		r.found = append(r.found, round)
+	}
+}
+
+// caseRound is how one case went round.
+type caseRound struct {
+	district, caseID string
+	machine          *procedure.Machine
+	// entries are the handovers between the two units; from and to are the times of the first and the last.
+	// returns counts those of the period that brought the case back.
+	entries  []int64
+	from, to time.Time
+	returns  int
 }

@@ -17,7 +17,7 @@ type lateCase struct {
 }
 
 // lateKeys divides the late cases of a district into the two kinds.
-type lateKeys struct{ overdue, stepLate []view.CaseKey }
+type lateKeys struct{ overdue, stepLate []CaseKey }
 
 // addLate tells the overdue cases from those with a late step, which summaries count together.
 func (o *overview) addLate(ctx context.Context) error {
@@ -63,7 +63,7 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 
 func divideLate(district string, cases []*lateCase) (keys lateKeys) {
 	for _, c := range cases {
-		key := view.CaseKey{District: district, ID: c.ID, IsExternal: c.external != nil}
+		key := CaseKey{District: district, ID: c.ID, IsExternal: c.external != nil}
 		if c.IsStepLate() {
 			keys.stepLate = append(keys.stepLate, key)
 		} else {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // A report on March depends on cases that were opened and ended in May, whether or not they have summaries yet.
@@ -19,7 +19,7 @@ func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
 	expectReceived := func(when string, want int) {
 		t.Helper()
 		for range 2 {
-			got := c.WardReport(view.ReportQuery{From: "2026-03-01", To: "2026-03-31"}).Cases.New
+			got := c.WardReport(report.ReportQuery{From: "2026-03-01", To: "2026-03-31"}).Cases.New
 			if got != want {
 				t.Errorf("%s, March has received %d cases, want %d", when, got, want)
 			}

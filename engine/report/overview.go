@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The maximum lengths of the list of overdue cases. The comments on [view.City] and [OverviewQuery] state the same numbers.
+// The maximum lengths of the list of overdue cases. The comments on [City] and [OverviewQuery] state the same numbers.
 const (
 	maxOverdue       = 10
 	maxUrgentOverdue = 100
@@ -63,23 +63,23 @@ type OverviewQuery struct {
 //     the other findings, and the division of the late cases into overdue and step late.
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
-func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
+func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
-		return view.City{}, err
+		return City{}, err
 	}
 	o := overview{
-		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]presenter.Result{},
-		described: map[string]*presenter.District{}, settled: map[string]view.Punctuality{},
+		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]unitResult{},
+		described: map[string]*presenter.District{}, settled: map[string]Punctuality{},
 		lateExternal: map[string][]lateResult{}, blamed: map[string]bool{},
 	}
 	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
-		return view.City{}, err
+		return City{}, err
 	}
-	o.doc = view.City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
+	o.doc = City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
 	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addLate, o.addFindings, o.addDueSoon, o.addRows, o.addReadings} {
 		if err := step(ctx); err != nil {
-			return view.City{}, err
+			return City{}, err
 		}
 	}
 	o.doc.Missing = call.MissingDistricts()
@@ -90,12 +90,12 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 type overview struct {
 	*call
 	query     OverviewQuery
-	doc       view.City
+	doc       City
 	districts []string
 	recounted map[string][]store.Count       // fresh counts by log, which replace the stored summaries
 	described map[string]*presenter.District // by district
-	settled   map[string]view.Punctuality    // the own results of all time, by district
-	external  map[string][]presenter.Result  // the results of external cases, by district
+	settled   map[string]Punctuality         // the own results of all time, by district
+	external  map[string][]unitResult        // the results of external cases, by district
 
 	lateExternal map[string][]lateResult // by district
 	blamed       map[string]bool         // the units of a single district that must not be praised
@@ -103,7 +103,7 @@ type overview struct {
 
 // lateResult is an external case that was settled late.
 type lateResult struct {
-	key   view.CaseKey
+	key   CaseKey
 	month view.Period
 }
 
@@ -195,14 +195,14 @@ func (o *overview) addFigures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	o.doc.Districts = make([]view.DistrictCount, len(o.districts))
+	o.doc.Districts = make([]DistrictCount, len(o.districts))
 	for i, district := range o.districts {
 		d, err := o.District(ctx, district)
 		if err != nil {
 			return err
 		}
 		n := &o.doc.Districts[i]
-		*n = d.Count(counts[district])
+		*n = countDistrict(d, counts[district])
 		if o.described[district], o.settled[district] = d, n.Punctuality; i == 0 {
 			o.doc.Zone = d.Calendar().Zone()
 		}
@@ -217,15 +217,15 @@ func (o *overview) addFigures(ctx context.Context) error {
 }
 
 // addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
-func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error {
+func (o *overview) addExternal(ctx context.Context, n *DistrictCount) error {
 	var all []presenter.ExternalCase
 	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *presenter.Case, d *presenter.ExternalCase) bool {
 		x := d.Settlement()
 		if !x.At.IsZero() {
-			o.external[n.District] = append(o.external[n.District], presenter.ResultOf(x))
+			o.external[n.District] = append(o.external[n.District], resultOf(x))
 		}
 		if x.IsLate {
-			key := view.CaseKey{District: n.District, ID: d.Code(), IsExternal: true}
+			key := CaseKey{District: n.District, ID: d.Code(), IsExternal: true}
 			o.lateExternal[n.District] = append(o.lateExternal[n.District], lateResult{key, view.Period(x.Month)})
 		}
 		all = append(all, *d)
@@ -284,14 +284,14 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 		return nil
 	}
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	o.doc.Rows = []view.CaseRow{}
+	o.doc.Rows = []CaseRow{}
 	fields := map[string]string{} // by the folded title of a procedure
 	add := func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
-		var row view.CaseRow
+		var row CaseRow
 		if externalCase != nil {
-			row = externalCase.Row(first, last)
+			row = externalRow(externalCase, first, last)
 		} else if err = o.AddJournal(ctx, own); err == nil {
-			row = own.Row(first, last)
+			row = ownRow(own, first, last)
 		}
 		if row.Field != "" {
 			fields[i18n.Fold(row.Procedure)] = row.Field
@@ -311,7 +311,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 		row := &o.doc.Rows[i]
 		row.Field = cmp.Or(fields[i18n.Fold(row.Procedure)], row.Field)
 	}
-	slices.SortFunc(o.doc.Rows, func(a, b view.CaseRow) int {
+	slices.SortFunc(o.doc.Rows, func(a, b CaseRow) int {
 		return cmp.Or(cmp.Compare(a.Received, b.Received), cmp.Compare(a.Number, b.Number))
 	})
 	return nil
@@ -323,12 +323,12 @@ func (o *overview) addReadings(ctx context.Context) error {
 		return nil
 	}
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	query := view.ReportQuery{From: first.String(), To: last.String()}
+	query := ReportQuery{From: first.String(), To: last.String()}
 	s, err := o.survey(ctx, o.described[o.districts[0]], &query, &finding.Survey{})
 	if err != nil {
 		return err
 	}
-	o.doc.Readings = s.AllReadings()
+	o.doc.Readings = s.allReadings()
 	return nil
 }
 
@@ -337,7 +337,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 	if o.doc.Total().Circulating == 0 {
 		return nil
 	}
-	district := slices.MaxFunc(o.doc.Districts, func(a, b view.DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
+	district := slices.MaxFunc(o.doc.Districts, func(a, b DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
 	err := o.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
 		if l := own.Loop(); l.Cases > 0 {

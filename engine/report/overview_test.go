@@ -61,7 +61,7 @@ func fillForOverview(c *City) overviewCases {
 }
 
 // overviewOf returns the overview of the year of Monday.
-func overviewOf(t *testing.T, client *engine.Client) view.City {
+func overviewOf(t *testing.T, client *engine.Client) report.City {
 	t.Helper()
 	doc, err := report.For(client).Overview(t.Context(), report.OverviewQuery{Period: "2026"})
 	Must(t, err)
@@ -69,7 +69,7 @@ func overviewOf(t *testing.T, client *engine.Client) view.City {
 }
 
 // checkFigures fails unless the figures of the ward are those of its lists and its report.
-func checkFigures(t *testing.T, when string, client *engine.Client) view.DistrictCount {
+func checkFigures(t *testing.T, when string, client *engine.Client) report.DistrictCount {
 	t.Helper()
 	listed := func(q engine.Query) int {
 		t.Helper()
@@ -79,7 +79,7 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 	}
 	doc := overviewOf(t, client)
 	got := doc.Total()
-	want := view.DistrictCount{
+	want := report.DistrictCount{
 		Cases: listed(engine.Query{Own: true}), Open: listed(engine.Query{Own: true, Open: true}),
 		Overdue: listed(engine.Query{Overdue: true}), Circulating: listed(engine.Query{Circulating: true}),
 		Done: listed(engine.Query{Outcome: "done"}), Withdrawn: listed(engine.Query{Outcome: "withdrawn"}), Other: listed(engine.Query{Outcome: "lapsed"}),
@@ -93,24 +93,24 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 			want.ResultOverdue++
 		}
 	}
-	report, err := report.For(client).Report(t.Context(), view.ReportQuery{})
+	allTime, err := report.For(client).Report(t.Context(), report.ReportQuery{})
 	Must(t, err)
-	due := report.Districts[0].Cases.Due
+	due := allTime.Districts[0].Cases.Due
 	want.External.Overdue, want.External.Settled = listed(engine.Query{External: true, Overdue: true}), listed(engine.Query{External: true, Settled: "2026"})
 	want.External.OnTime = listed(engine.Query{External: true, Settled: "2026", OnTime: true})
-	want.Punctuality = want.External.Plus(view.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime})
+	want.Punctuality = want.External.Plus(report.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime})
 	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: "2026"}) != want.Settled {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
 	}
-	results := func(q engine.Query) view.Punctuality {
+	results := func(q engine.Query) report.Punctuality {
 		onTime, late := q, q
 		onTime.OnTime, late.Late = true, true
 		if listed(onTime)+listed(late) != listed(q) {
 			t.Errorf("%s: %+v has cases that are neither on time nor late, or both", when, q)
 		}
-		return view.Punctuality{Settled: listed(q), OnTime: listed(onTime)}
+		return report.Punctuality{Settled: listed(q), OnTime: listed(onTime)}
 	}
-	var ofMonths, ofUnits view.Punctuality
+	var ofMonths, ofUnits report.Punctuality
 	for _, m := range doc.Trend {
 		if ofMonths = ofMonths.Plus(m.Punctuality); m.Punctuality != results(engine.Query{Settled: m.Month}) {
 			t.Errorf("%s: %+v is not what its list has", when, m)
@@ -131,7 +131,7 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	c := overviewCity(t)
 	ids, an := fillForOverview(c), c.AsOfficer("ward", "an")
 	first := checkFigures(t, "before any summary", an)
-	if want := (view.DistrictCount{Cases: 4, Open: 3, Circulating: 1, Withdrawn: 1, Punctuality: view.Punctuality{Settled: 1, OnTime: 1}}); first != want {
+	if want := (report.DistrictCount{Cases: 4, Open: 3, Circulating: 1, Withdrawn: 1, Punctuality: report.Punctuality{Settled: 1, OnTime: 1}}); first != want {
 		t.Errorf("got %+v, want %+v", first, want)
 	}
 	Must(t, c.RunOnce(t.Context()))
@@ -357,7 +357,7 @@ func TestPraiseNeedsTenResultsAndNoBlame(t *testing.T) {
 	an := c.AsOfficer("ward", "an")
 	expect := func(when string, want ...string) {
 		t.Helper()
-		doc, err := report.For(an).Report(t.Context(), view.ReportQuery{})
+		doc, err := report.For(an).Report(t.Context(), report.ReportQuery{})
 		Must(t, err)
 		if got := overviewOf(t, an).Praised; !slices.Equal(got, want) || !slices.Equal(doc.Districts[0].Praised, want) {
 			t.Errorf("%s, the overview praises %q and the report %q", when, got, doc.Districts[0].Praised)

@@ -14,6 +14,51 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// ReportQuery selects the content and the form of a report.
+type ReportQuery struct {
+	// Unit and Procedure restrict the report. Each is an id or a title; empty means all. Confidential
+	// cases count only if an auditor names their procedure.
+	Unit, Procedure string
+	// From and To bound the period. Each is a time or a whole date, local to the district. Empty means from the beginning
+	// and until now.
+	From, To string
+	// Owner is a unit or an officer for whom to report time accounts.
+	Owner string
+	// Network reports how cases circulate between units. Designed includes the round trips
+	// that a procedure prescribes.
+	Network, Designed bool
+	// Indicators, if set, replaces the district's own framework.
+	Indicators *finding.Framework
+	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
+	// number of lines that the text shows of each list.
+	MinCases, Top int
+	// All makes the text show every finding, even those that still await an answer.
+	All bool
+	// Progress, if set, is called before a district's log is read. The function it returns
+	// receives the number of entries read so far, and 0 at the end.
+	Progress func(district string) func(entries int)
+}
+
+// Report analyses the logs of one or more districts over a period. Its texts are in the
+// requested language, and its seconds are working time.
+type Report struct {
+	Districts []DistrictReport `json:"districts"` // the report of each district
+	Ranking   []DistrictRank   `json:"ranking"`   // the districts by their share of cases with a finding, the highest first
+	AsOf      view.AsOf        `json:"as_of"`     // the time and the log positions that the response reflects
+
+	// Query says how much the text shows.
+	Query ReportQuery `json:"-"`
+}
+
+// HasFindings reports whether any finding is at least as serious as least.
+func (r Report) HasFindings(least finding.Severity) bool {
+	serious := view.Severities[:slices.Index(view.Severities, least)+1]
+	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
+		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }) ||
+			slices.ContainsFunc(d.Offices, func(f OfficeFinding) bool { return slices.Contains(serious, f.Severity) })
+	})
+}
+
 // Report returns the findings and counts of a period, for the client's district or, if the client has none, for all
 // districts on which the caller may report. A district that lacks the unit or the owner that the query names is left
 // out. The report quotes the answers to findings if the caller may read them.
@@ -23,26 +68,26 @@ import (
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.
-func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report, error) {
+func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
-		return view.Report{}, err
+		return Report{}, err
 	}
 	districts, err := call.DistrictsToReport(ctx)
 	if err != nil {
-		return view.Report{}, err
+		return Report{}, err
 	}
 	err = call.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
-		return view.Report{}, err
+		return Report{}, err
 	}
 	query.MinCases = max(query.MinCases, 1)
-	doc := view.Report{Districts: []view.DistrictReport{}, Ranking: []view.DistrictRank{}, Query: query}
+	doc := Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, Query: query}
 	isKnown := query.Unit+query.Owner+query.Procedure == ""
 	for _, district := range districts {
 		d, err := call.District(ctx, district)
 		if err != nil {
-			return view.Report{}, err
+			return Report{}, err
 		}
 		owner := ownerIn(d, query.Owner)
 		if query.Unit != "" && d.Unit(query.Unit) == nil || query.Owner != "" && owner == (finding.Owner{}) {
@@ -50,12 +95,12 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 		}
 		s, err := call.survey(ctx, d, &query, &finding.Survey{Owner: owner})
 		if err != nil {
-			return view.Report{}, err
+			return Report{}, err
 		}
 		isKnown = isKnown || query.Procedure == "" || len(s.Sum.Procedures) > 0 || d.Organisation().Version(query.Procedure) > 0
-		part, place := s.Report()
+		part, place := s.report()
 		if err := call.completeReport(ctx, &part, s); err != nil {
-			return view.Report{}, err
+			return Report{}, err
 		}
 		if doc.Districts = append(doc.Districts, part); query.Owner == "" && !query.Network {
 			doc.Ranking = append(doc.Ranking, place)
@@ -63,9 +108,9 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 	}
 	if !isKnown {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return view.Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
+		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
-	presenter.RankDistricts(doc.Ranking, query.MinCases)
+	rankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.AsOf(ctx, call.Within)
 	return doc, err
 }
@@ -87,9 +132,9 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 }
 
 // completeReport adds what no log shows: dependency cycles, and the figures that include external cases.
-func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *presenter.Survey) error {
-	for _, m := range s.Runs {
-		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
+func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
+	for _, m := range s.runs {
+		if s.query.Procedure != "" && s.query.Procedure != m.Name {
 			continue
 		}
 		cycles, err := c.Districts.FindCycles(ctx, s.Organisation(), m)
@@ -99,14 +144,14 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 		doc.Cycles = append(doc.Cycles, presenter.DependencyCycles(m, cycles, s.Lang)...)
 	}
 	var at time.Time
-	if s.Query.To != "" {
+	if s.query.To != "" {
 		at = s.To
 	}
 	externalCases, err := c.ExternalCasesAt(ctx, doc.District, at)
-	if s.Query.Procedure != "" { // official lists do not name motcua's procedures
+	if s.query.Procedure != "" { // official lists do not name motcua's procedures
 		externalCases = nil
 	}
-	s.AddPraised(doc, externalCases)
-	doc.External = presenter.CountSystems(externalCases, s.Query.Unit)
+	s.addPraised(doc, externalCases)
+	doc.External = presenter.CountSystems(externalCases, s.query.Unit)
 	return err
 }

@@ -45,14 +45,14 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	asked := map[string][]view.Finding{late: c.CaseOf("ward", late).Findings, thrown: c.CaseOf("ward", thrown).Findings}
-	r := c.WardReport(view.ReportQuery{Network: true})
+	r := c.WardReport(report.ReportQuery{Network: true})
 	if d := r.Network.Units.Members; len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
 		t.Errorf("network: %+v", d)
 	}
 	for _, found := range asked { // a case has its findings by time, and a report by indicator
 		slices.SortStableFunc(found, func(a, b view.Finding) int { return strings.Compare(a.ID, b.ID) })
 	}
-	slices.SortStableFunc(r.Findings, func(a, b view.CaseFinding) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortStableFunc(r.Findings, func(a, b report.CaseFinding) int { return strings.Compare(a.ID, b.ID) })
 	reported := map[string][]view.Finding{}
 	for _, f := range r.Findings {
 		reported[f.Case] = append(reported[f.Case], f.Finding)
@@ -67,12 +67,12 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 		t.Errorf("%+v, until %v", r.Cases, r.To)
 	}
 	first := asked[late][0]
-	r = c.WardReport(view.ReportQuery{To: first.Since.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
-	known := slices.ContainsFunc(r.Findings, func(f view.CaseFinding) bool { return f.Case == late })
+	r = c.WardReport(report.ReportQuery{To: first.Since.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
+	known := slices.ContainsFunc(r.Findings, func(f report.CaseFinding) bool { return f.Case == late })
 	if known || r.Cases.Due.Within != 2 {
 		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
 	}
-	if _, err := report.For(c.Within("nowhere")).Report(t.Context(), view.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.For(c.Within("nowhere")).Report(t.Context(), report.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }
@@ -102,11 +102,11 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := c.WardReport(view.ReportQuery{Indicators: f})
+	r := c.WardReport(report.ReportQuery{Indicators: f})
 	if len(r.Findings) != 1 || r.Findings[0].Case != id || r.Findings[0].Title != "More than an hour" || Deref(r.Indicators) != f.Version() {
 		t.Errorf("%+v", r.Findings)
 	}
-	if r = c.WardReport(view.ReportQuery{}); len(r.Findings) != 0 {
+	if r = c.WardReport(report.ReportQuery{}); len(r.Findings) != 0 {
 		t.Errorf("under its own indicators: %+v", r.Findings)
 	}
 }
@@ -142,7 +142,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	if x := detail.Inherited; detail.IsHolderLate() || x.Unit != "desk" || !x.Received.Equal(late) {
 		t.Errorf("%+v", x)
 	}
-	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{Top: 3})
+	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{Top: 3})
 	Must(t, err)
 	if text := render.Text(report, i18n.EN); !strings.Contains(text, "1 of 1 received already late; the delay arose at Desk") {
 		t.Errorf("the report does not say where:\n%s", text)

@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -9,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
@@ -24,14 +27,14 @@ const (
 	resultsTTL            = time.Hour // the age at which cached results expire
 )
 
-// trendMonths is the length of [view.City.Trend].
+// trendMonths is the length of [City.Trend].
 const trendMonths = 6
 
 // districtResults are the results of a district by month and unit, as of readAt. Calls share them through the cache, so
 // they must not be changed.
 type districtResults struct {
-	results []presenter.Result
-	sum     view.Punctuality
+	results []unitResult
+	sum     Punctuality
 	readAt  time.Time
 }
 
@@ -46,8 +49,8 @@ func (o *overview) addResults(ctx context.Context) error {
 		return err
 	}
 	year, month, _ := min(last, today).Civil()
-	o.doc.Trend = make([]view.MonthCount, trendMonths)
-	o.doc.Units = []view.UnitCount{}
+	o.doc.Trend = make([]MonthCount, trendMonths)
+	o.doc.Units = []UnitCount{}
 	for i := range o.doc.Trend {
 		o.doc.Trend[i].Month = view.MonthOf(calendar.DateOf(year, month-time.Month(trendMonths-1-i), 1))
 	}
@@ -57,9 +60,9 @@ func (o *overview) addResults(ctx context.Context) error {
 	}
 	for i, district := range o.districts {
 		n := &o.doc.Districts[i]
-		_, n.External.Punctuality = o.described[district].Units(o.external[district], view.MonthOf(first), view.MonthOf(last))
+		_, n.External.Punctuality = resultsByUnit(o.described[district], o.external[district], view.MonthOf(first), view.MonthOf(last))
 		results[district] = slices.Concat(results[district], o.external[district])
-		units, sum := o.described[district].Units(results[district], view.MonthOf(first), view.MonthOf(last))
+		units, sum := resultsByUnit(o.described[district], results[district], view.MonthOf(first), view.MonthOf(last))
 		if n.Punctuality = sum; len(units) > 0 && units[0].Late() > 0 {
 			n.Slowest = units[0].Title
 		}
@@ -67,7 +70,7 @@ func (o *overview) addResults(ctx context.Context) error {
 			o.doc.Units = units
 		}
 		for _, r := range results[district] {
-			if at := slices.IndexFunc(o.doc.Trend, func(m view.MonthCount) bool { return m.Month == r.Month }); at >= 0 {
+			if at := slices.IndexFunc(o.doc.Trend, func(m MonthCount) bool { return m.Month == r.month }); at >= 0 {
 				o.doc.Trend[at].Punctuality = o.doc.Trend[at].Plus(r.Punctuality)
 			}
 		}
@@ -77,8 +80,8 @@ func (o *overview) addResults(ctx context.Context) error {
 
 // resultsOfEach returns the own results of each district. If a district's results come from the cache, the results that
 // were recorded since are added to the current month, without a unit.
-func (o *overview) resultsOfEach(ctx context.Context) (map[string][]presenter.Result, error) {
-	all := map[string][]presenter.Result{}
+func (o *overview) resultsOfEach(ctx context.Context) (map[string][]unitResult, error) {
+	all := map[string][]unitResult{}
 	cached := map[string]*districtResults{}
 	var uncached, outdated []string
 	for _, district := range o.districts {
@@ -106,7 +109,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]presenter.Re
 			defer mu.Unlock()
 			for _, district := range some {
 				r := &districtResults{readAt: o.At}
-				r.results, r.sum = presenter.Results(counts[district])
+				r.results, r.sum = resultsIn(counts[district])
 				all[district] = r.results
 				if o.Districts.Present == nil {
 					o.cache().Put(district, r)
@@ -120,17 +123,17 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]presenter.Re
 
 // cachedResults returns the cached results of a district, and the sum of the results that were recorded since. It
 // returns nil if the district must be counted.
-func (o *overview) cachedResults(district string) (_ *districtResults, since presenter.Result) {
+func (o *overview) cachedResults(district string) (_ *districtResults, since unitResult) {
 	r, ok := o.cache().Get(district)
 	if !ok || o.Districts.Present != nil || len(o.districts) <= maxRecountedDistricts {
 		return nil, since
 	}
 	sum := o.settled[district]
 	cal := o.described[district].Calendar()
-	since.Month = view.MonthOf(cal.DateOf(o.At))
+	since.month = view.MonthOf(cal.DateOf(o.At))
 	since.Settled = sum.Settled - r.sum.Settled
 	since.OnTime = sum.OnTime - r.sum.OnTime
-	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // another month, or a result was undone
+	if view.MonthOf(cal.DateOf(r.readAt)) != since.month || since.OnTime < 0 || since.Late() < 0 { // another month, or a result was undone
 		return nil, since
 	}
 	return r, since
@@ -139,4 +142,61 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since pre
 // cache returns the engine's cache of results, by district.
 func (o *overview) cache() *cache.Cache[string, *districtResults] {
 	return cache.Shared[string, *districtResults](&o.Today.Districts.Node.Caches)
+}
+
+// unitResult counts the applications that a unit settled in a month. It holds only ids and numbers, so
+// it may be kept for any caller in any language.
+type unitResult struct {
+	month view.Period
+	unit  string
+	Punctuality
+}
+
+// resultsIn returns the results among counts that are grouped by month, and their sum.
+func resultsIn(counts []store.Count) (results []unitResult, sum Punctuality) {
+	byGroup := map[string]unitResult{}
+	for i := range counts {
+		if n := &counts[i]; n.Settled > 0 {
+			month, unit := n.Settlement()
+			byGroup[n.Month] = unitResult{view.Period(month), unit, byGroup[n.Month].Plus(punctuality(n))}
+			sum = sum.Plus(punctuality(n))
+		}
+	}
+	return slices.Collect(maps.Values(byGroup)), sum
+}
+
+// resultOf returns a settlement as a result of its own.
+func resultOf(x finding.Settlement) unitResult {
+	r := unitResult{month: view.Period(x.Month), unit: x.Unit, Punctuality: Punctuality{Settled: 1}}
+	if !x.IsLate {
+		r.OnTime = 1
+	}
+	return r
+}
+
+func punctuality(n *store.Count) Punctuality {
+	return Punctuality{Settled: int(n.Settled), OnTime: int(n.Settled - n.SettledLate)}
+}
+
+// resultsByUnit adds up the results of the lineage from one month to another, both included. It returns them
+// by unit, those with the most late ones first, and in total, which includes results without a unit.
+func resultsByUnit(d *presenter.District, results []unitResult, first, last view.Period) (units []UnitCount, sum Punctuality) {
+	byUnit := map[string]Punctuality{}
+	for _, r := range results {
+		if first <= r.month && r.month <= last {
+			byUnit[r.unit] = byUnit[r.unit].Plus(r.Punctuality)
+			sum = sum.Plus(r.Punctuality)
+		}
+	}
+	delete(byUnit, "")
+	units = []UnitCount{}
+	_, lastDay, _ := last.Dates()
+	for unit, p := range byUnit {
+		title := unitTitleOn(d, unit, lastDay)
+		units = append(units, UnitCount{Unit: unit, Title: title, CurrentTitle: changedTitle(d, unit, title), Punctuality: p})
+	}
+	slices.SortFunc(units, func(a, b UnitCount) int {
+		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
+	})
+	return units, sum
 }

@@ -56,19 +56,19 @@ func (o *overview) isMissing(district string) bool {
 // bounds returns the first and the last instant of the period in a district.
 func (o *overview) bounds(district string) (from, to time.Time) {
 	first, last, _ := o.doc.Period.Dates() // addResults has checked it
-	return o.described[district].Bounds(first, last)
+	return boundsOf(o.described[district], first, last)
 }
 
 // addFindings adds the families and the lost time, and says whom to follow up and whom to praise. Unless the query
 // asks for findings, it reads them only to confirm the praise of a unit.
 func (o *overview) addFindings(ctx context.Context) error {
-	presenter.SingleOut(&o.doc, o.blamed)
+	singleOut(&o.doc, o.blamed)
 	praisesUnits := len(o.districts) == 1 && len(o.doc.Praised) > 0
 	if !o.query.Findings && !praisesUnits {
 		return nil
 	}
 	for _, family := range finding.Families() {
-		o.doc.Families = append(o.doc.Families, view.FamilyCount{Family: family, Findings: map[string][]view.Finding{}})
+		o.doc.Families = append(o.doc.Families, FamilyCount{Family: family, Findings: map[string][]view.Finding{}})
 	}
 	delay := o.doc.Family(finding.Delay)
 	if o.doc.IsCurrent() {
@@ -86,17 +86,17 @@ func (o *overview) addFindings(ctx context.Context) error {
 		}
 	}
 	delay.Cases = distinct(delay.Cases)
-	slices.SortFunc(o.doc.Lost, func(a, b view.TimeLost) int {
+	slices.SortFunc(o.doc.Lost, func(a, b TimeLost) int {
 		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.ID, b.ID))
 	})
-	presenter.SingleOut(&o.doc, o.blamed)
+	singleOut(&o.doc, o.blamed)
 	return nil
 }
 
 // distinct removes all but the first occurrence of each case.
-func distinct(cases []view.CaseKey) []view.CaseKey {
-	seen := map[view.CaseKey]bool{}
-	return slices.DeleteFunc(cases, func(k view.CaseKey) bool {
+func distinct(cases []CaseKey) []CaseKey {
+	seen := map[CaseKey]bool{}
+	return slices.DeleteFunc(cases, func(k CaseKey) bool {
 		wasSeen := seen[k]
 		seen[k] = true
 		return wasSeen
@@ -105,7 +105,7 @@ func distinct(cases []view.CaseKey) []view.CaseKey {
 
 // addReviews adds the cases of a district to the families and to the lost time.
 func (o *overview) addReviews(ctx context.Context, district string) error {
-	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]presenter.Review, int, error) {
+	reviews, err := readOrReuse(o, district, o.isOfManyDistricts(), func() ([]caseReview, int, error) {
 		return o.review(ctx, district)
 	})
 	if err != nil {
@@ -115,17 +115,17 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 	first, last, _ := o.doc.Period.Dates()
 	for _, x := range o.lateExternal[district] {
 		if view.MonthOf(first) <= x.month && x.month <= view.MonthOf(last) {
-			reviews = append(reviews, presenter.Review{Case: x.key, IsSettledLate: true})
+			reviews = append(reviews, caseReview{key: x.key, isSettledLate: true})
 		}
 	}
 	d := o.described[district]
 	for i := range o.doc.Families {
-		d.AddToFamily(&o.doc.Families[i], reviews)
+		addToFamily(d, &o.doc.Families[i], reviews)
 	}
 	last = min(last, d.Calendar().DateOf(o.At))
-	o.doc.Lost = append(o.doc.Lost, d.TimeLost(reviews, last, len(o.districts) == 1)...)
+	o.doc.Lost = append(o.doc.Lost, sumTimeLost(d, reviews, last, len(o.districts) == 1)...)
 	for _, r := range reviews {
-		for _, unit := range r.Blamed {
+		for _, unit := range r.blamed {
 			o.blamed[unit] = true
 		}
 	}
@@ -134,7 +134,7 @@ func (o *overview) addReviews(ctx context.Context, district string) error {
 
 // review reads the journals of those own cases of a district that may have a finding or a delay in the period. It also
 // returns how many summaries it has looked at.
-func (o *overview) review(ctx context.Context, district string) (reviews []presenter.Review, rows int, err error) {
+func (o *overview) review(ctx context.Context, district string) (reviews []caseReview, rows int, err error) {
 	logs, err := o.Districts.Logs(ctx, district)
 	if err != nil {
 		return nil, 0, err
@@ -158,9 +158,9 @@ func (o *overview) review(ctx context.Context, district string) (reviews []prese
 		if err != nil {
 			return false
 		}
-		var r presenter.Review
-		r, err = own.Review(from, to)
-		r.Case = view.CaseKey{District: district, ID: own.File.ID}
+		var r caseReview
+		r, err = reviewCase(own, from, to)
+		r.key = CaseKey{District: district, ID: own.File.ID}
 		reviews = append(reviews, r)
 		return err == nil
 	})

@@ -13,10 +13,64 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// WorkLog is an officer's work in one month, as their self-assessment lists it.
+type WorkLog struct {
+	Officer     string `json:"officer"`                // the id of the officer
+	OfficerName string `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	Month       string `json:"month"`                  // the month in local time, such as "2026-12"
+	WorkTotals
+	Kinds []WorkCount     `json:"kinds"` // the counts for each move of each procedure
+	Items []CompletedWork `json:"items"` // every piece of work, in the order in which it was done
+	AsOf  view.AsOf       `json:"as_of"` // the time and the log positions that the response reflects
+}
+
+// WorkCount counts one kind of work: one move of one procedure.
+type WorkCount struct {
+	Procedure string `json:"procedure"` // the name of the procedure
+	Title     string `json:"title"`     // the title of that procedure
+	Did       string `json:"did"`       // the title of the move
+	WorkTotals
+}
+
+// WorkTotals counts work by timeliness.
+type WorkTotals struct {
+	Count      int `json:"count"`       // the number of pieces of work: the sum of InTime, Late, LateBefore and NoDue
+	InTime     int `json:"in_time"`     // how many were done by their due date
+	Late       int `json:"late"`        // how many reached the officer in time and were done late
+	LateBefore int `json:"late_before"` // how many were already late when they came, which is not the officer's lateness
+	NoDue      int `json:"no_due"`      // how many had no due date
+}
+
+// CompletedWork is one piece of work: a case received or a step completed. Officers list such work in their monthly
+// self-assessment, by number, quality and progress (Decree 335/2025/NĐ-CP art. 14).
+type CompletedWork struct {
+	Case       string                     `json:"case"`               // the id of the case
+	Number     string                     `json:"number"`             // its public case number
+	District   string                     `json:"district"`           // the id of the district in which it was opened
+	Procedure  string                     `json:"procedure"`          // the name of its procedure
+	Title      string                     `json:"title"`              // the title of that procedure
+	Duty       *string                    `json:"duty"`               // what the step required; null for the receipt of a case
+	Did        string                     `json:"did"`                // the title of the move that the officer made
+	Entry      int64                      `json:"entry"`              // the sequence number of that move in the case's journal
+	For        *string                    `json:"for"`                // whom they acted for: an officer's id, "applicant", or null
+	ForName    string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
+	Issued     []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
+	Received   time.Time                  `json:"received"`           // when the step came to the officer or, if only their leave made it late, when that ended
+	Due        *time.Time                 `json:"due"`                // the due date of the step; null if it had none or the office was waiting
+	Done       time.Time                  `json:"done"`               // when the move was made
+	Late       bool                       `json:"late"`               // whether Done is after Due
+	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
+	Worked     float64                    `json:"worked_seconds"`     // the working time for which they owed the step and were not on leave, in seconds
+	// DueIsProvisional reports that Due is in a year whose days off are not announced yet.
+	DueIsProvisional bool `json:"due_is_provisional"`
+
+	Zone calendar.Zone `json:"-"`
+}
 
 // WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
 // month has the form "2026-12", or is "" for the current month.
@@ -24,7 +78,7 @@ import (
 // It needs the right [auth.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
 // month is malformed.
-func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.WorkLog, err error) {
+func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog, err error) {
 	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return doc, err
@@ -37,7 +91,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 	if err != nil {
 		return doc, err
 	}
-	var all []view.CompletedWork
+	var all []CompletedWork
 	name := ""
 	for _, log := range logs {
 		d, err := call.District(ctx, log)
@@ -58,7 +112,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 		all = append(all, items...)
 		name = cmp.Or(name, d.NameAt(officer, end))
 	}
-	doc = presenter.SumWork(all)
+	doc = sumWork(all)
 	doc.Officer = officer
 	doc.OfficerName = name
 	doc.Month = month
@@ -67,10 +121,10 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 }
 
 // completedWork returns the work that an officer completed in [from, to), according to the log of one district.
-func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []view.CompletedWork, err error) {
+func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []CompletedWork, err error) {
 	cases := map[uuid.UUID]bool{}
 	err = c.readLog(ctx, logQuery{district: district, from: from, to: to}, func(id uuid.UUID, entry *casefile.Entry) error {
-		if presenter.IsCompletedWork(entry, officer, from, to) {
+		if isCompletedWork(entry, officer, from, to) {
 			cases[id] = true
 		}
 		return nil
@@ -83,7 +137,7 @@ func (c *call) completedWork(ctx context.Context, district, officer string, from
 		if err != nil {
 			return nil, err
 		}
-		items, err := d.CompletedWork(officer, from, to)
+		items, err := completedWorkIn(d, officer, from, to)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

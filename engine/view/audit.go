@@ -54,31 +54,6 @@ type Audit struct {
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 }
 
-// AuditJob is an audit of a district that runs in the background.
-type AuditJob struct {
-	// State says how far the audit has come.
-	State AuditState `json:"state"`
-	// RequestedAt is when the audit was requested. It covers at least the entries made before then.
-	RequestedAt time.Time `json:"requested_at"`
-	// Done is the progress, in entries. It returns to 0 if the audit is interrupted and starts again.
-	Done int64 `json:"done"`
-	// Total is the number of entries to audit. It is 0 while the audit is queued, and the result's count once it is done.
-	Total int64 `json:"total"`
-	// Audit is the result. It is null unless the state is "done".
-	Audit *Audit `json:"audit"`
-}
-
-// AuditState says how far an [AuditJob] has come.
-type AuditState string
-
-// The states of an audit.
-const (
-	AuditQueued  AuditState = "queued"  // no server has started it yet
-	AuditRunning AuditState = "running" // a server has started it
-	AuditDone    AuditState = "done"    // it has a result, which may be a discrepancy
-	AuditFailed  AuditState = "failed"  // it could not be completed; the server log says why
-)
-
 // AuditFigures are the figures of one district's own cases, as an audit has recomputed them. Like every shared total,
 // they leave out confidential cases.
 type AuditFigures struct {
@@ -345,14 +320,4 @@ func describeGap(d time.Duration) i18n.Text {
 		return i18n.T("%d {hour|hours}", int(d.Round(time.Hour)/time.Hour))
 	}
 	return i18n.T("%d {minute|minutes}", int(d.Round(time.Minute)/time.Minute))
-}
-
-// CaseAudit is the result of auditing one case.
-type CaseAudit struct {
-	Audit
-	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
-	Hashes []string `json:"hashes"`
-
-	// Case is the id of the case, or "" if a whole district was audited.
-	Case string `json:"-"`
 }

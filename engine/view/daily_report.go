@@ -163,7 +163,7 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 		listed = m.NextWorkingDay()
 	}
 	hour := fmt.Sprintf("%02d:%02d", r.Due.Clock/60, r.Due.Clock%60)
-	day := nearDay(m.Today(), r.Due.Date)
+	day := NearDay(m.Today(), r.Due.Date)
 	if r.Due.Date < m.NextWorkingDay() { // a day off is named, even if it is tomorrow
 		day = i18n.Weekday(r.Due.Date.Weekday())
 	}
@@ -180,10 +180,10 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 }
 
 // NextWorkingDayName names the next working day: "ngày mai", or "thứ hai" on a Friday.
-func (m DailyReport) NextWorkingDayName() i18n.Text { return nearDay(m.Today(), m.NextWorkingDay()) }
+func (m DailyReport) NextWorkingDayName() i18n.Text { return NearDay(m.Today(), m.NextWorkingDay()) }
 
-// nearDay names a day after today. After a week of holidays a weekday would be ambiguous.
-func nearDay(today, d calendar.Date) i18n.Text {
+// NearDay names a day after today. After a week of holidays a weekday would be ambiguous.
+func NearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
 		return i18n.T("tomorrow")
 	}

@@ -39,7 +39,7 @@ type District struct {
 	Units    []Unit          `json:"units"`    // its offices, with their officers
 	Leave    []Leave         `json:"leave"`    // the recorded absences of its officers
 	Planned  []calendar.Date `json:"planned"`  // the dates on which stored district files will take effect
-	// Findings are the indicators that look at single cases, for an [InspectionQuery].
+	// Findings are the indicators that look at single cases, for an inspection.
 	Findings []Choice `json:"-"`
 	// Names maps the ids of officers to their names where these are known, former officers included.
 	Names map[string]string `json:"names"`
@@ -150,86 +150,6 @@ func titleOf(titles map[string]string, name string) string { return cmp.Or(title
 // joinTitles lists the titles of names.
 func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
-}
-
-// DistrictFile is a district in the form in which it is loaded.
-type DistrictFile struct {
-	District string `json:"district"` // the id of the district
-	Base     string `json:"base"`     // names the state that was exported; the file has it too
-	File     string `json:"file"`     // the district file, in YAML
-	// Adopted names the procedures that were adopted or withdrawn, which no file can add or drop.
-	Adopted []string `json:"adopted,omitempty"`
-}
-
-// LoadResult reports the changes made by loading district files.
-type LoadResult struct {
-	Districts []LoadedDistrict `json:"districts"` // one element for each file
-}
-
-// LoadedDistrict reports the changes made by one file.
-type LoadedDistrict struct {
-	District string `json:"district"` // the id of the district that the file describes
-	Title    string `json:"title"`    // its name, in the reader's language
-	Records  int    `json:"records"`  // the number of records added to its register; 0 if nothing changed
-	Position int64  `json:"position"` // the position of the register's latest record
-	Calendar string `json:"calendar"` // the version of the calendar that results from the file
-	// DryRun reports that nothing was recorded: the rest says what would happen to the cases as they
-	// are now, and Position is that of the register as it is.
-	DryRun bool `json:"dry_run,omitempty"`
-	// Changes describes each difference in a sentence. It is omitted if the file was recorded at once.
-	Changes []string `json:"changes,omitempty"`
-	// Continued lists the districts that this one continues and whose registers the file changed
-	// too.
-	Continued []ContinuedDistrict `json:"continued,omitempty"`
-	// On is the date on which the file takes effect, or null if it was recorded at once.
-	On *calendar.Date `json:"on"`
-	// Planned lists the dates on which the district's stored files will take effect.
-	Planned []calendar.Date `json:"planned"`
-	// Reorganised lists the open cases whose holder changed as a result.
-	Reorganised []ReorganisedCase `json:"reorganised"`
-	// MovedDues lists the due dates of open cases that moved as a result.
-	MovedDues []RecomputedDue `json:"moved_dues"`
-	// NoLongerLate lists the time limits that open or ended cases had missed, and meet under the corrected
-	// calendar. It leaves out confidential cases.
-	NoLongerLate []RecomputedDue `json:"no_longer_late,omitempty"`
-	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out.
-	ConfidentialNoLongerLate int `json:"confidential_no_longer_late,omitempty"`
-	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
-	// them. Only a dry run has it.
-	Unattended []UnattendedCase `json:"unattended,omitempty"`
-	// Warnings are the warnings about the file, which did not prevent loading it, in words.
-	Warnings []string `json:"warnings"`
-	// Cautions are the Warnings without their places in the file.
-	Cautions []string `json:"-"`
-	// IsEarly reports that the file names a procedure which takes effect only later.
-	IsEarly bool `json:"-"`
-	// Zone is the local time, in whose order the text shows On.
-	Zone calendar.Zone `json:"-"`
-}
-
-// ContinuedDistrict is a continued district whose register the same file changed.
-type ContinuedDistrict struct {
-	District string `json:"district"` // the id of the continued district
-	Title    string `json:"title"`    // its name, in the reader's language
-	Records  int    `json:"records"`  // the number of records added to its register
-	Position int64  `json:"position"` // the position of the register's latest record
-}
-
-// ReorganisedCase is a case that moved to another unit, or back to its unit's queue.
-type ReorganisedCase struct {
-	Case   string `json:"case"`   // the id of the case
-	Number string `json:"number"` // its public case number
-	From   Holder `json:"from"`   // who held it before the file took effect
-	To     Holder `json:"to"`     // who holds it now
-}
-
-// UnattendedCase is an open case that keeps its holder, although nobody there is available to work on it.
-type UnattendedCase struct {
-	Case    string     `json:"case"`    // the id of the case
-	Number  string     `json:"number"`  // its public case number
-	Holder  Holder     `json:"holder"`  // who holds it
-	Due     *time.Time `json:"due"`     // its next due date, or null
-	Message string     `json:"message"` // who is missing and who stands in, in the reader's language
 }
 
 // RecomputedDue is a due date of a case that a change of the calendar moved.

@@ -83,29 +83,6 @@ func (e Epoch) Message() i18n.Text {
 	return i18n.T("%v; the last case number that survived is %s", text, e.LastNumber)
 }
 
-// Approval describes the approval of a database that was restored or moved, or has lost work.
-type Approval struct {
-	Epochs   []Epoch `json:"epochs"`   // the epochs that await approval, or that were just approved; empty if there are none
-	Messages int     `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notification that was waiting
-	Base     string  `json:"base"`     // identifies the epochs; send it with the approval, so that a later epoch is not approved by accident
-	IsDone   bool    `json:"done"`     // whether this request has recorded the approval
-}
-
-// Effects says what the approval does, in full sentences.
-func (a Approval) Effects() i18n.Text {
-	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
-}
-
-// Precautions says what to do before the approval, in full sentences.
-func (Approval) Precautions() i18n.Text {
-	return i18n.T("Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again. Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
-}
-
-// Epochs lists the epochs that were just begun.
-type Epochs struct {
-	Epochs []Epoch `json:"epochs"` // one for each district
-}
-
 // FeedID is a position in a district's log, with the epoch in which it was read. The zero FeedID is
 // the beginning of the log.
 type FeedID struct {

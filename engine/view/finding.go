@@ -142,3 +142,6 @@ type DependencyCycle struct {
 	// Message describes the cycle in a sentence.
 	Message string `json:"message"`
 }
+
+// Severities lists the severities, the most serious first.
+var Severities = []finding.Severity{finding.Serious, finding.Warning, finding.Note}

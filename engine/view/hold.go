@@ -20,12 +20,3 @@ type ClockHold struct {
 func (h ClockHold) Doubt() i18n.Text {
 	return i18n.T("the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }
-
-// ClockConfirmed is a gap in time that somebody has confirmed to be real.
-type ClockConfirmed struct {
-	From time.Time `json:"from"` // the last trusted time before it
-	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
-
-	// Zone is the local time in which the text shows times.
-	Zone calendar.Zone `json:"-"`
-}

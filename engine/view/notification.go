@@ -107,16 +107,3 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 	}
 	return i18n.T("%v. %v", text, rejected)
 }
-
-// NotificationSettings are which notifications an officer has chosen, and where they are sent.
-type NotificationSettings struct {
-	Officer  string    `json:"officer"`  // the id of the officer
-	Topics   []Topic   `json:"topics"`   // the chosen topics: reminder, returned, due, digest, late
-	Language i18n.Lang `json:"language"` // the language of the officer's notifications
-	Email    string    `json:"email"`    // their address in the district's file; empty if it has none
-	Phone    string    `json:"phone"`    // their number for chat or SMS; empty if they gave none
-
-	// HasMail and HasGateway report by which means this engine sends notifications.
-	HasMail    bool `json:"-"`
-	HasGateway bool `json:"-"`
-}

@@ -1,7 +1,10 @@
 // Package view defines the responses that the engine returns: one type for each noun, such as a
-// case, an entry, a finding, a district, a report or a procedure. The command line, the HTTP API and
+// case, an entry, a finding, a district or a procedure. The command line, the HTTP API and
 // the web pages all show these types. The package reads no store and checks no permissions; a
 // response holds only what its caller may see.
+//
+// A response that only one feature builds is declared in that feature, as report.City is, and follows the
+// same conventions.
 //
 // A response is a plain struct, and its JSON is what `--json` prints and the API sends. JSON names
 // are stable, times are RFC 3339 in UTC, and an absent value is null. Fields without a JSON name
@@ -14,9 +17,6 @@
 package view
 
 import (
-	"iter"
-	"maps"
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -83,15 +83,4 @@ func Uncapitalise(s string) string {
 func Capitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:n]) + s[n:]
-}
-
-// sortedByKey iterates over m in key order.
-func sortedByKey[T any](m map[string]T) iter.Seq2[string, T] {
-	return func(yield func(string, T) bool) {
-		for _, name := range slices.Sorted(maps.Keys(m)) {
-			if !yield(name, m[name]) {
-				return
-			}
-		}
-	}
 }

@@ -72,7 +72,7 @@ func wait(c *City, d time.Duration) {
 	Must(c.T, errors.Join(err, c.Advance(c.T.Context(), now.Add(d))))
 }
 
-func listed(c *City) view.Webhook {
+func listed(c *City) webhook.Webhook {
 	c.T.Helper()
 	list, err := webhook.For(c.Client).List(c.T.Context())
 	Must(c.T, err)

@@ -9,11 +9,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -25,6 +27,42 @@ import (
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// Webhooks is a list of webhooks.
+type Webhooks struct {
+	Webhooks []Webhook `json:"webhooks"` // the webhooks that the caller may see, the oldest of each district first
+	// Dropped is how many undelivered events were discarded when a webhook was removed. Other responses omit it.
+	Dropped *int `json:"dropped,omitempty"`
+}
+
+// Webhook is an address to which the entries of a district's cases are posted.
+type Webhook struct {
+	ID            string    `json:"id"`               // identifies the webhook; it is not secret
+	District      string    `json:"district"`         // the id of the district that added it
+	DistrictTitle string    `json:"district_title"`   // the name of that district
+	URL           string    `json:"url"`              // the address, with "…" in place of its query, which may be secret
+	Procedures    []string  `json:"procedures"`       // the names of the procedures whose cases it gets; empty for all
+	Added         time.Time `json:"added"`            // when it was added; it gets the entries committed since then
+	Secret        string    `json:"secret,omitempty"` // the key of its signatures; given only once, when it is made
+	Parked        int       `json:"parked"`           // how many cases wait, because the receiver has failed
+	Rejected      int       `json:"rejected"`         // how many cases have an event that the receiver has permanently rejected
+	// IsSuspended reports that nothing is posted, because the person who added or last changed it is no longer an
+	// administrator. Its events are kept. Change it to take it over.
+	IsSuspended bool `json:"suspended,omitempty"`
+	// Behind is how many entries there are from the oldest that is neither accepted nor parked. It lags by about two
+	// seconds. If it stays above 0, the receiver is slow or no server runs. The entries of parked cases are not counted,
+	// so monitor both numbers.
+	Behind int64 `json:"behind"`
+	// Failure is the last failure of the parked case that has waited longest; omitted if none is parked.
+	Failure *view.Parked `json:"failure,omitempty"`
+	// Rejection is the oldest of the events that were permanently rejected; omitted if there is none.
+	Rejection *view.Parked `json:"rejection,omitempty"`
+	// IsPartial reports that districts have merged since it was added. It gets only the cases of the districts that it had
+	// before; add a new one for the whole district.
+	IsPartial bool `json:"partial,omitempty"`
+
+	Zone calendar.Zone `json:"-"` // of local time
+}
 
 const (
 	maxWebhooks = 16   // in one district
@@ -46,7 +84,7 @@ type Endpoint struct {
 // It needs the right [auth.OpWebhookChange]. It returns [engine.ErrInvalid] if the address is malformed, if this
 // engine's [Sender] refuses it, or if a procedure is unknown. It returns [engine.ErrQuota] if the district has 16
 // webhooks already.
-func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, err error) {
+func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err error) {
 	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return doc, err
@@ -83,8 +121,8 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 // cases are parked or have a dead letter, and why. It omits the secret and the query of the address.
 //
 // It needs the right [auth.OpWebhookList].
-func (c Client) List(ctx context.Context) (view.Webhooks, error) {
-	doc := view.Webhooks{Webhooks: []view.Webhook{}}
+func (c Client) List(ctx context.Context) (Webhooks, error) {
+	doc := Webhooks{Webhooks: []Webhook{}}
 	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
@@ -137,7 +175,7 @@ type Change struct {
 //
 // Its right and its errors are those of [Client.Remove]. It returns [engine.ErrInvalid] for an address that
 // [Client.Add] would refuse.
-func (c Client) Change(ctx context.Context, id string, change Change) (doc view.Webhook, err error) {
+func (c Client) Change(ctx context.Context, id string, change Change) (doc Webhook, err error) {
 	ctx, call, hook, err := c.beginChange(ctx, id)
 	if err != nil {
 		return doc, err
@@ -159,19 +197,19 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 	// gone by then.
 	wasSuspended, err := isSuspended(ctx, call.Host, &hook)
 	if err != nil {
-		return view.Webhook{}, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 	if wasSuspended {
 		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
-			return view.Webhook{}, errmap.Wrap(err)
+			return Webhook{}, errmap.Wrap(err)
 		}
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
-		return view.Webhook{}, errmap.Wrap(err)
+		return Webhook{}, errmap.Wrap(err)
 	}
 	if !wasSuspended {
 		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
-			return view.Webhook{}, errmap.Wrap(err)
+			return Webhook{}, errmap.Wrap(err)
 		}
 	}
 	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed
@@ -350,17 +388,17 @@ func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, 
 }
 
 // describeWebhook returns a webhook without its secret, and without the query of its address, which may hold one.
-func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.Webhook, error) {
+func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook, error) {
 	d, err := c.District(ctx, hook.district)
 	if err != nil {
-		return view.Webhook{}, err
+		return Webhook{}, err
 	}
 	logs, err := c.Districts.LineageLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
 	}
-	return view.Webhook{
+	return Webhook{
 		ID: hook.id, District: hook.district, DistrictTitle: d.Title(), URL: address, Procedures: append([]string{}, hook.Procedures...),
 		Added: hook.Added, IsPartial: len(logs) > len(hook.Logs), Zone: d.Calendar().Zone(),
 	}, err

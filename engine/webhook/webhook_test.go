@@ -51,7 +51,7 @@ func (p *postbox) Send(ctx context.Context, _, _, id string, body []byte) error 
 
 const hookURL = "https://portal.example/hook?key=QUERYKEY"
 
-func addWebhook(c *City, procedures ...string) view.Webhook {
+func addWebhook(c *City, procedures ...string) webhook.Webhook {
 	c.T.Helper()
 	w, err := webhook.For(c.Client).Add(c.T.Context(), webhook.Endpoint{URL: hookURL, Procedures: procedures})
 	Must(c.T, err)

@@ -15,7 +15,7 @@ import (
 // balance is a line of the periodic report.
 type balance struct{ carried, received, onTime, late, dropped, remaining, overdue int }
 
-func balanceOf(rows []view.CaseRow) (b balance) {
+func balanceOf(rows []report.CaseRow) (b balance) {
 	count := func(n *int, is bool) {
 		if is {
 			*n++
@@ -41,9 +41,9 @@ func must(t *testing.T, err error) {
 }
 
 // checkMonth compares a district's report, overview and workbook rows for one month or quarter.
-func checkMonth(t *testing.T, client report.Client, month view.Period) (balance, view.DistrictReport) {
+func checkMonth(t *testing.T, client report.Client, month view.Period) (balance, report.DistrictReport) {
 	first, last, _ := month.Dates()
-	doc, err := client.Report(t.Context(), view.ReportQuery{From: first.String(), To: last.String()})
+	doc, err := client.Report(t.Context(), report.ReportQuery{From: first.String(), To: last.String()})
 	must(t, err)
 	overview, err := client.Overview(t.Context(), report.OverviewQuery{Period: month, Rows: true, Findings: true})
 	must(t, err)
@@ -65,7 +65,7 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 	}
 	checkFamilies(t, &overview, &d)
 	for _, id := range []string{"on-time", "on-time-received", "progress-766", "one-door-9"} {
-		is := func(r view.Reading) bool { return r.Indicator == id }
+		is := func(r report.Reading) bool { return r.Indicator == id }
 		if slices.ContainsFunc(d.Readings, is) || !slices.ContainsFunc(overview.Readings, is) {
 			t.Errorf("%s, %s: %s must be in the workbook only", d.District, month, id)
 		}
@@ -74,7 +74,7 @@ func checkMonth(t *testing.T, client report.Client, month view.Period) (balance,
 }
 
 // checkFamilies compares the findings of an overview, which reads only a part of the log, with those of the report.
-func checkFamilies(t *testing.T, overview *view.City, d *view.DistrictReport) {
+func checkFamilies(t *testing.T, overview *report.City, d *report.DistrictReport) {
 	var got, want []string
 	for _, f := range d.Findings {
 		want = append(want, f.Case+" "+f.Indicator)

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // A live city has a loop and official lists to show, and goes on after a visitor has stopped a ward's procedures.
@@ -45,7 +44,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 		t.Errorf("loop %+v: %v", doc.Loop, err)
 	} else if len(doc.Systems) != 1 || doc.Systems[0].Open == 0 || len(doc.Systems[0].Doubts) > 0 {
 		t.Errorf("lists %+v", doc.Systems)
-	} else if i := slices.IndexFunc(doc.Rows, func(r view.CaseRow) bool { return r.Field == "" || !strings.HasPrefix(r.Number, "H99.") }); i >= 0 {
+	} else if i := slices.IndexFunc(doc.Rows, func(r report.CaseRow) bool { return r.Field == "" || !strings.HasPrefix(r.Number, "H99.") }); i >= 0 {
 		t.Errorf("a case has no sector, or no number of the official form: %+v", doc.Rows[i])
 	}
 }

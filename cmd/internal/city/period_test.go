@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -57,7 +56,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	hidden := &withoutCursors{Store: st}
 	whole, err := engine.Open(ctx, engine.Config{Store: hidden, Procedures: city.World, Calendars: procedures.Calendar})
 	must(t, err)
-	compare := func(query view.ReportQuery) {
+	compare := func(query report.ReportQuery) {
 		got, err := report.For(town.Engine.Operator()).Report(ctx, query)
 		must(t, err)
 		hidden.wholeReads.Store(0)
@@ -68,7 +67,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 		}
 		compareAsJSON(t, query.From+" to "+query.To, got, want)
 	}
-	for _, query := range []view.ReportQuery{
+	for _, query := range []report.ReportQuery{
 		{From: "2026-11-01", To: "2026-11-29"},
 		{From: "2026-12-01", To: "2026-12-08"},
 		{From: "2026-12-14", To: "2026-12-18", Network: true},
@@ -81,8 +80,8 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 
 	// The server has been off for months, so that timers are due which are in no summary.
 	must(t, st.Advance(ctx, town.End().AddDate(0, 3, 0)))
-	compare(view.ReportQuery{From: "2027-01-01", To: "2027-01-31"})
-	compare(view.ReportQuery{From: "2027-04-01"})
+	compare(report.ReportQuery{From: "2027-01-01", To: "2027-01-31"})
+	compare(report.ReportQuery{From: "2027-04-01"})
 	checkNoFindingAfterTheEnd(t, town.Engine.Operator())
 }
 
@@ -95,7 +94,7 @@ func checkNoFindingAfterTheEnd(t *testing.T, client *engine.Client) {
 	for _, c := range ended.Cases {
 		lastEntry[c.ID] = c.At
 	}
-	doc, err := report.For(client).Report(t.Context(), view.ReportQuery{})
+	doc, err := report.For(client).Report(t.Context(), report.ReportQuery{})
 	must(t, err)
 	for _, d := range doc.Districts {
 		for _, f := range d.Findings {

@@ -26,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -153,7 +152,7 @@ func (w *world) everythingShown(address string) map[string]string {
 	show("the metrics")(report.Totals(w.ctx, eng))
 	for _, district := range sortedKeys(w.districts) {
 		client := eng.Operator().Within(district)
-		show("the report of " + district)(report.For(client).Report(w.ctx, view.ReportQuery{}))
+		show("the report of " + district)(report.For(client).Report(w.ctx, report.ReportQuery{}))
 		show("the history of " + district)(admin.For(client).DistrictHistory(w.ctx))
 		for _, q := range []engine.Query{{}, {Open: true}, {Overdue: true}, {Circulating: true}, {Late: true}, {Procedure: "permit"}, {Text: "0001"}} {
 			show(fmt.Sprintf("the list %+v of %s", q, district))(client.Cases(w.ctx, q))

@@ -152,7 +152,7 @@ func (w *world) edit(s step) {
 	if !got.ok() {
 		return
 	}
-	exported := decode[view.DistrictFile](w, got).File
+	exported := decode[admin.DistrictFile](w, got).File
 	wr, file := &write{step: s, base: w.factsOf(exported)}, mapping{}
 	w.check(yaml.Unmarshal([]byte(exported), &file))
 	edits[s.get("what")](w, wr, file)

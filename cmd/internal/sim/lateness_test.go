@@ -57,7 +57,7 @@ func (l *lateness) afterStep(w *world) {
 
 // countLateSteps returns the number of late steps that the reports charge to units.
 func countLateSteps(w *world) (n int) {
-	doc, err := report.For(w.engine.Operator()).Report(w.ctx, view.ReportQuery{})
+	doc, err := report.For(w.engine.Operator()).Report(w.ctx, report.ReportQuery{})
 	w.check(err)
 	for _, d := range doc.Districts {
 		for _, u := range d.Units {

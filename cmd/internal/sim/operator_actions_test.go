@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func drawWait(_ *world, d dice, s step) (step, bool) {
@@ -197,7 +197,7 @@ func (w *world) approve(s step) {
 	if !w.isUnapproved {
 		return
 	}
-	preview := decode[view.Approval](w, w.call(cityAdministrator, http.MethodGet, "/approval", nil))
+	preview := decode[admin.Approval](w, w.call(cityAdministrator, http.MethodGet, "/approval", nil))
 	if w.isUnapproved = false; !w.change(s, http.MethodPost, "/approval", map[string]string{"base": preview.Base}).isAccepted {
 		w.fail("the restored database cannot be approved")
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
@@ -40,7 +41,7 @@ func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command
 }
 
 // currentWebhook returns the webhook of ward A, or nil. A run has at most one at a time.
-func (w *world) currentWebhook() *view.Webhook {
+func (w *world) currentWebhook() *webhook.Webhook {
 	doc, err := webhook.For(w.engine.Operator().Within(wardA)).List(w.ctx)
 	if w.check(err); len(doc.Webhooks) == 0 {
 		return nil
@@ -75,7 +76,9 @@ func (w *world) manageWebhook(s step) {
 func (w *world) setWebhook(s step, path string, body map[string]any) {
 	body["url"], body["district"] = w.receiver.address(), wardA
 	if wr := w.change(s, http.MethodPost, path, body); wr.isAccepted {
-		w.receiver.update(func() { w.receiver.secrets = append(w.receiver.secrets, decode[view.Webhook](w, wr.response).Secret) })
+		w.receiver.update(func() {
+			w.receiver.secrets = append(w.receiver.secrets, decode[webhook.Webhook](w, wr.response).Secret)
+		})
 	}
 }
 
@@ -96,11 +99,11 @@ func (w *world) recoverPeers(s step) {
 
 // takeSeals makes the witness take a seal of each district. A seal may contradict the last one only after a restore.
 func (w *world) takeSeals(step) {
-	for _, district := range decode[view.SealedLogs](w, w.call(anonymous, http.MethodGet, "/seals", nil)).Districts {
+	for _, district := range decode[audit.SealedLogs](w, w.call(anonymous, http.MethodGet, "/seals", nil)).Districts {
 		last, err := w.witness.Last(district)
 		w.check(err)
 		address := fmt.Sprintf("/districts/%s/seal?since=%d&register_since=%d", district, last.Log.N, last.Register.N)
-		sent := decode[view.Seal](w, w.call(anonymous, http.MethodGet, address, nil))
+		sent := decode[audit.Seal](w, w.call(anonymous, http.MethodGet, address, nil))
 		taken, err := seal.Parse(sent.Signed)
 		w.check(err)
 		kept, err := w.witness.Keep(seal.Kept{Seal: taken, Received: w.now}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})

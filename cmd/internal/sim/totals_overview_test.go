@@ -14,6 +14,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -106,13 +107,13 @@ func checkOverview(w *world, own []view.CaseDetail) {
 			slices.Sort(numbers)
 			return numbers
 		}
-		doc := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
+		doc := decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
 		sum, settled := doc.Total(), "settled="+string(doc.Period)
 		figures := map[string]string{"Settled": settled, "On time": settled + "&on-time", "Late": settled + "&late", "Overdue now": "overdue", "Step late": "step-late"}
 		if want := behind(""); sum.Overdue != len(want) {
 			w.fail("the overview's figure is not a count of its cases: overdue is %d, for %q", sum.Overdue, want)
 		}
-		for source, n := range map[string]view.SourceCount{"": {Overdue: sum.ResultOverdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
+		for source, n := range map[string]report.SourceCount{"": {Overdue: sum.ResultOverdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
 			for name, got := range map[string]int{"Settled": n.Settled, "On time": n.OnTime, "Late": n.Late(), "Overdue now": n.Overdue} {
 				if want := behind(figures[name] + source); got != len(want) {
 					w.fail("the overview's figure is not a count of its cases: %q%s is %d, for %q", name, source, got, want)

@@ -46,7 +46,7 @@ func (*totals) atEnd(w *world) {
 		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) && isApplication(c) }
 	}
 
-	overview := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil))
+	overview := decode[report.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil))
 	expect("the overview's number of cases", overview.Cases, count("", isApplication))
 	for _, d := range overview.Districts {
 		expect("the overview's number of open cases", d.Open, count(d.District, hasOutcome("")))
@@ -79,7 +79,7 @@ func (*totals) atEnd(w *world) {
 		}))
 	}
 
-	doc := decode[view.Report](w, w.call(cityAuditor, http.MethodGet, "/reports/"+wardA, nil)).Districts[0]
+	doc := decode[report.Report](w, w.call(cityAuditor, http.MethodGet, "/reports/"+wardA, nil)).Districts[0]
 	expect("the report's number of unsettled cases", doc.Cases.Due.Open(), count(wardA, func(c *view.CaseDetail) bool {
 		return c.Parent == nil && isOpen(c) && c.State != "collect"
 	}))

@@ -32,6 +32,9 @@ func TestRulesNameWhatExists(t *testing.T) {
 	for from, to := range onlyImports {
 		paths = append(append(paths, from), to...)
 	}
+	for from, to := range responseUsers {
+		paths = append(append(paths, from), to...)
+	}
 	for _, users := range libraryUsers {
 		paths = append(paths, users...)
 	}

@@ -44,7 +44,7 @@ func mayImport(file, imported string) bool {
 			return false
 		}
 		if within(dir, "adapters") && !in(dir, frontEnds) && (to == "engine" || slices.Contains(features, to)) {
-			return false
+			return slices.Contains(responseUsers[from], to)
 		}
 		return from == to || below < above || importsInLayer[from] == to
 	}

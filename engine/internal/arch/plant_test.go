@@ -55,7 +55,12 @@ import _ "github.com/motcua/motcua/engine/casefile" // may not import
 `,
 	"adapters/render/planted.go": `package planted
 
-import _ "github.com/motcua/motcua/engine/procedure/source" // may not import
+import (
+	_ "github.com/motcua/motcua/engine" // may not import
+	_ "github.com/motcua/motcua/engine/procedure/source" // may not import
+	_ "github.com/motcua/motcua/engine/report"
+	_ "github.com/motcua/motcua/engine/signin" // may not import
+)
 `,
 	"engine/internal/districts/planted.go": `package planted
 

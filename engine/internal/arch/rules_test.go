@@ -56,14 +56,23 @@ var importsInLayer = map[string]string{
 var onlyImports = map[string][]string{
 	"engine/internal/kv": {"engine/store"},
 	"engine/errs":        viewAndPure,
-	"adapters/render":    viewAndPure,
+	"adapters/render":    slices.Concat(viewAndPure, responseUsers["adapters/render"]),
 }
 
 var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
-// import a feature or package engine.
+// import package engine or, apart from responseUsers, a feature.
 var frontEnds = []string{"adapters/httpapi", "adapters/webui", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+
+// responseUsers lists the other adapters that import features, and which. They use only the types of responses,
+// because they have no client. None may link the password dictionary of package signin.
+var responseUsers = map[string][]string{
+	"adapters/annex": {"engine/admin"},
+	"adapters/render": {
+		"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
+	},
+}
 
 // Package engine stays small. Code that a program does not need to move and read cases belongs in a feature.
 const (

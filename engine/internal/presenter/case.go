@@ -129,7 +129,7 @@ func (c *Case) Summary() view.Case {
 		doc.ResultDue = timeOrNull(k.Due)
 		doc.ResultOverdue = k.Expired
 		if !k.Due.IsZero() && !k.Due.Equal(status.Limit) {
-			doc.ResultDueText = c.formatDue(k.Due)
+			doc.ResultDueText = c.FormatDue(k.Due)
 		}
 	}
 	doc.Overdue = f.IsOverdue(c.Machine)
@@ -165,7 +165,7 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 		return nil
 	}
 	doc := &view.Inherited{
-		Unit: x.From.Unit, UnitTitle: d.unitTitleAt(x.From.Unit, x.Due), Officer: orNull(x.From.Officer), OfficerName: d.NameAt(x.From.Officer, x.Due),
+		Unit: x.From.Unit, UnitTitle: d.UnitTitleAt(x.From.Unit, x.Due), Officer: orNull(x.From.Officer), OfficerName: d.NameAt(x.From.Officer, x.Due),
 		Due: x.Due, Received: x.Received, HolderLate: x.IsHolderLate,
 	}
 	where := doc.UnitTitle
@@ -249,7 +249,7 @@ func (c *Case) dueText(status *casefile.Status) string {
 		if k := c.Machine.Clock(of); k != nil {
 			notes = append(notes, cmp.Or(k.Title.In(c.Lang), of))
 		}
-		return c.formatDue(at) + inParentheses(notes, ", ")
+		return c.FormatDue(at) + inParentheses(notes, ", ")
 	}
 	if !status.IsTarget {
 		return date(status.Due, status.DueTimer)
@@ -339,7 +339,7 @@ func (c *Case) Child(i int) view.Child {
 	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(ch.EndedAt))
 	doc.Objection = c.say("objected on %s, and the objection stands", day)
 	if ch.Unit != "" && ch.District == c.File.District {
-		doc.Objection = c.say("%s objected on %s, and the objection stands", c.unitTitleAt(ch.Unit, ch.EndedAt), day)
+		doc.Objection = c.say("%s objected on %s, and the objection stands", c.UnitTitleAt(ch.Unit, ch.EndedAt), day)
 	}
 	return doc
 }
@@ -494,7 +494,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 			}
 		}
 		if hasShare { // a move that was taken back made nobody a holder
-			part.UnitTitle = c.unitTitleAt(h.Unit, at.Add(calendar.Tick))
+			part.UnitTitle = c.UnitTitleAt(h.Unit, at.Add(calendar.Tick))
 			parts = append(parts, part)
 		}
 	}

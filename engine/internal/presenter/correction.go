@@ -174,7 +174,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		if at.IsZero() {
 			return c.say("no due date")
 		}
-		return c.formatDue(at)
+		return c.FormatDue(at)
 	}
 	for _, is := range append(slices.Clip(p.After.Clocks), p.After.Visit) {
 		was := c.File.Timer(is.Name)
@@ -295,7 +295,7 @@ func (c *Case) reopening(preview *casefile.Preview) string {
 	status := casefile.StatusOf(c.Machine, after)
 	text += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
 	if !status.Limit.IsZero() {
-		text += c.say(", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.missedNote(!after.IsStepTimer(status.LimitTimer)))
+		text += c.say(", due ") + c.FormatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.missedNote(!after.IsStepTimer(status.LimitTimer)))
 	}
 	if p := c.File.Pending; p != nil && p.Child != "" {
 		return text + c.say("; the moves and slips since it left the wait are cancelled") +

@@ -56,6 +56,6 @@ func (c *Case) ForeseeDue(opening casefile.Command, now time.Time) *time.Time {
 			return nil
 		}
 	}
-	due, _ := promisedDue(file.Clocks)
+	due, _ := PromisedDue(file.Clocks)
 	return timeOrNull(due)
 }

@@ -100,7 +100,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 		District: d.Register.District, Title: d.Title(), Continues: slices.Clone(org.Continues()), ContinuedBy: org.ContinuedBy(),
 		Province: org.Province(),
 		Position: d.Register.Position, Calendar: d.Calendar().Version(), Epochs: Epochs(d.Register), Zone: d.Calendar().Zone(),
-		Units: []view.Unit{}, Leave: []view.Leave{}, Names: map[string]string{}, Roles: d.roleTitles(runs),
+		Units: []view.Unit{}, Leave: []view.Leave{}, Names: map[string]string{}, Roles: d.RoleTitles(runs),
 		Procedures: []view.DistrictProcedure{},
 	}
 	for id, p := range d.Names.Officers {
@@ -139,8 +139,8 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	return doc
 }
 
-// roleTitles returns the titles of all roles in a district that runs these procedures.
-func (d *District) roleTitles(runs []*procedure.Machine) map[string]string {
+// RoleTitles returns the titles of all roles in a district that runs these procedures.
+func (d *District) RoleTitles(runs []*procedure.Machine) map[string]string {
 	titles := map[string]string{
 		organisation.ListReader: view.Keyword(organisation.ListReader).In(d.Lang),
 		organisation.ListKeeper: view.Keyword(organisation.ListKeeper).In(d.Lang),

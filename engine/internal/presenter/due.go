@@ -146,7 +146,7 @@ func (d *District) RecomputedDue(id, number, clock string, title i18n.Text, from
 		if at.IsZero() {
 			return d.say("no due date")
 		}
-		return d.formatDue(at)
+		return d.FormatDue(at)
 	}
 	return view.RecomputedDue{
 		Case: id, Number: number, Clock: clock, From: timeOrNull(from), To: timeOrNull(to),

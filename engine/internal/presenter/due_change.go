@@ -87,7 +87,7 @@ func (c *Case) restartCauses(e *casefile.Entry, x *casefile.TimerChange, t *case
 	}
 	for _, past := range t.Past {
 		if past.Run < x.Run && !past.Due.IsZero() && past.Stopped.After(past.Due) {
-			return append(causes, c.say("the case counts as late all the same, because the limit had already run out at %s", c.formatDue(past.Due)))
+			return append(causes, c.say("the case counts as late all the same, because the limit had already run out at %s", c.FormatDue(past.Due)))
 		}
 	}
 	return causes

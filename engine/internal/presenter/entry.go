@@ -135,7 +135,7 @@ func (d *District) EpochEvent(e register.Epoch) view.Event {
 }
 
 // holderTitle returns the title that the holding unit had at the time of e.
-func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Holder.Unit, e.At) }
+func (c *Case) holderTitle(e *casefile.Entry) string { return c.UnitTitleAt(e.Holder.Unit, e.At) }
 
 // brief describes an entry in a few words, with the documents that it concerns and, if it was undone, its values.
 func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
@@ -199,7 +199,7 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 			}
 			return c.say("overdue: ") + limit, ""
 		case casefile.Warned:
-			return c.say("due soon: ") + limit + ", " + c.formatDue(d.Due), ""
+			return c.say("due soon: ") + limit + ", " + c.FormatDue(d.Due), ""
 		}
 	}
 	if e.Correction != nil {
@@ -221,14 +221,15 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	case e.Answer > 0:
 		to = view.Citations([]int64{e.Answer}).In(c.Lang)
 	case h != nil && h.Return > 0:
-		to = c.say("back to ") + c.unitTitleAt(h.To, e.At)
+		to = c.say("back to ") + c.UnitTitleAt(h.To, e.At)
 	case h != nil:
-		to = c.say("recipient::to ") + c.unitTitleAt(h.To, e.At)
+		to = c.say("recipient::to ") + c.UnitTitleAt(h.To, e.At)
 	}
 	return what, to
 }
 
-func (d *District) formatDue(t time.Time) string {
+// FormatDue formats a due time in the district's zone, and says if it is provisional.
+func (d *District) FormatDue(t time.Time) string {
 	return view.FormatDue(t, d.Calendar().Zone()) + view.ProvisionalNote(view.IsProvisional(d.Calendar(), t)).In(d.Lang)
 }
 

@@ -258,7 +258,7 @@ func (c *Case) heldBy(e *casefile.Entry) string {
 // deadline describes a limit that expired or is about to.
 func (c *Case) deadline(e *casefile.Entry) string {
 	what := c.limitTitle(e.Deadline.Timer)
-	due := c.formatDue(e.Deadline.Due)
+	due := c.FormatDue(e.Deadline.Due)
 	holder := c.holderTitle(e)
 	isStep := c.File.IsStepTimer(e.Deadline.Timer)
 	isReminder := e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder
@@ -294,7 +294,7 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		if t.Due.IsZero() {
 			return c.say("no due date")
 		}
-		return c.formatDue(t.Due)
+		return c.FormatDue(t.Due)
 	}
 	switch t.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
@@ -325,7 +325,7 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		}
 		return what + c.say(" moved to ") + due()
 	case casefile.TimerPromise:
-		return what + c.say(" promised for ") + c.formatDue(t.Promised)
+		return what + c.say(" promised for ") + c.FormatDue(t.Promised)
 	}
 	return ""
 }

@@ -62,7 +62,7 @@ func (d *ExternalCase) Summary() view.Case {
 		if !last.Ended.IsZero() {
 			until = last.Ended.Date
 		}
-		if why := d.whyUncounted(); why != "" {
+		if why := d.WhyUncounted(); why != "" {
 			doc.External.Doubts = append(doc.External.Doubts, view.Capitalise(why)+".")
 		}
 	case last.Day != m.Days[len(m.Days)-1]:
@@ -95,7 +95,7 @@ func (d *ExternalCase) Summary() view.Case {
 		due := last.Due.Deadline(cal)
 		doc.Due, doc.BindingDue, doc.StepDue = new(due), new(due), new(due)
 		doc.ResultDue = new(due)
-		doc.DueText = d.formatDue(due)
+		doc.DueText = d.FormatDue(due)
 		if i, ok := slices.BinarySearchFunc(m.Overdue, doc.ID, func(o externallist.Owed, code string) int { return cmp.Compare(o.Code, code) }); ok {
 			doc.Overdue = true
 			doc.ResultOverdue = true
@@ -122,8 +122,8 @@ func (d *ExternalCase) Settlement() finding.Settlement {
 	return finding.Settlement{At: r.At.Time(d.Calendar()), IsLate: r.IsLate, Month: string(view.MonthOf(r.At.Date)), Unit: d.unitID(r.Unit)}
 }
 
-// whyUncounted says which impossible date keeps an ended case out of the results, or returns "".
-func (d *ExternalCase) whyUncounted() string {
+// WhyUncounted says which impossible date keeps an ended case out of the results, or returns "".
+func (d *ExternalCase) WhyUncounted() string {
 	switch r, hasEnded := externallist.ResultOf(d.Seen); {
 	case hasEnded && r.Due.IsZero() && !d.Last().Due.IsZero():
 		return d.say("not counted as settled, because the due date is before the date of receipt")

@@ -84,7 +84,7 @@ func (c *Case) Proved() (docs []view.Finding) {
 // foundAt describes one of the findings of the case, without its answers.
 func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
 	f := &found[i]
-	doc := c.finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
+	doc := c.Finding(f, c.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator), c.Machine)
 	doc.ID = finding.ID(found, i)
 	return doc
 }
@@ -98,8 +98,8 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 	return slices.Compact(cites)
 }
 
-// finding describes a finding of an indicator about a case of m, without its id and answers.
-func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
+// Finding describes a finding of an indicator about a case of m, without its id and answers.
+func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
 	namer := findingNamer{district: d, machine: m, at: cmp.Or(f.Since, f.To)}
 	doc := newFinding(f)
 	doc.Title = ind.Title.In(d.Lang)
@@ -134,11 +134,12 @@ func newFinding(f *finding.Finding) view.Finding {
 	return view.Finding{
 		Indicator: f.Indicator, Family: f.Family, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
 		WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
-		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: parameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
+		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: ParameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
 	}
 }
 
-func parameterMap(list []indicator.Parameter) map[string]string {
+// ParameterMap returns the values of an indicator's parameters by name.
+func ParameterMap(list []indicator.Parameter) map[string]string {
 	out := map[string]string{}
 	for _, p := range list {
 		out[p.Name] = p.Value
@@ -155,7 +156,7 @@ type findingNamer struct {
 
 // Party returns the title of a unit or the display name of an officer.
 func (n findingNamer) Party(p finding.Party) i18n.Text {
-	title := i18n.Verbatim(n.district.unitTitleAt(p.Unit, n.at))
+	title := i18n.Verbatim(n.district.UnitTitleAt(p.Unit, n.at))
 	officer := n.district.OfficerAt(p.Officer, n.at)
 	switch {
 	case p.Officer == "":
@@ -197,3 +198,12 @@ func (n findingNamer) Timer(name string) i18n.Text {
 
 // Zone returns the district's local time.
 func (n findingNamer) Zone() calendar.Zone { return n.district.Calendar().Zone() }
+
+// CaseIndicators returns the district's indicators that look at single cases, sorted by id.
+func (d *District) CaseIndicators() []*indicator.Indicator {
+	framework := d.Register.LatestFramework()
+	if framework == nil {
+		return nil
+	}
+	return mapSlice(framework.CaseIndicators(), framework.Indicator)
+}

@@ -1,7 +1,6 @@
 package presenter
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Staff finds the officers and units that lists name. It is not safe for concurrent use.
@@ -36,9 +34,9 @@ func (s *Staff) Units(title string) []string {
 	return ids
 }
 
-// candidates returns the officers whom a name in a list may mean. What the administrator has said
+// Candidates returns the officers whom a name in a list may mean. What the administrator has said
 // comes first, then full names, then ids and logins. Among several, the list's unit decides.
-func (s *Staff) candidates(h externallist.Holder) []string {
+func (s *Staff) Candidates(h externallist.Holder) []string {
 	if found, ok := s.known[h]; ok {
 		return found
 	}
@@ -49,7 +47,7 @@ func (s *Staff) candidates(h externallist.Holder) []string {
 	}
 	var found []string
 	for _, fits := range []func(id string) bool{
-		func(id string) bool { return isListedAs(id, withUnit(h)) },
+		func(id string) bool { return isListedAs(id, NameWithUnit(h)) },
 		func(id string) bool { return isListedAs(id, h.Officer) },
 		func(id string) bool { return isSameName(people[id].Name, h.Officer) },
 		func(id string) bool { return isSameName(id, h.Officer) || isSameName(people[id].Login, h.Officer) },
@@ -84,7 +82,10 @@ func splitNames(cell string) (names []string) {
 	return names
 }
 
-func withUnit(h externallist.Holder) string { return h.Officer + textIf(h.Unit != "", " ("+h.Unit+")") }
+// NameWithUnit returns the name of a holder in a list, followed by their unit in parentheses if the list gives one.
+func NameWithUnit(h externallist.Holder) string {
+	return h.Officer + textIf(h.Unit != "", " ("+h.Unit+")")
+}
 
 // isSameName ignores case and spaces, and accents if either name has none. Thúy is not Thủy, but Hoà is Hòa.
 func isSameName(a, b string) bool {
@@ -109,8 +110,8 @@ func (d *ExternalCase) isOpen() bool {
 	return last.Condition.IsOpen() && last.Day == days[len(days)-1]
 }
 
-// holders returns whom the latest list names for an open external case.
-func (d *ExternalCase) holders() (all []externallist.Holder) {
+// Holders returns whom the latest list names for an open external case.
+func (d *ExternalCase) Holders() (all []externallist.Holder) {
 	if last := d.Last(); d.isOpen() {
 		for _, name := range splitNames(last.Officer) {
 			all = append(all, externallist.Holder{Unit: last.Unit, Officer: name})
@@ -122,7 +123,7 @@ func (d *ExternalCase) holders() (all []externallist.Holder) {
 // IsListedFor reports whether the case is open and the latest list names an officer as its holder.
 // A name that fits several officers names none.
 func (d *ExternalCase) IsListedFor(officer string) bool {
-	return slices.ContainsFunc(d.holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.candidates(h), []string{officer}) })
+	return slices.ContainsFunc(d.Holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.Candidates(h), []string{officer}) })
 }
 
 // IsUnclaimedFor reports whether the case is in progress, and the latest list names only a unit
@@ -130,27 +131,4 @@ func (d *ExternalCase) IsListedFor(officer string) bool {
 func (d *ExternalCase) IsUnclaimedFor(officer string) bool {
 	last := d.Last()
 	return d.isOpen() && last.Condition == externallist.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
-}
-
-// UnmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
-func UnmatchedNames(all []ExternalCase) (names []view.UnmatchedName) {
-	at := map[string]int{}
-	for i := range all {
-		for _, h := range all[i].holders() {
-			found := all[i].Staff.candidates(h)
-			if len(found) == 1 {
-				continue
-			}
-			n := view.UnmatchedName{Name: h.Officer, Unit: h.Unit, ListedAs: h.Officer}
-			if len(found) > 1 {
-				n.ListedAs, n.Officers = withUnit(h), found
-			}
-			if _, isKnown := at[n.ListedAs]; !isKnown {
-				at[n.ListedAs], names = len(names), append(names, n)
-			}
-			names[at[n.ListedAs]].Open++
-		}
-	}
-	slices.SortFunc(names, func(a, b view.UnmatchedName) int { return cmp.Compare(a.ListedAs, b.ListedAs) })
-	return names
 }

@@ -142,11 +142,3 @@ func (c *Case) migrator(e *casefile.Entry) string {
 	}
 	return c.OfficerAt(x.By, e.At)
 }
-
-// machineOf returns the version of the case's procedure that has an identity.
-func (c *Case) machineOf(identity string) *procedure.Machine {
-	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Identity == identity }); i >= 0 {
-		return c.Former[i]
-	}
-	return c.Machine
-}

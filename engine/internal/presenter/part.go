@@ -82,7 +82,7 @@ func (c *Case) addressToRoot(s *view.Slip, issued time.Time) {
 			break
 		}
 	}
-	due, limit := promisedDue(then.Clocks)
+	due, limit := PromisedDue(then.Clocks)
 	s.Due = root.slipDue(root.History.Calendar, due)
 	s.Limit = limit.In(c.Lang)
 }

@@ -38,9 +38,9 @@ func (d *District) present() time.Time { return d.Register.At.Add(calendar.Tick)
 // officer returns the present name of an officer, or their id.
 func (d *District) officer(id string) string { return d.OfficerAt(id, d.present()) }
 
-// unitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
+// UnitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
 // returns the latest title.
-func (d *District) unitTitleAt(id string, at time.Time) string {
+func (d *District) UnitTitleAt(id string, at time.Time) string {
 	u := d.Register.Timeline.UnitAt(id, at)
 	for i := 0; u == nil && i < len(d.Continued); i++ {
 		u = d.Continued[i].Timeline.UnitAt(id, at)
@@ -51,27 +51,10 @@ func (d *District) unitTitleAt(id string, at time.Time) string {
 	return u.Title.In(d.Lang)
 }
 
-// unitTitleOn returns the title that a unit had at the end of a day.
-func (d *District) unitTitleOn(id string, day calendar.Date) string {
-	return d.unitTitleAt(id, d.Calendar().Midnight(day+1))
-}
-
-// changedTitle returns the latest title of a unit, or "" if it equals an earlier title.
-func (d *District) changedTitle(id, earlier string) string {
-	latest := d.UnitTitle(id)
-	return textIf(latest != earlier, latest)
-}
-
 // holderAt describes a holder by the names in force at an instant.
 func (d *District) holderAt(h casefile.Holder, at time.Time) view.Holder {
 	return view.Holder{
-		Unit: h.Unit, UnitTitle: d.unitTitleAt(h.Unit, at), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.NameAt(h.Officer, at),
+		Unit: h.Unit, UnitTitle: d.UnitTitleAt(h.Unit, at), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.NameAt(h.Officer, at),
 		Returned: h.Returned,
 	}
 }
-
-// UnitTitle returns the title that a unit had at the end of the survey's period.
-func (s *Survey) UnitTitle(id string) string { return s.unitTitleAt(id, s.To) }
-
-// member returns a district of the surveyed lineage. Before a merger, each had its own names for its ids.
-func (s *Survey) member(district string) *District { return cmp.Or(s.Others[district], s.District) }

@@ -34,7 +34,7 @@ func (c *Case) ProgressWith(waiting *Case) view.Progress {
 		doc.CollectFrom = c.collectFrom()
 	}
 	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
-		due, _ := promisedDue(c.File.Clocks)
+		due, _ := PromisedDue(c.File.Clocks)
 		doc.Promised = timeOrNull(due)
 		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
 		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
@@ -154,7 +154,7 @@ func (c *Case) PromisedAfter(seq int64) time.Time {
 	if seq < int64(len(c.History.Entries)) {
 		after = c.History.Entries[seq].Before
 	}
-	due, _ := promisedDue(after.Clocks)
+	due, _ := PromisedDue(after.Clocks)
 	return due
 }
 

@@ -85,10 +85,10 @@ func (c *Case) provedSummary() view.Case {
 	if f.IsResultOverdue() {
 		doc.Overdue = true
 		doc.ResultOverdue = true
-		doc.ResultDueText = c.formatDue(f.ResultTimer().Due)
+		doc.ResultDueText = c.FormatDue(f.ResultTimer().Due)
 	}
 	if !f.Visit.Due.IsZero() {
-		doc.DueText = c.formatDue(f.Visit.Due) + c.say(" (this step)")
+		doc.DueText = c.FormatDue(f.Visit.Due) + c.say(" (this step)")
 	}
 	return doc
 }

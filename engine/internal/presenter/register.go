@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -95,7 +94,7 @@ func (r *changeDescriber) officer(id string) string {
 func (d *District) newChangeDescriber(changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string) (*changeDescriber, error) {
 	r := &changeDescriber{
 		Printer: view.Printer{Lang: d.Lang}, district: d, zone: d.Calendar().Zone(),
-		units: elsewhere, roles: d.roleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
+		units: elsewhere, roles: d.RoleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
 	}
 	records := make([]register.Record, len(changes))
 	for i := range changes {
@@ -550,24 +549,6 @@ func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 		}
 	}
 	return changes
-}
-
-// Unattended describes an open case whose officer will be on leave or, if that is nil, whose unit
-// will have nobody for it. due is zero if it has none. blocked is a move that nobody can make during the leave, or nil.
-func (d *District) Unattended(id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave, blocked *procedure.Move) view.UnattendedCase {
-	why := i18n.T("nobody in %s can do this step any more", d.UnitTitle(h.Unit))
-	switch {
-	case leave != nil && leave.Substitute != "" && blocked != nil:
-		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
-	case leave != nil && leave.Substitute != "":
-		why = i18n.T("%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
-	case leave != nil:
-		why = i18n.T("%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
-	}
-	if !due.IsZero() {
-		why = i18n.T("%v; still due %s", why, d.formatDue(due))
-	}
-	return view.UnattendedCase{Case: id, Number: number, Holder: d.Holder(h), Due: timeOrNull(due), Message: why.In(d.Lang)}
 }
 
 // schedule describes a record of scheduled changes, by their dates.

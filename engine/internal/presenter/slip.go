@@ -31,7 +31,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	if at+1 < len(h.Entries) {
 		after = h.Entries[at+1].Before
 	}
-	due, limit := promisedDue(after.Clocks)
+	due, limit := PromisedDue(after.Clocks)
 	s = view.Slip{
 		SlipForm: form, Case: c.Number, DistrictTitle: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
 		Received: c.slipTime(h.Calendar, c.File.CountsFrom()), Day: c.slipDay(h.Calendar.DateOf(e.At)),
@@ -39,7 +39,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	if kind == view.SlipControl {
 		s.Day = c.slipDay(h.Calendar.DateOf(h.Until))
 		s.Due = c.slipDue(h.Calendar, due)
-		s.Office = c.unitTitleAt(c.receivingUnit(), h.Entries[0].At)
+		s.Office = c.UnitTitleAt(c.receivingUnit(), h.Entries[0].At)
 		s.Handovers = c.handovers()
 		return s, true
 	}
@@ -54,12 +54,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			if i+1 < len(h.Entries) {
 				clocks = h.Entries[i+1].Before.Clocks
 			}
-			due, limit = promisedDue(clocks)
+			due, limit = PromisedDue(clocks)
 			s.Limit = limit.In(c.Lang)
 		}
 	}
 	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
-	s.Office = c.unitTitleAt(unit, e.At)
+	s.Office = c.UnitTitleAt(unit, e.At)
 	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
 		s.Signer = c.signerFor(u.Head, e)
 	} else if !form.HeadSigns && e.ByOfficer() {
@@ -93,12 +93,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			s.Signer = c.OfficerAt(signed.Actor, signed.At)
 			s.SignerTitle = c.signerTitle(signed)
 			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
-				s.Office = c.unitTitleAt(by.Unit, signed.At)
+				s.Office = c.UnitTitleAt(by.Unit, signed.At)
 			}
 			s.ResultNumber = c.Values()[procedure.ResultNumber]
 		}
 	case view.SlipApology:
-		before, _ := promisedDue(e.Before.Clocks)
+		before, _ := PromisedDue(e.Before.Clocks)
 		s.Before = c.slipTime(h.Calendar, before)
 	}
 	s.Due = c.slipDue(h.Calendar, due)
@@ -142,7 +142,7 @@ func (c *Case) backdatedDue() time.Time {
 		t.Due = t.FirstDue
 		t.Promised = time.Time{}
 	}
-	due, _ := promisedDue(slices.DeleteFunc(clocks, func(t casefile.Timer) bool { return !t.Active }))
+	due, _ := PromisedDue(slices.DeleteFunc(clocks, func(t casefile.Timer) bool { return !t.Active }))
 	return due
 }
 
@@ -182,7 +182,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 	address, phone, resultBy := c.contact()
 	row.Contact = address + textIf(address != "" && phone != "", ", ") + phone
 	row.ResultBy = resultBy
-	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
+	if due, _ := PromisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
 	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
@@ -292,10 +292,10 @@ func issuedSlips(e *casefile.Entry) (kinds []view.SlipKind) {
 	return kinds
 }
 
-// promisedDue returns the date by which the result is promised, and the limit that sets it.
+// PromisedDue returns the date by which the result is promised, and the limit that sets it.
 // That is the latest date among the running clocks, or among all if none runs, including a
 // date promised in an apology.
-func promisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
+func PromisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
 	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
 		k := &clocks[i]
@@ -332,7 +332,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 		from, to := &holds[i-1], &holds[i]
 		e := &h.Entries[to.Seq-1]
 		x := view.SlipHandover{
-			From: c.unitTitleAt(from.Holder, to.At), To: c.unitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
+			From: c.UnitTitleAt(from.Holder, to.At), To: c.UnitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
 		}
 		if e.ByOfficer() {
 			x.Giver = c.OfficerAt(e.Actor, e.At)

@@ -50,7 +50,7 @@ func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 	if lane := slices.Index(b.keys, key); lane >= 0 {
 		return lane
 	}
-	title := cmp.Or(key.title, b.c.unitTitleAt(key.unit, at))
+	title := cmp.Or(key.title, b.c.UnitTitleAt(key.unit, at))
 	b.keys = append(b.keys, key)
 	b.Lanes = append(b.Lanes, view.TimelineLane{Title: title, Short: shortUnitTitle(title), IsAsked: key.isAsked})
 	return len(b.Lanes) - 1

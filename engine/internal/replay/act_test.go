@@ -188,7 +188,7 @@ func (o *office) lists(want ...string) {
 func (o *office) finds(indicator string, want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
-		doc, err := report.For(o.engineOn(s).Operator()).Report(o.Context(), view.ReportQuery{})
+		doc, err := report.For(o.engineOn(s).Operator()).Report(o.Context(), report.ReportQuery{})
 		must(o, err)
 		var numbers []string
 		for _, f := range doc.Districts[0].Findings {

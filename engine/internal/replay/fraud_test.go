@@ -73,7 +73,7 @@ var frauds = []attack{
 		s.wantOnTime(1)
 		s.db.exec(s, "delete from @journal where seq = 2")
 		s.start(s.store)
-		_, err := report.For(s.engine.Operator()).Report(s.Context(), view.ReportQuery{})
+		_, err := report.For(s.engine.Operator()).Report(s.Context(), report.ReportQuery{})
 		if !errors.Is(err, engine.ErrCorrupt) {
 			s.Errorf("the report fails with %v, want ErrCorrupt", err)
 		}

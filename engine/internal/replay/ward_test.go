@@ -211,7 +211,7 @@ func witness(at time.Time) step {
 	return step{"witness", at, func(w *ward) error {
 		logs, err := audit.NewSealer(w.engine).Logs(w.Context())
 		for _, district := range logs.Districts {
-			doc, err := audit.NewSealer(w.engine).Seal(w.Context(), district, view.SealSizes{})
+			doc, err := audit.NewSealer(w.engine).Seal(w.Context(), district, audit.SealSizes{})
 			if err != nil {
 				return err
 			}

@@ -39,7 +39,7 @@ func (c *City) CaseIDs(q engine.Query) (ids []string) {
 }
 
 // WardReport returns the ward's part of a report.
-func (c *City) WardReport(q view.ReportQuery) view.DistrictReport {
+func (c *City) WardReport(q report.ReportQuery) report.DistrictReport {
 	c.T.Helper()
 	r, err := report.For(c.Client).Report(c.T.Context(), q)
 	if err != nil || len(r.Districts) != 1 {

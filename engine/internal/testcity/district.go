@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Ward is the file of the district "ward", which runs the permit. An heads the desk, Binh works there, and Chi signs.
@@ -95,7 +94,7 @@ func DistrictFile(text string) engine.File {
 }
 
 // Load loads the file of any district, which must be accepted.
-func (c *City) Load(text string) view.LoadedDistrict {
+func (c *City) Load(text string) admin.LoadedDistrict {
 	c.T.Helper()
 	loaded, err := c.TryLoad(text, admin.LoadOptions{})
 	Must(c.T, err)
@@ -103,10 +102,10 @@ func (c *City) Load(text string) view.LoadedDistrict {
 }
 
 // TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistrict].
-func (c *City) TryLoad(text string, o admin.LoadOptions) (view.LoadedDistrict, error) {
+func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.LoadedDistrict, error) {
 	loaded, err := admin.For(c.Within("")).LoadDistrict(c.T.Context(), DistrictFile(text), o)
 	if err != nil {
-		return view.LoadedDistrict{}, err
+		return admin.LoadedDistrict{}, err
 	}
 	return loaded.Districts[0], nil
 }

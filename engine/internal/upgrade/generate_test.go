@@ -221,7 +221,7 @@ func (g generator) fill() {
 	g.want.WebhookSecret = fmt.Sprintf("%x", sha256.Sum256([]byte(hook.Secret)))
 	g.receiver.webhookSecret = g.want.WebhookSecret
 	check(g.eng.On(g.ctx, "archive", g.receiver.handle))
-	get(notification.For(g.as("chi")).SetSettings(g.ctx, view.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
+	get(notification.For(g.as("chi")).SetSettings(g.ctx, notification.NotificationSettings{Topics: []view.Topic{view.TopicDigest}, Language: i18n.EN}))
 	accounts := get(signin.New(g.eng, signin.Config{}))
 	g.want.Token = get(accounts.Operator(i18n.EN).NewToken(g.ctx, "ward", "binh", 90*24*time.Hour)).Secret
 	link := get(accounts.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example")).Address
@@ -392,7 +392,7 @@ func (g generator) seal() {
 	sealer := audit.NewSealer(g.eng)
 	for _, district := range get(sealer.Logs(g.ctx)).Districts {
 		last := get(g.seals.Last(district))
-		sent := get(sealer.Seal(g.ctx, district, view.SealSizes{Entries: last.Log.N, Records: last.Register.N}))
+		sent := get(sealer.Seal(g.ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N}))
 		kept := seal.Kept{Seal: get(seal.Parse(sent.Signed)), Received: get(g.eng.Now(g.ctx))}
 		get(g.seals.Keep(kept, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}))
 	}

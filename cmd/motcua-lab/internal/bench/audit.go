@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // AuditResult is the cost of auditing and of sealing one ward.
@@ -99,7 +98,7 @@ func takeSeal(ctx context.Context, p database, last seal.Seal) (seal.Seal, time.
 	}
 	defer s.Close()
 	from := time.Now()
-	doc, err := audit.NewSealer(e).Seal(ctx, auditedWard, view.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	doc, err := audit.NewSealer(e).Seal(ctx, auditedWard, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
 	took := time.Since(from)
 	if err != nil {
 		return last, 0, err

@@ -1,19 +1,22 @@
-package view
+package report
 
 import (
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // City is the overview of one or more districts: their results in a period, and what needs attention now. Its figures
 // count own and external cases together. Its lists are short, and name no applicant.
 type City struct {
 	Until  time.Time     `json:"until"`  // the time that the overview describes
-	Period Period        `json:"period"` // the month, quarter or year whose results are counted
+	Period view.Period   `json:"period"` // the month, quarter or year whose results are counted
 	Zone   calendar.Zone `json:"zone"`   // the time zone of the first district, such as "Europe/London", or its fixed offset
 	Cases  int           `json:"cases"`  // the sum of the districts' Cases
 	// Children is how many of the cases are child cases. It is null without a census.
@@ -23,9 +26,9 @@ type City struct {
 	OmitsExternal bool            `json:"omits_external"`
 	Districts     []DistrictCount `json:"districts"` // the figures of each district, sorted by id
 	// Systems are the official systems whose lists are counted for a single district. They are omitted if there are none.
-	Systems []SystemCount `json:"systems,omitempty"`
+	Systems []view.SystemCount `json:"systems,omitempty"`
 	// Missing are the districts that could not be read. No figure or list includes them.
-	Missing Missing `json:"missing,omitempty"`
+	Missing view.Missing `json:"missing,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`
@@ -42,10 +45,10 @@ type City struct {
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.
-	Loop *Loop `json:"loop"`
+	Loop *view.Loop `json:"loop"`
 	// Overdue are the ten most urgent cases of a single district in which an office is late. Those that are past the
 	// applicant's due date come first. With a census it has all late cases of every district.
-	Overdue []OverdueCase `json:"overdue"`
+	Overdue []view.OverdueCase `json:"overdue"`
 	// States are sorted by district, procedure and state. They are omitted without a census.
 	States []StateCount `json:"states,omitempty"`
 
@@ -58,32 +61,13 @@ type City struct {
 	Lost     []TimeLost    `json:"-"`
 	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
 	// or on NextWorkingDay. They are set if the query asks for urgent cases.
-	DueToday, DueNext []Case        `json:"-"`
+	DueToday, DueNext []view.Case   `json:"-"`
 	NextWorkingDay    calendar.Date `json:"-"`
 	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
 	// of their receipt. They are nil unless the query asks for them.
 	Rows []CaseRow `json:"-"`
 	// Readings are all rates and indices of the own cases in the period. They are set together with Rows.
 	Readings []Reading `json:"-"`
-}
-
-// CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
-// settled, dropped or remaining. A child case, or a case of another period, is none of these and has a row only if it is
-// overdue.
-type CaseRow struct {
-	Number, Procedure, Status string
-	// Field is the sector of the procedure, or its field of work according to the lists, or "".
-	Field string
-	// System is the official system of an external case, and "" for an own case.
-	System string
-	// Unit is the name of the unit for which the result counts, or else of the holding unit.
-	Unit string
-	// The dates are 0 if they have not come or are not known. Lists do not say when a result was handed over.
-	Received, Due, Decided, HandedOver calendar.Date
-
-	finding.Flow
-	IsOverdue  bool // an office is late now
-	IsStepLate bool // it is, but the applicant's due date has not passed
 }
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
@@ -143,7 +127,7 @@ func (p Punctuality) Plus(o Punctuality) Punctuality {
 
 // MonthCount counts the results of a month.
 type MonthCount struct {
-	Month Period `json:"month"` // the month, such as "2026-11"
+	Month view.Period `json:"month"` // the month, such as "2026-11"
 	Punctuality
 }
 
@@ -159,24 +143,6 @@ type UnitCount struct {
 // Label returns the title of the unit, followed by today's title if that differs.
 func (u UnitCount) Label() i18n.Text { return unitLabel(u.Title, u.CurrentTitle) }
 
-func unitLabel(title, current string) i18n.Text {
-	if current == "" {
-		return i18n.Verbatim(title)
-	}
-	return i18n.T("%s (now %s)", title, current)
-}
-
-// Loop is two units of a district between which open cases go back and forth.
-type Loop struct {
-	District      string    `json:"district"`       // the id of the district
-	DistrictTitle string    `json:"district_title"` // its name, in the reader's language
-	Units         [2]string `json:"units"`          // the ids of the unit that sends the cases, and of the one that returns them
-	Titles        [2]string `json:"titles"`         // their names
-	Cases         int       `json:"cases"`          // the number of these cases
-	Sent          int       `json:"sent"`           // how often the first unit handed them to the second
-	Returned      int       `json:"returned"`       // how often they came back from there
-}
-
 // StateCount counts the cases of a district in one state of a procedure.
 type StateCount struct {
 	District       string  `json:"district"`        // the id of the district
@@ -187,19 +153,6 @@ type StateCount struct {
 	Outcome        *string `json:"outcome"`         // the outcome of a final state; otherwise null
 	Cases          int     `json:"cases"`           // the number of cases in the state
 	Overdue        int     `json:"overdue"`         // how many of them are overdue
-}
-
-// OverdueCase is an overdue case.
-type OverdueCase struct {
-	Case
-	// Limit is the clock, or "visit", that expired first among those still overdue. It is empty for an external case.
-	Limit       string    `json:"limit"`
-	LimitTitle  string    `json:"limit_title"`  // the title of that limit
-	PassedAt    time.Time `json:"passed_at"`    // when it expired
-	LateMinutes int64     `json:"late_minutes"` // the working time since then, in minutes
-
-	// Calendar is the district's.
-	Calendar *calendar.Calendar `json:"-"`
 }
 
 // Total adds up Districts. It has no id and no title.
@@ -250,15 +203,15 @@ func (v City) ListsTitle() i18n.Text {
 	if len(v.Systems) == 0 {
 		return title
 	}
-	latest := mapSlice(v.Systems, func(s SystemCount) i18n.Text {
-		return i18n.T("name_and_date::%s, %s", s.System, ShortDate(s.Listed))
+	latest := mapSlice(v.Systems, func(s view.SystemCount) i18n.Text {
+		return i18n.T("name_and_date::%s, %s", s.System, view.ShortDate(s.Listed))
 	})
 	return i18n.T("%s (%s)", title, i18n.Join(latest, "; "))
 }
 
 // NextWorkingDayName names NextWorkingDay: "ngày mai", or "thứ hai" on a Friday.
 func (v City) NextWorkingDayName() i18n.Text {
-	return nearDay(v.Zone.DateOf(v.Until), v.NextWorkingDay)
+	return view.NearDay(v.Zone.DateOf(v.Until), v.NextWorkingDay)
 }
 
 // District returns the figures of a district, which are zero if the overview lacks it.
@@ -275,4 +228,36 @@ func (v City) Unit(id string) UnitCount {
 		return v.Units[i]
 	}
 	return UnitCount{}
+}
+
+// countDistrict adds up the counts of a lineage, which must be grouped by their findings. Its results are
+// those of all time.
+func countDistrict(d *presenter.District, counts []store.Count) DistrictCount {
+	doc := DistrictCount{District: d.Register.District, Title: d.Title()}
+	for i := range counts {
+		n, cases := &counts[i], int(counts[i].Cases)
+		doc.Overdue += int(n.Late)
+		if presenter.IsCirculating(n.Group) {
+			doc.Circulating += cases
+		}
+		if n.IsChild() {
+			doc.Children += cases
+			continue
+		}
+		doc.Cases += cases
+		doc.Punctuality = doc.Plus(punctuality(n))
+		switch procedure.Outcome(n.Outcome) {
+		case "":
+			doc.Open += cases
+		case procedure.Done:
+			doc.Done += cases
+		case procedure.Refused:
+			doc.Refused += cases
+		case procedure.Withdrawn:
+			doc.Withdrawn += cases
+		default:
+			doc.Other += cases
+		}
+	}
+	return doc
 }

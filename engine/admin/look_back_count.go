@@ -1,45 +1,44 @@
-package presenter
+package admin
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
-// LookBack counts the limits of a draft over the cases that are added to it.
-type LookBack struct {
+// lookBackCounter counts the limits of a draft over the cases that are added to it.
+type lookBackCounter struct {
 	draft *procedure.Machine
 	lang  i18n.Lang
-	doc   view.LookBack
+	doc   LookBack
 
 	open    int
-	removed map[[2]string]*view.RemovedMove // by state and event
+	removed map[[2]string]*RemovedMove // by state and event
 	unknown map[i18n.Text]bool
 	seen    map[*procedure.Machine]bool
 }
 
-// NewLookBack returns the look back of a draft over no cases.
-func NewLookBack(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *LookBack {
-	l := &LookBack{draft: m, lang: lang, removed: map[[2]string]*view.RemovedMove{}, unknown: map[i18n.Text]bool{}, seen: map[*procedure.Machine]bool{}}
-	l.doc = view.LookBack{Procedure: m.Name, Title: m.Title.In(lang), Clocks: []view.LookBackLimit{}, Steps: []view.LookBackLimit{}}
+// newLookBackCounter returns the look back of a draft over no cases.
+func newLookBackCounter(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang) *lookBackCounter {
+	l := &lookBackCounter{draft: m, lang: lang, removed: map[[2]string]*RemovedMove{}, unknown: map[i18n.Text]bool{}, seen: map[*procedure.Machine]bool{}}
+	l.doc = LookBack{Procedure: m.Name, Title: m.Title.In(lang), Clocks: []LookBackLimit{}, Steps: []LookBackLimit{}}
 	for _, k := range m.Clocks {
-		l.doc.Clocks = append(l.doc.Clocks, view.LookBackLimit{Name: k.Name, Title: k.Title.In(lang)})
+		l.doc.Clocks = append(l.doc.Clocks, LookBackLimit{Name: k.Name, Title: k.Title.In(lang)})
 	}
 	for i := range def.States {
 		if s := m.State(def.States[i].Name); s.Works() {
-			l.doc.Steps = append(l.doc.Steps, view.LookBackLimit{Name: s.Name, Title: s.Title.In(lang)})
+			l.doc.Steps = append(l.doc.Steps, LookBackLimit{Name: s.Name, Title: s.Title.In(lang)})
 		}
 	}
 	return l
 }
 
-// Add counts a case. It needs Entries, but no History.
-func (l *LookBack) Add(c *Case) error {
+// add counts a case. It needs Entries, but no History.
+func (l *lookBackCounter) add(c *presenter.Case) error {
 	runs, err := casefile.Recount(casefile.Premises{Machine: l.draft}, c.Register, c.Entries, c.Now)
 	if err != nil {
 		return err
@@ -71,7 +70,7 @@ func (l *LookBack) Add(c *Case) error {
 }
 
 // countRuns counts a case as late if one of the chosen runs is. It reports whether any was chosen.
-func countRuns(n *view.LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool) (hasRun bool) {
+func countRuns(n *LookBackCount, runs []casefile.RecountedRun, isChosen func(*casefile.RecountedRun) bool) (hasRun bool) {
 	var was, would bool
 	for i := range runs {
 		if r := &runs[i]; isChosen(r) {
@@ -89,14 +88,14 @@ func countRuns(n *view.LookBackCount, runs []casefile.RecountedRun, isChosen fun
 	return hasRun
 }
 
-func countLimit(l *view.LookBackLimit, runs []casefile.RecountedRun, nameOf func(*casefile.RecountedRun) string) {
+func countLimit(l *LookBackLimit, runs []casefile.RecountedRun, nameOf func(*casefile.RecountedRun) string) {
 	if countRuns(&l.LookBackCount, runs, func(r *casefile.RecountedRun) bool { return nameOf(r) == l.Name }) {
 		l.Cases++
 	}
 }
 
 // addRemovedMoves counts the moves of a case that the draft lacks.
-func (l *LookBack) addRemovedMoves(c *Case) {
+func (l *lookBackCounter) addRemovedMoves(c *presenter.Case) {
 	state, used := "", map[[2]string]bool{}
 	for _, e := range casefile.WithoutTakenBack(c.Entries) {
 		if s := l.draft.State(state); (e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended) && (s == nil || s.Move(e.Event) == nil) {
@@ -106,18 +105,21 @@ func (l *LookBack) addRemovedMoves(c *Case) {
 	}
 	for k := range used {
 		if l.removed[k] == nil {
-			l.removed[k] = &view.RemovedMove{State: k[0], StateTitle: c.title(c.Labels.States, k[0]), Event: k[1], Title: c.title(c.Labels.Events, k[1])}
+			l.removed[k] = &RemovedMove{
+				State: k[0], StateTitle: cmp.Or(c.Labels.States[k[0]].In(c.Lang), k[0]),
+				Event: k[1], Title: cmp.Or(c.Labels.Events[k[1]].In(c.Lang), k[1]),
+			}
 		}
 		l.removed[k].Cases++
 	}
 }
 
-func (l *LookBack) cannotKnow(msg i18n.Msg, args ...any) {
+func (l *lookBackCounter) cannotKnow(msg i18n.Msg, args ...any) {
 	l.unknown[i18n.T(msg, args...)] = true
 }
 
 // noteUndetermined records a limit of the draft that the journal of a case does not determine.
-func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
+func (l *lookBackCounter) noteUndetermined(r *casefile.RecountedRun) {
 	var title i18n.Text
 	if k := l.draft.Clock(r.Timer); k != nil {
 		title = k.Title
@@ -130,7 +132,7 @@ func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
 }
 
 // compareClocks records the clocks that the draft and a recorded version do not have alike.
-func (l *LookBack) compareClocks(was *procedure.Machine) {
+func (l *lookBackCounter) compareClocks(was *procedure.Machine) {
 	for _, k := range l.draft.Clocks {
 		switch old := was.Clock(k.Name); {
 		case old == nil:
@@ -147,7 +149,7 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 }
 
 // compareSteps records the steps and fields that only one of the draft and a recorded version has.
-func (l *LookBack) compareSteps(was *procedure.Machine) {
+func (l *lookBackCounter) compareSteps(was *procedure.Machine) {
 	for _, s := range l.draft.States {
 		if !s.Final() && was.State(s.Name) == nil {
 			l.cannotKnow("How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
@@ -165,17 +167,20 @@ func (l *LookBack) compareSteps(was *procedure.Machine) {
 	}
 }
 
-// Document returns the result, without its period and districts.
-func (l *LookBack) Document() view.LookBack {
+// result returns the result, without its period and districts.
+func (l *lookBackCounter) result() LookBack {
 	doc := l.doc
-	doc.RemovedMoves = []view.RemovedMove{}
+	doc.RemovedMoves = []RemovedMove{}
 	for _, m := range l.removed {
 		doc.RemovedMoves = append(doc.RemovedMoves, *m)
 	}
-	slices.SortFunc(doc.RemovedMoves, func(a, b view.RemovedMove) int {
+	slices.SortFunc(doc.RemovedMoves, func(a, b RemovedMove) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.State, b.State), cmp.Compare(a.Event, b.Event))
 	})
-	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
+	var particular []string
+	for text := range l.unknown {
+		particular = append(particular, text.In(l.lang))
+	}
 	slices.Sort(particular)
 	doc.Unknown = append([]string{i18n.T("How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
 	if l.open > 0 {

@@ -8,41 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// Count adds up the counts of a lineage, which must be grouped by their findings. Its results are
-// those of all time.
-func (d *District) Count(counts []store.Count) view.DistrictCount {
-	doc := view.DistrictCount{District: d.Register.District, Title: d.Title()}
-	for i := range counts {
-		n, cases := &counts[i], int(counts[i].Cases)
-		doc.Overdue += int(n.Late)
-		if IsCirculating(n.Group) {
-			doc.Circulating += cases
-		}
-		if n.IsChild() {
-			doc.Children += cases
-			continue
-		}
-		doc.Cases += cases
-		doc.Punctuality = doc.Plus(punctuality(n))
-		switch procedure.Outcome(n.Outcome) {
-		case "":
-			doc.Open += cases
-		case procedure.Done:
-			doc.Done += cases
-		case procedure.Refused:
-			doc.Refused += cases
-		case procedure.Withdrawn:
-			doc.Withdrawn += cases
-		default:
-			doc.Other += cases
-		}
-	}
-	return doc
-}
 
 // Overdue describes an overdue case by the limit that expired first among those still overdue.
 // It needs History.

@@ -1,16 +1,17 @@
-package view
+package report
 
 import (
 	"time"
 
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // CaseKey identifies a case that a figure of an overview counts.
 type CaseKey struct {
 	District   string // the district of the overview that counts it
-	ID         string // as in [Case]
+	ID         string // as in [view.Case]
 	IsExternal bool
 }
 
@@ -21,7 +22,7 @@ type FamilyCount struct {
 	// undecided cases count too. The delays also include every late result and, in the current period, every overdue case.
 	Cases []CaseKey
 	// Findings are those of Cases, by the id of the case. They have no ids and no answers.
-	Findings map[string][]Finding
+	Findings map[string][]view.Finding
 	// Units take the place of Cases for office habits.
 	Units []UnitHabits
 	// Indicators are the titles of the indicators that found something.
@@ -49,7 +50,7 @@ type TimeLost struct {
 }
 
 // Amount describes the time: "3.5 days".
-func (t TimeLost) Amount() i18n.Text { return WorkingSpan(t.Time, t.Workday) }
+func (t TimeLost) Amount() i18n.Text { return view.WorkingSpan(t.Time, t.Workday) }
 
 // MostLost returns the three units or districts that lost the most time.
 func (v City) MostLost() []TimeLost { return v.Lost[:min(len(v.Lost), 3)] }

@@ -1,4 +1,4 @@
-package view
+package admin
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Coverage reports which districts run which procedures, and how well.
@@ -16,7 +17,7 @@ type Coverage struct {
 	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
 	Scheduled  []ScheduledAdoption `json:"scheduled"`         // the scheduled adoptions, the earliest first
 	Calendars  []CalendarCoverage  `json:"calendars"`         // the calendars in use, the most used first
-	Missing    Missing             `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
+	Missing    view.Missing        `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
 }
 
 // ProcedureCoverage is one procedure across all districts.
@@ -61,13 +62,13 @@ func (s ScheduledAdoption) WhyOverdue(lang i18n.Lang) []string {
 	if !s.IsOverdue || len(s.Problems) > 0 {
 		return s.Problems
 	}
-	p := Printer{Lang: lang}
+	p := view.Printer{Lang: lang}
 	return []string{p.Say("The districts are ready; a running server, or the next change, records it.")}
 }
 
 // What says what is scheduled, without the title.
 func (s ScheduledAdoption) What(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
+	p := view.Printer{Lang: lang}
 	switch _, edition, _ := strings.Cut(s.Calendar, "@"); {
 	case s.Calendar != "":
 		return p.Say("edition ") + edition
@@ -103,7 +104,7 @@ type DistrictCoverage struct {
 	Version  int        `json:"version"`  // the version under which it opens new cases
 	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
 	Since    *time.Time `json:"since"`    // when the district adopted that version; null if from the beginning
-	Allowances
+	view.Allowances
 	CaseCounts
 	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none
 }

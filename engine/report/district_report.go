@@ -1,49 +1,13 @@
-package view
+package report
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
-
-// Report analyses the logs of one or more districts over a period. Its texts are in the
-// requested language, and its seconds are working time.
-type Report struct {
-	Districts []DistrictReport `json:"districts"` // the report of each district
-	Ranking   []DistrictRank   `json:"ranking"`   // the districts by their share of cases with a finding, the highest first
-	AsOf      AsOf             `json:"as_of"`     // the time and the log positions that the response reflects
-
-	// Query says how much the text shows.
-	Query ReportQuery `json:"-"`
-}
-
-// ReportQuery selects the content and the form of a report.
-type ReportQuery struct {
-	// Unit and Procedure restrict the report. Each is an id or a title; empty means all. Confidential
-	// cases count only if an auditor names their procedure.
-	Unit, Procedure string
-	// From and To bound the period. Each is a time or a whole date, local to the district. Empty means from the beginning
-	// and until now.
-	From, To string
-	// Owner is a unit or an officer for whom to report time accounts.
-	Owner string
-	// Network reports how cases circulate between units. Designed includes the round trips
-	// that a procedure prescribes.
-	Network, Designed bool
-	// Indicators, if set, replaces the district's own framework.
-	Indicators *finding.Framework
-	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
-	// number of lines that the text shows of each list.
-	MinCases, Top int
-	// All makes the text show every finding, even those that still await an answer.
-	All bool
-	// Progress, if set, is called before a district's log is read. The function it returns
-	// receives the number of entries read so far, and 0 at the end.
-	Progress func(district string) func(entries int)
-}
 
 // Score sums up the findings of a unit or district.
 type Score struct {
@@ -73,19 +37,19 @@ type DistrictReport struct {
 	Indicators *string    `json:"indicators"` // the version of the set of indicators used; null if the district has none
 	Calendar   string     `json:"calendar"`   // the version of the calendar in force
 
-	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most overdue cases first
-	Vacant   []Vacancy         `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
-	Findings []CaseFinding     `json:"findings"` // the findings about single cases, by family, indicator and time
-	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
-	Unjudged []Unjudged        `json:"unjudged"` // the units that had too few cases for their habits to be judged
-	Cycles   []DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
-	Units    []UnitReport      `json:"units"`    // the units by their share of cases with a finding, the highest first
+	Backlogs []Backlog              `json:"backlogs"` // the open cases by unit and step, those with the most overdue cases first
+	Vacant   []Vacancy              `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
+	Findings []CaseFinding          `json:"findings"` // the findings about single cases, by family, indicator and time
+	Offices  []OfficeFinding        `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
+	Unjudged []Unjudged             `json:"unjudged"` // the units that had too few cases for their habits to be judged
+	Cycles   []view.DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
+	Units    []UnitReport           `json:"units"`    // the units by their share of cases with a finding, the highest first
 
-	Cases      CaseFlow         `json:"cases"`       // the outcomes of the cases that applicants filed
-	Children   CaseFlow         `json:"child_cases"` // the outcomes of child cases
-	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
-	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
-	External   []SystemCount    `json:"external"`    // external cases, which are counted only here
+	Cases      CaseFlow           `json:"cases"`       // the outcomes of the cases that applicants filed
+	Children   CaseFlow           `json:"child_cases"` // the outcomes of child cases
+	Procedures []ProcedureCount   `json:"procedures"`  // the same counts for each procedure
+	Readings   []Reading          `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
+	External   []view.SystemCount `json:"external"`    // external cases, which are counted only here
 
 	// Praised are the ids of at most five units, the best first, chosen as in the overview.
 	Praised []string `json:"praised"`
@@ -141,7 +105,7 @@ type CaseFinding struct {
 	// Ready reports whether it may be shown above the unit: it was answered, or its
 	// parties have had three working days to answer.
 	Ready bool `json:"ready"`
-	Finding
+	view.Finding
 }
 
 // Backlog counts the open cases that wait for a unit in one state. Where the unit itself waits for others, it counts
@@ -194,11 +158,11 @@ type OfficeFinding struct {
 // Unjudged lists the units that had too few cases in a quarter for one habit to show. That they have no such finding
 // proves nothing.
 type Unjudged struct {
-	Quarter    Period   `json:"quarter"`     // the calendar quarter, such as 2026-Q4, up to the end of the report's period
-	Habit      string   `json:"habit"`       // the id of the indicator that looks for the habit
-	Title      string   `json:"title"`       // the name of that indicator, in the reader's language
-	Units      []string `json:"units"`       // the ids of the units; empty if the indicator judges the district as a whole
-	UnitTitles []string `json:"unit_titles"` // the titles of those units
+	Quarter    view.Period `json:"quarter"`     // the calendar quarter, such as 2026-Q4, up to the end of the report's period
+	Habit      string      `json:"habit"`       // the id of the indicator that looks for the habit
+	Title      string      `json:"title"`       // the name of that indicator, in the reader's language
+	Units      []string    `json:"units"`       // the ids of the units; empty if the indicator judges the district as a whole
+	UnitTitles []string    `json:"unit_titles"` // the titles of those units
 }
 
 // UnitReport holds the workload and the score of a unit.
@@ -280,16 +244,4 @@ type TimeAccount struct {
 	Overdue bool    `json:"overdue"`         // whether one of its clocks ran out, whoever held it then
 	// Responsible is whether the case is overdue and they are responsible for the delay.
 	Responsible bool `json:"responsible"`
-}
-
-// Severities lists the severities, the most serious first.
-var Severities = []finding.Severity{finding.Serious, finding.Warning, finding.Note}
-
-// HasFindings reports whether any finding is at least as serious as least.
-func (r Report) HasFindings(least finding.Severity) bool {
-	serious := Severities[:slices.Index(Severities, least)+1]
-	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
-		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }) ||
-			slices.ContainsFunc(d.Offices, func(f OfficeFinding) bool { return slices.Contains(serious, f.Severity) })
-	})
 }

@@ -1,4 +1,4 @@
-package presenter
+package report
 
 import (
 	"cmp"
@@ -7,13 +7,15 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// CompletedWork returns an officer's products in [from, to) in the case. It needs no History.
-func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.CompletedWork, err error) {
+// completedWorkIn returns an officer's products in [from, to) in the case. It needs no History.
+func completedWorkIn(c *presenter.Case, officer string, from, to time.Time) (all []CompletedWork, err error) {
 	var ledger casefile.Ledger
 	var receivedAt time.Time        // when the step came to its holder
 	var receivedAfter []time.Time   // receivedAt after each entry
@@ -22,8 +24,8 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 	f := &casefile.Case{ID: c.File.ID, District: c.File.District}
 	for i := range c.Entries {
 		e := &c.Entries[i]
-		if IsCompletedWork(e, officer, from, to) {
-			all = append(all, c.completedWork(e, f, &ledger, cmp.Or(released[f.Visits], receivedAt)))
+		if isCompletedWork(e, officer, from, to) {
+			all = append(all, describeWork(c, e, f, &ledger, cmp.Or(released[f.Visits], receivedAt)))
 			visits[e.Seq] = f.Visit.Run
 		}
 		isOthers := e.Holder.Officer != "" && e.Holder.Officer != officer || e.Kind == casefile.Forwarded
@@ -33,7 +35,7 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 			delete(released, f.Visits)
 		}
 		for j := range all {
-			c.recountWork(&all[j], visits[all[j].Entry], e)
+			recountWork(c, &all[j], visits[all[j].Entry], e)
 		}
 		before := f.Holder
 		if err := casefile.Apply(f, e); err != nil {
@@ -42,24 +44,24 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 		ledger.Step(e)
 		if e.Kind == casefile.TakenBack {
 			receivedAt = receivedAfter[e.TakesBack-2]
-			all = slices.DeleteFunc(all, func(p view.CompletedWork) bool { return p.Entry == e.TakesBack })
+			all = slices.DeleteFunc(all, func(p CompletedWork) bool { return p.Entry == e.TakesBack })
 		} else if e.Kind == casefile.Reopened {
 			receivedAt = e.At
-			all = slices.DeleteFunc(all, func(p view.CompletedWork) bool { return p.Entry >= e.TakesBack })
+			all = slices.DeleteFunc(all, func(p CompletedWork) bool { return p.Entry >= e.TakesBack })
 		} else if e.To != "" || f.Holder.Unit != before.Unit || before.Officer != "" && f.Holder.Officer != before.Officer {
 			receivedAt = e.EffectiveAt()
 		}
 		receivedAfter = append(receivedAfter, receivedAt)
 	}
 	for i := range all {
-		c.excuseLeave(&all[i], officer)
+		excuseLeave(c, &all[i], officer)
 	}
 	return all, nil
 }
 
 // excuseLeave treats a step that fell due during an officer's leave as one that reached them late, on their return.
 // That holds only if they were late by no more working time than the leave took from them.
-func (c *Case) excuseLeave(p *view.CompletedWork, officer string) {
+func excuseLeave(c *presenter.Case, p *CompletedWork, officer string) {
 	if !p.Late || p.LateBefore {
 		return
 	}
@@ -74,10 +76,10 @@ func (c *Case) excuseLeave(p *view.CompletedWork, officer string) {
 	}
 }
 
-// completedWork describes the work that an entry completes. before and ledger stand before the entry.
-func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time) view.CompletedWork {
-	m := c.machineOf(before.Identity)
-	p := view.CompletedWork{
+// describeWork describes the work that an entry completes. before and ledger stand before the entry.
+func describeWork(c *presenter.Case, e *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time) CompletedWork {
+	m := machineOf(c, before.Identity)
+	p := CompletedWork{
 		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
 		Entry: e.Seq, For: orNull(e.For), ForName: c.NameAt(e.For, e.At), Issued: nonNil(e.Issued),
 		Received: e.At, Done: e.At, Zone: c.Calendar().Zone(),
@@ -87,7 +89,7 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	}
 	if !before.Started() {
 		if slices.Contains(m.Open.By, procedure.ByApplicant) { // filing is the applicant's part
-			p.Did = c.say("Receive at the desk")
+			p.Did = i18n.T("Receive at the desk").In(c.Lang)
 		}
 		return p
 	}
@@ -105,13 +107,13 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	}
 	p.Worked = worked.Seconds()
 	if state.Works() { // otherwise the office was not the one waited for
-		c.judgeWork(&p, before.Visit.Due)
+		judgeWork(c, &p, before.Visit.Due)
 	}
 	return p
 }
 
 // judgeWork sets the due date of completed work, and whether the work was late.
-func (c *Case) judgeWork(p *view.CompletedWork, due time.Time) {
+func judgeWork(c *presenter.Case, p *CompletedWork, due time.Time) {
 	p.Due = timeOrNull(due)
 	p.DueIsProvisional = view.IsProvisional(c.Calendar(), due)
 	p.Late = p.Due != nil && p.Done.After(due)
@@ -119,32 +121,32 @@ func (c *Case) judgeWork(p *view.CompletedWork, due time.Time) {
 }
 
 // recountWork judges the work of a visit again, if an entry gives that visit a later due date.
-func (c *Case) recountWork(p *view.CompletedWork, visit int, e *casefile.Entry) {
+func recountWork(c *presenter.Case, p *CompletedWork, visit int, e *casefile.Entry) {
 	for _, t := range e.TimerChanges {
 		if t.Kind == casefile.TimerRecount && t.Timer == procedure.VisitClock && t.Run == visit && p.Due != nil {
-			c.judgeWork(p, t.Due)
+			judgeWork(c, p, t.Due)
 		}
 	}
 }
 
-// SumWork sorts products by time, and counts them by kind and in all.
-func SumWork(all []view.CompletedWork) view.WorkLog {
-	slices.SortStableFunc(all, func(a, b view.CompletedWork) int { return cmp.Or(a.Done.Compare(b.Done), cmp.Compare(a.Case, b.Case)) })
-	doc := view.WorkLog{Kinds: []view.WorkCount{}, Items: nonNil(all)}
+// sumWork sorts products by time, and counts them by kind and in all.
+func sumWork(all []CompletedWork) WorkLog {
+	slices.SortStableFunc(all, func(a, b CompletedWork) int { return cmp.Or(a.Done.Compare(b.Done), cmp.Compare(a.Case, b.Case)) })
+	doc := WorkLog{Kinds: []WorkCount{}, Items: nonNil(all)}
 	for i := range all {
 		p := &all[i]
-		at := indexOrLen(doc.Kinds, func(k view.WorkCount) bool { return k.Procedure == p.Procedure && k.Did == p.Did })
+		at := indexOrLen(doc.Kinds, func(k WorkCount) bool { return k.Procedure == p.Procedure && k.Did == p.Did })
 		if at == len(doc.Kinds) {
-			doc.Kinds = append(doc.Kinds, view.WorkCount{Procedure: p.Procedure, Title: p.Title, Did: p.Did})
+			doc.Kinds = append(doc.Kinds, WorkCount{Procedure: p.Procedure, Title: p.Title, Did: p.Did})
 		}
 		countWork(&doc.Kinds[at].WorkTotals, p)
 		countWork(&doc.WorkTotals, p)
 	}
-	slices.SortStableFunc(doc.Kinds, func(a, b view.WorkCount) int { return cmp.Compare(a.Title, b.Title) })
+	slices.SortStableFunc(doc.Kinds, func(a, b WorkCount) int { return cmp.Compare(a.Title, b.Title) })
 	return doc
 }
 
-func countWork(t *view.WorkTotals, p *view.CompletedWork) {
+func countWork(t *WorkTotals, p *CompletedWork) {
 	t.Count++
 	switch {
 	case p.Due == nil:
@@ -158,9 +160,9 @@ func countWork(t *view.WorkTotals, p *view.CompletedWork) {
 	}
 }
 
-// IsCompletedWork reports whether an entry is completed work of an officer in [from, to). Notes, claims and
+// isCompletedWork reports whether an entry is completed work of an officer in [from, to). Notes, claims and
 // forwards do not count, nor does what someone else did while the officer held the case.
-func IsCompletedWork(e *casefile.Entry, officer string, from, to time.Time) bool {
+func isCompletedWork(e *casefile.Entry, officer string, from, to time.Time) bool {
 	return e.Actor == officer && !e.At.Before(from) && e.At.Before(to) && (e.Kind == casefile.Opened || e.Kind == casefile.Moved && e.To != "")
 }
 
@@ -176,4 +178,12 @@ func appointedAt(org *organisation.Timeline, officer string, h casefile.Holder, 
 		at = next.Add(calendar.Tick)
 	}
 	return at
+}
+
+// machineOf returns the version of the case's procedure that has an identity.
+func machineOf(c *presenter.Case, identity string) *procedure.Machine {
+	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Identity == identity }); i >= 0 {
+		return c.Former[i]
+	}
+	return c.Machine
 }

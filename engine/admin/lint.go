@@ -1,9 +1,13 @@
-package view
+package admin
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Lint holds the errors and warnings found in files.
@@ -25,7 +29,7 @@ type LintFile struct {
 	Error     *i18n.Text `json:"error,omitempty"`     // why the file cannot be read; omitted if it can
 
 	// Compiled is the procedure, or nil if the file has errors.
-	Compiled *Procedure `json:"-"`
+	Compiled *view.Procedure `json:"-"`
 }
 
 // Fault is an error or warning, with its position in the file.
@@ -50,7 +54,8 @@ func NewLint(refused *source.Error) (l Lint) {
 	for _, f := range refused.Faults {
 		byFile[f.File] = append(byFile[f.File], f)
 	}
-	for file, faults := range sortedByKey(byFile) {
+	for _, file := range slices.Sorted(maps.Keys(byFile)) {
+		faults := byFile[file]
 		l.add(LintFile{File: file, OK: faults.ErrorCount() == 0}, faults)
 	}
 	return l
@@ -71,7 +76,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	}
 	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
 	if m != nil {
-		f.Identity, f.Compiled = m.Identity, new(NewProcedure(m, d))
+		f.Identity, f.Compiled = m.Identity, new(view.NewProcedure(m, d))
 	}
 	l.add(f, faults)
 }

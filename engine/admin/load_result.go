@@ -1,0 +1,105 @@
+package admin
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// LoadResult reports the changes made by loading district files.
+type LoadResult struct {
+	Districts []LoadedDistrict `json:"districts"` // one element for each file
+}
+
+// LoadedDistrict reports the changes made by one file.
+type LoadedDistrict struct {
+	District string `json:"district"` // the id of the district that the file describes
+	Title    string `json:"title"`    // its name, in the reader's language
+	Records  int    `json:"records"`  // the number of records added to its register; 0 if nothing changed
+	Position int64  `json:"position"` // the position of the register's latest record
+	Calendar string `json:"calendar"` // the version of the calendar that results from the file
+	// DryRun reports that nothing was recorded: the rest says what would happen to the cases as they
+	// are now, and Position is that of the register as it is.
+	DryRun bool `json:"dry_run,omitempty"`
+	// Changes describes each difference in a sentence. It is omitted if the file was recorded at once.
+	Changes []string `json:"changes,omitempty"`
+	// Continued lists the districts that this one continues and whose registers the file changed
+	// too.
+	Continued []ContinuedDistrict `json:"continued,omitempty"`
+	// On is the date on which the file takes effect, or null if it was recorded at once.
+	On *calendar.Date `json:"on"`
+	// Planned lists the dates on which the district's stored files will take effect.
+	Planned []calendar.Date `json:"planned"`
+	// Reorganised lists the open cases whose holder changed as a result.
+	Reorganised []ReorganisedCase `json:"reorganised"`
+	// MovedDues lists the due dates of open cases that moved as a result.
+	MovedDues []view.RecomputedDue `json:"moved_dues"`
+	// NoLongerLate lists the time limits that open or ended cases had missed, and meet under the corrected
+	// calendar. It leaves out confidential cases.
+	NoLongerLate []view.RecomputedDue `json:"no_longer_late,omitempty"`
+	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out.
+	ConfidentialNoLongerLate int `json:"confidential_no_longer_late,omitempty"`
+	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
+	// them. Only a dry run has it.
+	Unattended []UnattendedCase `json:"unattended,omitempty"`
+	// Warnings are the warnings about the file, which did not prevent loading it, in words.
+	Warnings []string `json:"warnings"`
+	// Cautions are the Warnings without their places in the file.
+	Cautions []string `json:"-"`
+	// IsEarly reports that the file names a procedure which takes effect only later.
+	IsEarly bool `json:"-"`
+	// Zone is the local time, in whose order the text shows On.
+	Zone calendar.Zone `json:"-"`
+}
+
+// ContinuedDistrict is a continued district whose register the same file changed.
+type ContinuedDistrict struct {
+	District string `json:"district"` // the id of the continued district
+	Title    string `json:"title"`    // its name, in the reader's language
+	Records  int    `json:"records"`  // the number of records added to its register
+	Position int64  `json:"position"` // the position of the register's latest record
+}
+
+// ReorganisedCase is a case that moved to another unit, or back to its unit's queue.
+type ReorganisedCase struct {
+	Case   string      `json:"case"`   // the id of the case
+	Number string      `json:"number"` // its public case number
+	From   view.Holder `json:"from"`   // who held it before the file took effect
+	To     view.Holder `json:"to"`     // who holds it now
+}
+
+// UnattendedCase is an open case that keeps its holder, although nobody there is available to work on it.
+type UnattendedCase struct {
+	Case    string      `json:"case"`    // the id of the case
+	Number  string      `json:"number"`  // its public case number
+	Holder  view.Holder `json:"holder"`  // who holds it
+	Due     *time.Time  `json:"due"`     // its next due date, or null
+	Message string      `json:"message"` // who is missing and who stands in, in the reader's language
+}
+
+// describeUnattended describes an open case whose officer will be on leave or, if that is nil, whose unit
+// will have nobody for it. due is zero if it has none. blocked is a move that nobody can make during the leave, or nil.
+func describeUnattended(d *presenter.District, id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave, blocked *procedure.Move) UnattendedCase {
+	why := i18n.T("nobody in %s can do this step any more", d.UnitTitle(h.Unit))
+	switch {
+	case leave != nil && leave.Substitute != "" && blocked != nil:
+		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
+	case leave != nil && leave.Substitute != "":
+		why = i18n.T("%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
+	case leave != nil:
+		why = i18n.T("%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
+	}
+	doc := UnattendedCase{Case: id, Number: number, Holder: d.Holder(h)}
+	if !due.IsZero() {
+		doc.Due = &due
+		why = i18n.T("%v; still due %s", why, d.FormatDue(due))
+	}
+	doc.Message = why.In(d.Lang)
+	return doc
+}

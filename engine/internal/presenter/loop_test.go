@@ -1,0 +1,18 @@
+package presenter
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
+	for found, want := range map[string]bool{
+		"passed-on": false, "idle overdue": false,
+		"passed-on ping-pong": true, "ping-pong-officers": true, "cycle": true,
+	} {
+		if got := IsCirculating(store.Group{Found: found}); got != want {
+			t.Errorf("%s: %v", found, got)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package notification
+
+import (
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// accountNotification tells an officer of a change with which somebody could sign in as them, or use their powers.
+type accountNotification struct {
+	name string // of the officer
+	// login is the login that they had before it or their e-mail address was changed.
+	login string
+	// substitute is the name of whoever may now act for them; from and to are the first and the last day.
+	substitute string
+	from, to   calendar.Date
+	// units are the titles of those in which whoever did it has given themselves more power. Without login,
+	// substitute or units, the notification is of an invitation that can replace their password.
+	units []string
+	by    string // the name of whoever did it
+	at    time.Time
+	zone  calendar.Zone
+}
+
+// notification returns the topic, the subject and the text.
+func (n accountNotification) notification(lang i18n.Lang) view.Notification {
+	p := &view.Printer{Lang: lang}
+	subject := p.Say("A slip to reset your password was issued")
+	detail := p.Say("Whoever has that slip can set a new password and act in your name.")
+	switch {
+	case n.substitute != "":
+		subject = p.Say("A substitute was named for you")
+		detail = p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you.", n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
+	case len(n.units) > 0:
+		subject = p.Say("An administrator gave themselves more power")
+		detail = p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details.", strings.Join(n.units, "; "))
+	case n.login != "":
+		subject = p.Say("Your login or e-mail address was changed")
+		detail = p.Say("This goes to the address that you had before. Your login then: ") + n.login + "."
+	}
+	p.Line("%s", p.Say("Hello %s,\n", n.name))
+	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
+	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))
+	return view.Notification{Topics: []view.Topic{view.TopicAccount}, Language: lang, Subject: subject, Text: p.String()}
+}

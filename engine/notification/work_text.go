@@ -1,0 +1,191 @@
+package notification
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// noticeRows is how many cases a notification lists under one heading. Findings do not count, because each is
+// told only once.
+const noticeRows = 10
+
+// workNotification is what an officer is told at one time.
+type workNotification struct {
+	name     string // of the officer
+	site     string // the address of the pages, without a final slash; "" leaves links out
+	now      time.Time
+	calendar *calendar.Calendar
+	// items are in the order in which they are listed under their topics. There is at least one.
+	items []workItem
+}
+
+// workItem is a reason to tell an officer of a case.
+type workItem struct {
+	Topic   view.Topic
+	Case    *view.Case
+	Remark  string        // who has reminded them or sent it back, or ""
+	Finding *view.Finding // what a head is told of the case, or nil
+}
+
+// notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic, and
+// once for each finding.
+func (n *workNotification) notification(lang i18n.Lang) view.Notification {
+	p, doc := &view.Printer{Lang: lang}, view.Notification{Language: lang}
+	p.Line("%s", p.Say("Hello %s,", n.name))
+	var summary []string
+	listed := map[string]bool{}
+	for _, topic := range view.OfficerTopics {
+		items := slices.DeleteFunc(slices.Clone(n.items), func(item workItem) bool { return item.Topic != topic })
+		if len(items) == 0 {
+			continue
+		}
+		doc.Topics = append(doc.Topics, topic)
+		summary = append(summary, n.summary(p, items))
+		before := len(listed)
+		items = slices.DeleteFunc(items, func(item workItem) bool {
+			isListed := listed[item.Case.ID]
+			listed[item.Case.ID] = true
+			return isListed && item.Finding == nil
+		})
+		if len(items) > 0 {
+			p.Line("\n%s", workHeading(p, topic, before > 0))
+		}
+		rows := 0
+		for _, item := range items {
+			if item.Finding == nil {
+				rows++
+			}
+			if item.Finding != nil || rows <= noticeRows {
+				n.writeItem(p, item)
+			}
+		}
+		if more := rows - noticeRows; more > 0 {
+			p.Line("%s", p.Say("- and %s more", p.Cases(more)))
+		}
+	}
+	if n.site != "" {
+		p.Line("%s", p.Say("\nMy work: %s/", n.site))
+		p.Line("%s", p.Say("Choose your notifications: %s/notifications", n.site))
+	}
+	if doc.Subject = view.Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
+		doc.Subject += " (" + n.items[0].Case.Number + ")"
+	}
+	doc.Subject, doc.Text = view.OneLine(doc.Subject), p.String()
+	return doc
+}
+
+func workHeading(p *view.Printer, topic view.Topic, isRest bool) string {
+	switch {
+	case topic == view.TopicReminder:
+		return p.Say("A leader is waiting for you:")
+	case topic == view.TopicReturned:
+		return p.Say("Sent back to you:")
+	case topic == view.TopicDue:
+		return p.Say("Due soon:")
+	case topic == view.TopicLate:
+		return p.Say("To follow up in the units that you lead:")
+	case isRest:
+		return p.Say("Your other cases:")
+	}
+	return p.Say("Your cases, the most urgent first:")
+}
+
+// summary sums up the items of one topic, for the subject.
+func (n *workNotification) summary(p *view.Printer, items []workItem) string {
+	cases := map[string]bool{}
+	counts := map[view.Urgency]int{}
+	for _, item := range items {
+		cases[item.Case.ID] = true
+		counts[item.Case.Standing(n.calendar, n.now).Urgency]++
+	}
+	count := p.Cases(len(cases))
+	switch items[0].Topic {
+	case view.TopicReminder:
+		return p.Say("a leader asks about %s", count)
+	case view.TopicReturned:
+		return p.Say("%s sent back", count)
+	case view.TopicDue:
+		return p.Say("%s due soon", count)
+	case view.TopicLate:
+		return p.Say("%s to follow up in your units", count)
+	default:
+		return p.Say("%s to work on", count) +
+			textIf(counts[view.Overdue] > 0, p.Say(", %d overdue", counts[view.Overdue])) +
+			textIf(counts[view.StepLate] > 0, p.Say(", %d step late", counts[view.StepLate])) +
+			textIf(counts[view.DueToday] > 0, p.Say(", %d due today", counts[view.DueToday]))
+	}
+}
+
+func (n *workNotification) writeItem(p *view.Printer, item workItem) {
+	c, lang := item.Case, p.Lang
+	p.Line("- %s, %s", view.OneLine(c.Heading()), c.Number)
+	sentences := []string{item.Remark, deref(item.Finding).Message}
+	switch {
+	case c.Outcome != nil:
+	case item.Topic == view.TopicLate && c.Holder != nil:
+		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
+	case c.Duty != nil || c.StateTitle != "":
+		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
+	}
+	sentences = append(sentences, n.dueSentences(p, c)...)
+	if c.External != nil {
+		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+view.ShortDate(c.External.Listed).In(lang))
+	}
+	if item.Finding == nil { // a finding says itself who is responsible
+		sentences = append(sentences, deref(c.Inherited).Message)
+	}
+	for _, s := range sentences {
+		if s != "" {
+			p.Line("  %s.", view.Capitalise(view.OneLine(s)))
+		}
+	}
+	if n.site != "" {
+		p.Line("  %s/cases/%s", n.site, url.PathEscape(c.Number))
+	}
+}
+
+// dueSentences names the deadline of a case, and the applicant's due date if that is another. It does not measure a
+// delay, because in the morning working time would make a night's delay look like none.
+func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string {
+	deadline := c.Deadline(n.now)
+	if deadline.IsZero() {
+		return nil
+	}
+	date := c.LongDue(n.calendar, deadline, n.now).In(p.Lang)
+	var sentence string
+	switch c.Standing(n.calendar, n.now).Urgency {
+	case view.Overdue:
+		sentence = p.Say("overdue; it was due by ") + date
+	case view.StepLate:
+		sentence = p.Say("step late; it was due by %s", date)
+	default:
+		sentence = p.Say("due by %s, %s", date, view.TimeLeft(n.calendar, deadline, n.now).In(p.Lang))
+	}
+	if c.ResultDue == nil || c.ResultDue.Equal(deadline) {
+		return []string{sentence}
+	}
+	return []string{sentence, p.Say("result due %s", c.LongDue(n.calendar, *c.ResultDue, n.now).In(p.Lang))}
+}
+
+// textIf returns text if cond is true, and "" otherwise.
+func textIf(cond bool, text string) string {
+	if cond {
+		return text
+	}
+	return ""
+}
+
+// deref returns *p, or the zero value if p is nil.
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}

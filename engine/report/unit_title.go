@@ -1,0 +1,27 @@
+package report
+
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/presenter"
+)
+
+// unitTitleOn returns the title that a unit had at the end of a day.
+func unitTitleOn(d *presenter.District, id string, day calendar.Date) string {
+	return d.UnitTitleAt(id, d.Calendar().Midnight(day+1))
+}
+
+// changedTitle returns the latest title of a unit, or "" if it equals an earlier title.
+func changedTitle(d *presenter.District, id, earlier string) string {
+	if latest := d.UnitTitle(id); latest != earlier {
+		return latest
+	}
+	return ""
+}
+
+func unitLabel(title, current string) i18n.Text {
+	if current == "" {
+		return i18n.Verbatim(title)
+	}
+	return i18n.T("%s (now %s)", title, current)
+}

@@ -1,0 +1,20 @@
+package view
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// OverdueCase is an overdue case.
+type OverdueCase struct {
+	Case
+	// Limit is the clock, or "visit", that expired first among those still overdue. It is empty for an external case.
+	Limit       string    `json:"limit"`
+	LimitTitle  string    `json:"limit_title"`  // the title of that limit
+	PassedAt    time.Time `json:"passed_at"`    // when it expired
+	LateMinutes int64     `json:"late_minutes"` // the working time since then, in minutes
+
+	// Calendar is the district's.
+	Calendar *calendar.Calendar `json:"-"`
+}
