@@ -13,7 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -76,7 +76,7 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 
 // earlierCase is a case that an opening may resubmit.
 type earlierCase struct {
-	node.StoredCase
+	txn.StoredCase
 	isNamesake bool // see casefile.Predecessor.Namesake
 }
 
@@ -193,7 +193,7 @@ func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHa
 	if len(found) == 0 {
 		return nil, nil
 	}
-	rows, err := c.node.Rows(ctx, slices.Collect(maps.Keys(found)))
+	rows, err := c.node.Cases.Rows(ctx, slices.Collect(maps.Keys(found)))
 	slices.SortFunc(rows, func(a, b store.Row) int {
 		return cmp.Or(b.At.Compare(a.At), cmp.Compare(b.Number.Count, a.Number.Count), bytes.Compare(b.Case[:], a.Case[:]))
 	})
@@ -245,7 +245,7 @@ func (c *call) searchRecent(ctx context.Context, r *request, log, text string) (
 // latestResubmissions returns the cases that the last entries of a log withdraw, refuse or resubmit, whoever their
 // applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
 func (c *call) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
-	progress, err := c.node.Progress(ctx, log)
+	progress, err := c.node.Scheduler.Progress(ctx, log)
 	if err != nil || len(progress) == 0 {
 		return nil, err
 	}
@@ -363,7 +363,7 @@ func (a applicant) compare(b applicant) likeness {
 func (a applicant) is(b applicant) bool { return a.compare(b) != different }
 
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
-func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (applicant, error) {
+func (c *call) applicantOf(ctx context.Context, l txn.StoredCase, seq int64) (applicant, error) {
 	k := record.CaseKey(l.District, l.ID)
 	private, err := c.store.Private(ctx, k.District, k.Case)
 	if err != nil {
@@ -373,7 +373,7 @@ func (c *call) applicantOf(ctx context.Context, l node.StoredCase, seq int64) (a
 }
 
 // applicantIn returns the applicant that private values of a case name.
-func (c *call) applicantIn(ctx context.Context, l node.StoredCase, private []store.PrivateValue) (a applicant, err error) {
+func (c *call) applicantIn(ctx context.Context, l txn.StoredCase, private []store.PrivateValue) (a applicant, err error) {
 	d := &presenter.Case{File: l.Case, Machine: l.Machine}
 	if err := c.addProcedure(ctx, d); err != nil {
 		return a, err
@@ -395,7 +395,7 @@ func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant)
 	if r.opening.Applicant == "" && len(r.cmd.Values) == 0 {
 		return a
 	}
-	tx, err := c.node.Load(ctx, r.target())
+	tx, err := c.node.Cases.Load(ctx, r.target())
 	if err != nil {
 		return a
 	}
@@ -435,11 +435,11 @@ func (c *call) inferPredecessor(ctx context.Context, r *request, earlier earlier
 	if isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier.StoredCase); err != nil || !isKnown {
 		return false, err
 	}
-	p, err := c.node.Predecessor(ctx, record.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
+	p, err := c.node.Cases.Predecessor(ctx, record.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
 	if err != nil {
 		return false, err
 	}
-	state, err := c.node.Districts.Get(ctx, r.newCase.District)
+	state, err := c.node.Registers.Get(ctx, r.newCase.District)
 	if err != nil {
 		return false, err
 	}

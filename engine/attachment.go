@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -141,7 +141,7 @@ func receive(ctx context.Context, r io.Reader, attachments store.Attachments, ra
 			return "", errs.New(ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
 		}
 		p.Digest = sum.Sum(nil)
-		return node.AttachmentName(p.Commitment()), nil
+		return txn.AttachmentName(p.Commitment()), nil
 	}
 	var err error
 	if attachments == nil {
@@ -361,7 +361,7 @@ func (e *Engine) openAttachmentFile(ctx context.Context, commitment casefile.Com
 	if e.config.Attachments == nil {
 		return nil, nil
 	}
-	p, err := e.config.Attachments.Open(ctx, node.AttachmentName(commitment))
+	p, err := e.config.Attachments.Open(ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}

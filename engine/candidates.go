@@ -57,7 +57,7 @@ func (e *Engine) addStaff(ctx context.Context, all *match.Candidates, noun errs.
 
 // addInForce adds the procedures that a district runs, or their states.
 func (e *Engine) addInForce(ctx context.Context, all *match.Candidates, noun errs.Noun, district, procedureName string) error {
-	state, err := e.node.Districts.Refresh(ctx, district)
+	state, err := e.node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}

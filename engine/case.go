@@ -145,7 +145,7 @@ func (c *call) askingOffice(ctx context.Context, d *presenter.Case) (string, err
 	case parent.District != d.File.District:
 		return c.districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
 	}
-	entries, _, _, err := c.node.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
+	entries, _, _, err := c.node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
 	}
@@ -240,7 +240,7 @@ func (c *call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (b
 // addStoredNumber gives a child case the number under which it was opened. The parent's journal does not show it if
 // a restore came between the request and the opening.
 func (c *call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
-	rows, err := c.node.Rows(ctx, []store.Key{k})
+	rows, err := c.node.Cases.Rows(ctx, []store.Key{k})
 	if err != nil {
 		return errmap.Wrap(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -46,7 +46,7 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	var withdrawals districts.Withdrawals
 	if !c.client.isConfined {
 		withdrawals, err = c.districts.Withdrawals(ctx)
-		if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
+		if _, err := directory.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
 			return doc, errmap.Wrap(err)
 		}
 	}

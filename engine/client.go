@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/projection"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -121,7 +123,7 @@ func (c *Client) AtEntry(ref string, seq int64) *Client {
 //
 // If the caller was signed in under that context, by package signin, and an epoch has begun
 // since, commands fail with ErrUnavailable.
-func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
+func WithRegisterCache(ctx context.Context) context.Context { return directory.WithRegisterCache(ctx) }
 
 func (c *Client) isRewound() bool { return !c.at.IsZero() || c.atEntry != nil }
 
@@ -217,10 +219,10 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if isPast {
 		q.now = c.at
 	}
-	q.Engine = c.engine.over(node.NewOverlay(below, q.now, isPast), isPast)
+	q.Engine = c.engine.over(projection.NewOverlay(below, q.now, isPast), isPast)
 	q.projector = node.NewProjector(q.node, q.now, isPast)
 	if district := cmp.Or(c.district, c.who.District); district != "" {
-		_, err = q.node.Logs(ctx, district) // so that its register is not read unless it has grown
+		_, err = q.node.Districts.Logs(ctx, district) // so that its register is not read unless it has grown
 	}
 	return ctx, q, errmap.Wrap(err)
 }
@@ -235,12 +237,12 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return err
 	}
-	projected := node.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
+	projected := projection.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
 	present := c.over(projected, false).node
 	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
 		return errmap.Wrap(err)
 	}
-	then, err := present.Fold(ctx, k, entry.seq)
+	then, err := present.Cases.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
 		number := strconv.FormatInt(entry.seq, 10)
 		return errs.New(ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
@@ -248,7 +250,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	overlay := node.NewOverlay(projected, then.Case.At, true)
+	overlay := projection.NewOverlay(projected, then.Case.At, true)
 	overlay.EndAt(k, entry.seq)
 	c.Engine, c.now = c.over(overlay, true), then.Case.At
 	clear(c.described)
@@ -256,7 +258,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 }
 
 // over returns a copy of the engine over an overlay of its store.
-func (e *Engine) over(overlay *node.Overlay, isPast bool) *Engine {
+func (e *Engine) over(overlay *projection.Overlay, isPast bool) *Engine {
 	registry := e.districts.Over(overlay, isPast)
 	derived := &Engine{
 		config: e.config, districts: registry, store: overlay, node: registry.Node, hooks: e.hooks,

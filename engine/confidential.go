@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -161,8 +161,8 @@ func (c *call) searchPastHidden(ctx context.Context, log string, limit int, sear
 }
 
 // WithoutHiddenMoves is withoutHidden for the cases that a change of a district affects.
-func (c *call) WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error) {
-	return withoutHidden(ctx, c, moved, func(a *node.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) })
+func (c *call) WithoutHiddenMoves(ctx context.Context, moved []scheduler.Adjustment) ([]scheduler.Adjustment, error) {
+	return withoutHidden(ctx, c, moved, func(a *scheduler.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) })
 }
 
 // unlessHidden returns the error of a command, unless that would tell the caller of a case that

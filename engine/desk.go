@@ -113,7 +113,7 @@ func (c *call) checkCase(ctx context.Context, op auth.Operation, k store.Key) er
 		return denial
 	}
 	today := c.client.engine
-	rows, err := today.node.Rows(ctx, []store.Key{k})
+	rows, err := today.node.Cases.Rows(ctx, []store.Key{k})
 	if err != nil {
 		return errmap.Wrap(err)
 	}

@@ -111,7 +111,7 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 // Zone returns the time zone of a district. For "" it returns the zone of the first district
 // by id, or UTC if the store has none. An unknown district is an ErrNotFound.
 func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
-	zone, err := e.node.Zone(ctx, district)
+	zone, err := e.node.Districts.Zone(ctx, district)
 	if err != nil {
 		return zone, errmap.NotFound(err, errmap.NoDistrict(district))
 	}

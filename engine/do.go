@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -73,7 +73,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	}
 	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
-		if err := q.node.FireFamily(ctx, r.key, r.now); err != nil {
+		if err := q.node.Scheduler.FireFamily(ctx, r.key, r.now); err != nil {
 			return Result{}, errmap.Wrap(err)
 		}
 	}
@@ -150,9 +150,9 @@ func (c *call) prepareAnswer(ctx context.Context, r *request) error {
 // closeChildren passes an exclusion on at once, because the officer could act in a child case until it is delivered.
 // The exclusion is durable already, and its delivery makes up for a failure.
 func (c *call) closeChildren(ctx context.Context, k store.Key, e *casefile.Entry) {
-	limited, cancel := c.node.LimitCommand(context.WithoutCancel(ctx))
+	limited, cancel := c.node.Cases.LimitCommand(context.WithoutCancel(ctx))
 	defer cancel()
-	if _, err := c.node.PassExclusion(limited, k, e); err != nil {
+	if _, err := c.node.Courier.PassExclusion(limited, k, e); err != nil {
 		c.config.Log.WarnContext(ctx, "an exclusion has not reached every child case yet", "district", k.District, "case", k.Case.String(), "error", err)
 	}
 }
@@ -175,11 +175,11 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, err
 	}
 
-	limited, cancel := c.node.LimitCommand(ctx)
+	limited, cancel := c.node.Cases.LimitCommand(ctx)
 	defer cancel()
 
 	// Load the case with its procedure, calendar and register.
-	tx, err := c.node.Load(limited, r.target())
+	tx, err := c.node.Cases.Load(limited, r.target())
 	if err != nil {
 		return Result{}, c.requestError(ctx, r, err)
 	}
@@ -188,7 +188,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	// Prepare, decide and commit. If another writer was faster, the case is reloaded, and all three are repeated.
 	var (
 		cmd         *casefile.Command
-		preparedFor *node.LoadedCase
+		preparedFor *txn.LoadedCase
 	)
 	given, private := r.cmd, slices.Clip(r.private)
 	for done := false; !done; {
@@ -220,7 +220,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	case res.Refusal != nil:
 		return Result{}, c.withUnseen(ctx, r, cmd.Expect, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal))
 	default:
-		c.node.KeepAttachments(ctx, res.Entry)
+		c.node.Cases.KeepAttachments(ctx, res.Entry)
 		beyond := res.After.BeyondCalendar()
 		if len(beyond) > 0 { // a worker sees no result
 			c.config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
@@ -239,14 +239,14 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 
 // prepareFor checks that the caller may send a request to a loaded case. It then parses the request's values, and
 // replaces personal ones with commitments.
-func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (*casefile.Command, error) {
+func (c *call) prepareFor(ctx context.Context, r *request, l *txn.LoadedCase) (*casefile.Command, error) {
 	if isHidden, err := c.isHidden(ctx, l.Machine, l.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
 		return nil, cmp.Or[error](err, errmap.NoCase(r.key.Case.String()))
 	}
 	if err := c.checkOtherDesk(ctx, r, l.Machine, l.Case); err != nil {
 		return nil, err
 	}
-	if r.newCase != nil && !c.node.IsTrial {
+	if r.newCase != nil && !c.node.Epochs.IsTrial() {
 		if err := cmp.Or(c.checkOpening(l.Machine), c.checkKeyless(ctx, r, l.Machine), checkInForce(l.Machine, l.Calendar, r.now)); err != nil {
 			return nil, err
 		}
@@ -273,10 +273,10 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 				WithHint("upload the file as the same person")
 		}
 		message := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
-		p, err := c.node.Attachments.Open(ctx, node.AttachmentName(file.Commitment()))
+		p, err := c.node.Attachments.Open(ctx, txn.AttachmentName(file.Commitment()))
 		if err == nil {
 			err = p.Close()
-			if !p.Attached && c.config.Now().Sub(p.Stored) < node.AttachmentLife {
+			if !p.Attached && c.config.Now().Sub(p.Stored) < txn.AttachmentLife {
 				continue
 			}
 			if p.Attached {
@@ -301,7 +301,7 @@ var baseIsRequired = i18n.T("a program's answer must name the «base» of the ca
 
 // lastSeen returns the request's base as casefile.Command.Expect. A base that the journal does not have lies beyond
 // every entry.
-func (r *request) lastSeen(ctx context.Context, tx *node.Txn) (int64, error) {
+func (r *request) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 	if r.base.Seq == 0 || r.newCase != nil {
 		return 0, nil
 	}
@@ -380,7 +380,7 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Result{}, c.loopPolicyError(ctx, r, &entry)
 	}
-	row, err := c.node.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
+	row, err := c.node.Cases.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
 	if err != nil {
 		return Result{}, errmap.Wrap(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -49,7 +49,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	name := node.DraftName(k.Case, c.who.Officer, event)
+	name := txn.DraftName(k.Case, c.who.Officer, event)
 	if form == nil {
 		if old, err := q.readDraft(ctx, k, event); old == nil {
 			return err
@@ -140,7 +140,7 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 
 // readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
 func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
-	value, err := kv.Draft.Bytes(ctx, c.store, k.District, node.DraftName(k.Case, c.client.who.Officer, event))
+	value, err := kv.Draft.Bytes(ctx, c.store, k.District, txn.DraftName(k.Case, c.client.who.Officer, event))
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

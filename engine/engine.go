@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/projection"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -28,7 +29,7 @@ type Engine struct {
 	uploads *uploadLedger
 	scans   scanSchedule
 	// projector is set in the engine that serves one query.
-	projector *node.Projector
+	projector *projection.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
 	present *Engine
 }

@@ -2,15 +2,15 @@ package engine
 
 import (
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // guard returns what the node calls when the store has gone back in time.
-func (e *Engine) guard() node.Guard {
-	return node.Guard{Begun: func(state *register.State) {
+func (e *Engine) guard() epoch.Guard {
+	return epoch.Guard{Begun: func(state *register.State) {
 		epoch := presenter.LastEpoch(state)
 		e.config.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
 			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position, "awaits_approval", epoch.AwaitsApproval)

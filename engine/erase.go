@@ -44,7 +44,7 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 		return result, err
 	}
 	// If this is interrupted, the delivery of the entry completes it.
-	return result, errmap.Wrap(c.node.Erase(ctx, r.key, &result.Entry))
+	return result, errmap.Wrap(c.node.Cases.Erase(ctx, r.key, &result.Entry))
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists

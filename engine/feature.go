@@ -7,7 +7,8 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
@@ -69,7 +70,7 @@ type runner struct{ e *Engine }
 // Parts returns the service and the configuration of the engine.
 func (r runner) Parts() (*districts.Service, *Config) { return r.e.districts, &r.e.config }
 
-func (r runner) LoadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
+func (r runner) LoadCase(ctx context.Context, k store.Key) (txn.StoredCase, error) {
 	return r.e.loadCase(ctx, k)
 }
 
@@ -85,13 +86,13 @@ func (r runner) AddHooks(s plugin.Hooks) { r.e.hooks = append(r.e.hooks, s) }
 
 func (r runner) Hooks() plugin.List { return r.e.hooks }
 
-func (r runner) Subscribe(s *node.Subscription) error { return r.e.subscribe(s) }
+func (r runner) Subscribe(s *subscription.Subscription) error { return r.e.subscribe(s) }
 
-func (r runner) CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error {
+func (r runner) CallHandler(ctx context.Context, name string, d subscription.Delivery, h func(context.Context) error) error {
 	return r.e.callHandler(ctx, name, d, h)
 }
 
-func (r runner) EventOf(ctx context.Context, d node.Delivery) (view.Event, error) {
+func (r runner) EventOf(ctx context.Context, d subscription.Delivery) (view.Event, error) {
 	return r.e.eventOf(ctx, d, false)
 }
 
@@ -125,6 +126,6 @@ func (r runner) Sandbox(ctx context.Context, scratch store.Store) (*Engine, erro
 	if err != nil {
 		return nil, err
 	}
-	sandbox.node.IsTrial = true
+	sandbox.node.Epochs.MarkAsTrial()
 	return sandbox, nil
 }

@@ -23,7 +23,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -165,7 +166,7 @@ func (own *ownFiles) offer(config *Config) {
 
 // loadOwnFiles publishes the procedures among the files, and loads the districts that need it.
 func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
-	var published []node.Published
+	var published []catalogue.Published
 	if len(own.procedures) > 0 {
 		if published, err = e.districts.Publish(ctx, own.procedures); err != nil {
 			return err
@@ -203,17 +204,17 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 type ownDistrict struct {
 	File
 	parsed     source.DistrictFile
-	procedures []node.Published // of Config.Files and Config.Definitions
+	procedures []catalogue.Published // of Config.Files and Config.Definitions
 }
 
 // newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
 // the district should now run, because its file names none. unused has any other that is newer.
-func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []node.Published, err error) {
+func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []catalogue.Published, err error) {
 	state, err := e.districts.Register(ctx, d.parsed.District)
 	if err != nil {
 		return nil, nil, err
 	}
-	now, err := e.node.Trusted(ctx)
+	now, err := e.node.Clock.Trusted(ctx)
 	org, follow := state.Timeline.Latest(), map[string]int{}
 	if err != nil || org.ContinuedBy() != "" || state.HasLeft() || max(d.parsed.Revision, 1) < state.Revision {
 		return nil, nil, errmap.Wrap(err)
@@ -274,8 +275,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(d.Text, base), []byte("\r\n"), []byte("\n")))
 	digest := hex.EncodeToString(sum[:])
 	name := strconv.Itoa(revision)
-	state, err := e.node.Districts.Refresh(ctx, district)
-	isNew := errors.Is(err, node.ErrNoDistrict)
+	state, err := e.node.Registers.Refresh(ctx, district)
+	isNew := errors.Is(err, directory.ErrNoDistrict)
 	if err != nil && !isNew {
 		return errmap.Wrap(err)
 	}

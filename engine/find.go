@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -177,12 +177,12 @@ func (c *call) casesByID(ctx context.Context, ref string, logs func() ([]string,
 // existingCases returns the case with the id that idIn gives, of each log that has one.
 func (c *call) existingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) (found []foundCase, err error) {
 	today := c.today()
-	parts, err := node.Gather(ctx, today.node.Directory, logs, func(ctx context.Context, names []string) ([]store.Row, error) {
+	parts, err := directory.Gather(ctx, today.node.Directory, logs, func(ctx context.Context, names []string) ([]store.Row, error) {
 		keys := make([]store.Key, len(names))
 		for i, name := range names {
 			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
-		return today.node.Rows(ctx, keys)
+		return today.node.Cases.Rows(ctx, keys)
 	})
 	for _, row := range slices.Concat(parts...) {
 		if row.Seq > 0 {
@@ -301,10 +301,10 @@ func (e *Engine) childrenNumbered(ctx context.Context, parents []foundCase, end 
 // mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its parent's
 // district has had an epoch, because its own district may be slow to answer.
 func (e *Engine) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
-	if state, err := e.node.Districts.Get(ctx, parentDistrict); err == nil && len(state.Epochs()) == 0 {
+	if state, err := e.node.Registers.Get(ctx, parentDistrict); err == nil && len(state.Epochs()) == 0 {
 		return true
 	}
-	row, err := node.Ask(ctx, e.node.Directory, child.District, func(ctx context.Context, _ []string) (store.Row, error) {
+	row, err := directory.Ask(ctx, e.node.Directory, child.District, func(ctx context.Context, _ []string) (store.Row, error) {
 		return store.Case(ctx, e.store, child.District, child.Case)
 	})
 	return err != nil || row.Number.Series == series
@@ -415,7 +415,7 @@ func (c *call) casesByPartialID(ctx context.Context, ref string, logs func() ([]
 func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCase) error {
 	var labels []string
 	for _, m := range matches {
-		row, err := c.today().node.CaseRow(ctx, m.Key)
+		row, err := c.today().node.Cases.CaseRow(ctx, m.Key)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,16 +43,16 @@ type Health struct {
 // Health returns the state of the store. It fails only if the whole store is unavailable, not if
 // some districts are.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
-	status := e.node.Status()
+	status := e.node.Health.Status()
 	h = Health{IsVirtual: e.districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
-	h.Commits, h.CommitTime = e.node.Commits()
+	h.Commits, h.CommitTime = e.node.Cases.Commits()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
 	if h.Hold, err = e.districts.Hold(ctx); err != nil {
 		return h, err
 	}
-	if h.Backup, err = node.CopyInfo(ctx, e.store); err != nil {
+	if h.Backup, err = storecopy.CopyInfo(ctx, e.store); err != nil {
 		return h, errmap.Wrap(err)
 	}
 	if h.Parked, h.DeadLetters, err = e.undelivered(ctx); err != nil {

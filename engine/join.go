@@ -12,7 +12,7 @@ func (e *Engine) checkJoin(cmd *Command) error {
 	if cmd.InTx == nil {
 		return nil
 	}
-	if err := e.node.CheckJoin(); err != nil {
+	if err := e.node.Cases.CheckJoin(); err != nil {
 		return errs.New(ErrInvalid, "this store cannot run Command.InTx").
 			WithHint("use SQLite, or PostgreSQL with Config.DB and without Citus").WithCause(err)
 	}

@@ -44,7 +44,7 @@ func (c *call) keyHolders(ctx context.Context, first store.Key, key string) ([]s
 		if next := c.districts.ContinuedBy(ctx, last.District); next != "" {
 			keys = append(keys, store.Key{District: next, Case: id})
 		}
-		rows, err := c.node.Rows(ctx, keys)
+		rows, err := c.node.Cases.Rows(ctx, keys)
 		i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
 		if err != nil || i < 0 {
 			return holders, errmap.Wrap(err)
@@ -118,7 +118,7 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 		return errs.New(ErrInvalid, "the opening has both a key and a command id").
 			WithHint("leave out the id; the key alone makes a retry safe")
 	}
-	state, err := c.node.Districts.Get(ctx, district)
+	state, err := c.node.Registers.Get(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -40,8 +40,8 @@ func (c *call) Each(ctx context.Context, district string, q Query, visit func(*p
 // CountLogs counts the cases in each group of logs from their summaries, except confidential ones, and returns the
 // counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
 func (c *call) CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
-	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
-		return c.node.Count(ctx, logs, c.now, by)
+	parts, err := directory.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+		return c.node.Summaries.Count(ctx, logs, c.now, by)
 	})
 	byLog := map[string][]store.Count{}
 	all := make([][]store.Count, len(logs))
@@ -339,7 +339,7 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
-	changed, err := l.node.Unsummarised(ctx, district)
+	changed, err := l.node.Summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -501,7 +501,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (listItem, error) {
 
 // loadItems loads cases. The item of a missing or hidden case has a nil view.
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
-	rows, err := l.node.Rows(ctx, keys)
+	rows, err := l.node.Cases.Rows(ctx, keys)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

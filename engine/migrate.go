@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -186,7 +187,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 }
 
 // migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
-func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string, mayList bool) error {
+func (x *migrator) migrateCase(ctx context.Context, l txn.StoredCase, by string, mayList bool) error {
 	r, err := x.newRequest(ctx, by, record.CaseKey(l.District, l.ID))
 	if err != nil {
 		return err
@@ -215,7 +216,7 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
 		return nil // it has ended or migrated meanwhile
 	}
-	d, err := x.describe(ctx, node.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
+	d, err := x.describe(ctx, txn.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
 	if err != nil {
 		return err
 	}
@@ -244,19 +245,19 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 }
 
 // try decides a request without storing anything. before is the case with what has fallen due.
-func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (before *casefile.Case, result presenter.MigrationResult, err error) {
+func (x *migrator) try(ctx context.Context, l txn.StoredCase, r request) (before *casefile.Case, result presenter.MigrationResult, err error) {
 	state, err := x.districts.Register(ctx, l.District)
 	if err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(l.Calendar) == nil {
 		// another node has seen more of the register
-		if state, err = x.node.Districts.Refresh(ctx, l.District); err != nil {
+		if state, err = x.node.Registers.Refresh(ctx, l.District); err != nil {
 			return nil, result, errmap.Wrap(err)
 		}
 	}
 	var settled, migrated casefile.Decision
-	now := node.AfterLastRecord(state, r.now)
+	now := directory.AfterLastRecord(state, r.now)
 	if err := casefile.DecideIn(l.Machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
 		return nil, result, errmap.Wrap(err)
 	}

@@ -41,7 +41,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 			w.units = append(w.units, u.ID)
 		}
 	}
-	changed, err := l.node.Unsummarised(ctx, district)
+	changed, err := l.node.Summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -259,7 +259,7 @@ func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string)
 
 // keepMatching removes the cases whose summaries are current and do not match a filter. It reuses the slice.
 func (l *lister) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
-	changed, err := l.node.Unsummarised(ctx, filter.District)
+	changed, err := l.node.Summaries.Unsummarised(ctx, filter.District)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

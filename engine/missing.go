@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +32,7 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 		}
 	}
 	if own != nil {
-		c.scoped, err = c.node.Logs(ctx, own...)
+		c.scoped, err = c.node.Districts.Logs(ctx, own...)
 		return c.scoped, errmap.Wrap(err)
 	}
 	all, err := c.answeringLogs(ctx)
@@ -77,7 +77,7 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 		if !isMissing {
 			return false
 		}
-		last := e.node.Districts.LastOutline(name)
+		last := e.node.Registers.LastOutline(name)
 		return last != nil && !hasPost(last)
 	})
 	all, err := e.districts.Outlines(ctx, logs)
@@ -92,8 +92,8 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 
 // answeringLogs returns the logs of all lineages that answer, sorted, and records the other lineages as missing.
 func (c *call) answeringLogs(ctx context.Context) ([]store.District, error) {
-	all, err := c.node.Logs(ctx)
-	missing, err := node.Missing(err)
+	all, err := c.node.Districts.Logs(ctx)
+	missing, err := directory.Missing(err)
 	if err != nil || len(missing) == 0 {
 		return all, errmap.Wrap(err)
 	}
@@ -138,7 +138,7 @@ func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
 // as missing.
 func (c *call) answers(ctx context.Context, district string) bool {
 	if _, known := c.missing[district]; !known {
-		c.missing[district] = c.node.Reach(ctx, district) != nil
+		c.missing[district] = c.node.Districts.Reach(ctx, district) != nil
 	}
 	return !c.missing[district]
 }
@@ -159,7 +159,7 @@ func (c *call) MissingDistricts() (doc view.Missing) {
 		if !c.missing[name] {
 			continue
 		}
-		if last := e.node.Districts.LastOutline(name); last == nil || last.ContinuedBy == "" {
+		if last := e.node.Registers.LastOutline(name); last == nil || last.ContinuedBy == "" {
 			doc = append(doc, view.MissingDistrict{District: name, Title: e.districts.LastTitle(name).In(c.client.lang)})
 		}
 	}

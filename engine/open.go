@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -30,7 +31,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := e.node.Guard(ctx, e.guard()); err != nil {
+	if err := e.node.Epochs.Guard(ctx, e.guard()); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	for _, plugin := range config.Plugins {
@@ -63,7 +64,7 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators, Random: config.Random,
 		Above: districts.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}, Hooks: &e.hooks,
 	})
-	n.AddJob(node.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
+	n.Scheduler.AddJob(scheduler.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
 }
 

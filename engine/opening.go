@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -118,7 +118,7 @@ func (c *call) beginOpening(ctx context.Context, r *request, o *Opening) (distri
 	if receiver == nil {
 		return "", c.refuseOtherDesk(r, onlyDeskOfProvince)
 	}
-	empty, err := c.node.Peek(ctx, r.target())
+	empty, err := c.node.Cases.Peek(ctx, r.target())
 	if err != nil {
 		return "", c.requestError(ctx, r, err)
 	}
@@ -149,7 +149,7 @@ func (c *call) openingID(r *request, id uuid.UUID) uuid.UUID {
 
 // mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
 // those that it took in, and the dates that a new case takes over would tell it of any other.
-func (c *call) mayBeFollowedFrom(ctx context.Context, r *request, earlier node.StoredCase) (bool, error) {
+func (c *call) mayBeFollowedFrom(ctx context.Context, r *request, earlier txn.StoredCase) (bool, error) {
 	if !r.isFromOtherDesk() {
 		return true, nil
 	}
@@ -159,7 +159,7 @@ func (c *call) mayBeFollowedFrom(ctx context.Context, r *request, earlier node.S
 
 // link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
 func (c *call) link(ctx context.Context, r *request) (err error) {
-	var earlier node.StoredCase
+	var earlier txn.StoredCase
 	if r.opening.Follows != "" {
 		if earlier, err = c.findFollowed(ctx, r); err != nil {
 			return err
@@ -178,7 +178,7 @@ func (c *call) link(ctx context.Context, r *request) (err error) {
 }
 
 // findFollowed returns the case that an opening names, which must be in the same lineage.
-func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.StoredCase, err error) {
+func (c *call) findFollowed(ctx context.Context, r *request) (earlier txn.StoredCase, err error) {
 	inDistrict := *c
 	inDistrict.client = c.client.Within(r.key.District)
 	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, auth.OpCaseShow)
@@ -202,11 +202,11 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 }
 
 // follow makes a new case follow an earlier one.
-func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
+func (c *call) follow(ctx context.Context, r *request, earlier txn.StoredCase) (err error) {
 	k := record.CaseKey(earlier.District, earlier.ID)
 	r.opening.Follows = earlier.ID
 	r.newCase.Follows = earlier.ID
-	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
+	if r.newCase.Predecessor, err = c.node.Cases.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
 		return errmap.Wrap(err)
 	}
 	if err := c.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
@@ -231,7 +231,7 @@ func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) 
 // mayFollow reports whether confidentiality lets an opening follow an earlier case. Each case shows the other, so both
 // must be ordinary, or both confidential and of one procedure.
 func (c *call) mayFollow(ctx context.Context, r *request, earlier *procedure.Machine) (bool, error) {
-	next, err := c.node.Peek(ctx, r.target())
+	next, err := c.node.Cases.Peek(ctx, r.target())
 	if err != nil {
 		return false, c.requestError(ctx, r, err)
 	}

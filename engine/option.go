@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/view"
@@ -67,7 +68,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		if err != nil {
 			return doc, errmap.Wrap(err)
 		}
-		doc.ResultDue = d.ForeseeDue(*opening, node.AfterLastRecord(d.Register, r.now))
+		doc.ResultDue = d.ForeseeDue(*opening, directory.AfterLastRecord(d.Register, r.now))
 	} else if doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err
@@ -88,14 +89,14 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*present
 	if err := c.chooseVersion(ctx, r); err != nil {
 		return nil, err
 	}
-	empty, err := c.node.Peek(ctx, r.target())
+	empty, err := c.node.Cases.Peek(ctx, r.target())
 	if err != nil {
 		return nil, c.requestError(ctx, r, err)
 	}
 	if err := c.checkOpening(empty.Machine); err != nil {
 		return nil, err
 	}
-	return c.describeFully(ctx, node.StoredCase{Case: empty.Case, Machine: empty.Machine})
+	return c.describeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: empty.Machine})
 }
 
 // nextMoves returns the caller's options for a case, with nothing filled in.
@@ -221,7 +222,7 @@ func (r *request) forms(d *presenter.Case) ([]casefile.Option, error) {
 	if err != nil {
 		return nil, err
 	}
-	return casefile.Forms(d.Machine, d.Register, d.Register.Timeline, d.File, cmd, node.AfterLastRecord(d.Register, r.now))
+	return casefile.Forms(d.Machine, d.Register, d.Register.Timeline, d.File, cmd, directory.AfterLastRecord(d.Register, r.now))
 }
 
 // addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or

@@ -13,9 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -25,19 +26,19 @@ import (
 // the row, describe adds the names, AddJournal the history, and AddPrivate the personal values.
 
 // loadCase reads the row of a case, as of the engine's time.
-func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, error) {
+func (e *Engine) loadCase(ctx context.Context, k store.Key) (txn.StoredCase, error) {
 	if err := e.project(ctx, k); err != nil {
-		return node.StoredCase{}, err
+		return txn.StoredCase{}, err
 	}
-	row, err := e.node.CaseRow(ctx, k)
+	row, err := e.node.Cases.CaseRow(ctx, k)
 	if err != nil {
-		return node.StoredCase{}, e.caseNotFound(ctx, k, err)
+		return txn.StoredCase{}, e.caseNotFound(ctx, k, err)
 	}
 	return e.decodeRow(ctx, &row)
 }
 
-func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (node.StoredCase, error) {
-	stored, err := e.node.Stored(ctx, row)
+func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (txn.StoredCase, error) {
+	stored, err := e.node.Cases.Stored(ctx, row)
 	return stored, errmap.Wrap(err)
 }
 
@@ -73,13 +74,13 @@ func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq
 }
 
 // describe prepares a case for its summary.
-func (c *call) describe(ctx context.Context, l node.StoredCase) (*presenter.Case, error) {
+func (c *call) describe(ctx context.Context, l txn.StoredCase) (*presenter.Case, error) {
 	district, err := c.districtOfCase(ctx, l.Case)
 	return &presenter.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: c.now}, err
 }
 
 // describeFully is describe with what entries, forms and values need of the procedure.
-func (c *call) describeFully(ctx context.Context, l node.StoredCase) (*presenter.Case, error) {
+func (c *call) describeFully(ctx context.Context, l txn.StoredCase) (*presenter.Case, error) {
 	d, err := c.describe(ctx, l)
 	if err != nil {
 		return nil, err
@@ -138,7 +139,7 @@ func (c *call) opinionLabels(d *presenter.Case, name string) (labels *presenter.
 func (c *call) formerVersions(ctx context.Context, d *presenter.Case) (former []*procedure.Machine, err error) {
 	entries := d.Entries
 	if entries == nil && len(d.File.Former) > 0 {
-		entries, _, _, err = c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+		entries, _, _, err = c.node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 		if err != nil {
 			return nil, err
 		}
@@ -169,7 +170,7 @@ func (e *Engine) labelsOf(m *procedure.Machine) *presenter.Labels {
 // entries, which unlike its row knows whether the last move can be taken back.
 func (c *call) AddEntries(ctx context.Context, d *presenter.Case) (err error) {
 	migrations := len(d.File.Former)
-	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+	d.Entries, d.File, d.Head, err = c.node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -192,7 +193,7 @@ func (c *call) AddJournal(ctx context.Context, d *presenter.Case) (err error) {
 	if err := c.AddEntries(ctx, d); err != nil {
 		return err
 	}
-	if d.Replacement, err = c.node.ReplacementOf(ctx, d.Register, d.File); err != nil {
+	if d.Replacement, err = c.node.Cases.ReplacementOf(ctx, d.Register, d.File); err != nil {
 		return errmap.Wrap(err)
 	}
 	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At), d.Former...)
@@ -203,7 +204,7 @@ func (c *call) AddJournal(ctx context.Context, d *presenter.Case) (err error) {
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
 func (c *call) inherited(ctx context.Context, d *presenter.Case) (*view.Inherited, error) {
-	entries, _, _, err := c.node.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+	entries, _, _, err := c.node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
@@ -297,7 +298,7 @@ func (c *call) findAndRead(ctx context.Context, ref string, op auth.Operation) (
 func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]string, error) {
 	numbers := map[string]string{}
 	for page := range slices.Chunk(keys, pageSize) {
-		rows, err := e.node.Rows(ctx, page)
+		rows, err := e.node.Cases.Rows(ctx, page)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -354,7 +355,7 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 // backupInfo describes the store if it is a backup that nobody has written to since.
 func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
 	if c.copyInfo == nil {
-		info, err := node.CopyInfo(ctx, c.config.Store)
+		info, err := storecopy.CopyInfo(ctx, c.config.Store)
 		if err != nil {
 			return info, errmap.Wrap(err)
 		}

@@ -17,7 +17,7 @@ import (
 // registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
 // procedure. Otherwise it returns nil, and the time of receipt makes no difference.
 func (c *call) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
-	state, err := c.node.Districts.Get(ctx, district)
+	state, err := c.node.Registers.Get(ctx, district)
 	if err != nil || len(state.Timeline.Versions(name)) < 2 { // loading the case reports the error
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -86,7 +86,7 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 			WithHint("try again").WithCause(err)
 	case r.newCase == nil:
 		return errmap.NotFound(err, errmap.NoCase(r.key.Case.String()))
-	case errors.Is(err, node.ErrNoDistrict):
+	case errors.Is(err, directory.ErrNoDistrict):
 		return errmap.NoDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
 		district := e.districts.DistrictTitle(ctx, r.key.District)

@@ -11,7 +11,8 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -58,7 +59,7 @@ type triedReceipt struct {
 // tryReceipt takes the earlier receipt out of an opening, and decides both without writing anything.
 // The reason stays in the opening only if the procedure asks for one there.
 func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err error) {
-	empty, err := c.node.Peek(ctx, r.target())
+	empty, err := c.node.Cases.Peek(ctx, r.target())
 	if err != nil {
 		return t, c.requestError(ctx, r, err)
 	}
@@ -78,11 +79,11 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 		delete(r.cmd.Values, Reason)
 	}
 
-	d, err := c.describeFully(ctx, node.StoredCase{Case: empty.Case, Machine: m})
+	d, err := c.describeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: m})
 	if err != nil {
 		return t, err
 	}
-	now := node.AfterLastRecord(d.Register, r.now)
+	now := directory.AfterLastRecord(d.Register, r.now)
 	decide := func(trial request, before *casefile.Case) (*casefile.Case, error) {
 		trial.private = nil
 		cmd, err := trial.prepare(empty.Case, m, empty.Calendar)

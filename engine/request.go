@@ -24,7 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/journal"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -58,7 +58,7 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	case who.isApplicant():
 		r.id, err = c.applicantsCommandID(ctx, cmd.ID)
 	default:
-		r.id = record.ParseID(who.District + "/" + node.Segment(who.key()) + "/" + cmd.ID)
+		r.id = record.ParseID(who.District + "/" + txn.Segment(who.key()) + "/" + cmd.ID)
 	}
 	return r, err
 }
@@ -207,8 +207,8 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 }
 
 // target tells the node which case to load.
-func (r *request) target() node.Request {
-	t := node.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
+func (r *request) target() txn.Request {
+	t := txn.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
 	if r.newCase != nil {
 		t.Open = r.newCase
 		t.Procedure = r.opening.Procedure

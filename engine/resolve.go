@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -100,8 +100,8 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 	if err != nil || slices.Contains(names, typed) {
 		return typed, errmap.Wrap(err)
 	}
-	logs, err := e.node.Logs(ctx)
-	missing, err := node.Missing(err)
+	logs, err := e.node.Districts.Logs(ctx)
+	missing, err := directory.Missing(err)
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
@@ -118,7 +118,7 @@ func (c *call) resolveDistrict(ctx context.Context, typed string) (string, error
 		all.Add(o.District, o.ContinuedBy != "", title(o.District))
 	}
 	plans, err := e.districts.Items(ctx, kv.Plan, "")
-	if _, err := node.Missing(err); err != nil {
+	if _, err := directory.Missing(err); err != nil {
 		return "", errmap.Wrap(err)
 	}
 	for _, n := range plans { // the command that names a planned district may be the one that creates it

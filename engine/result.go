@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/view"
@@ -25,7 +25,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		return q.describeExternal(ctx, &r)
 	}
 	q.ActAs(r.Entry.Actor)
-	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
+	after := txn.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
@@ -79,33 +79,33 @@ func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view
 }
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
-func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+func (c *call) caseAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
 	k := record.CaseKey(r.District, r.Case)
 	if err := c.checkCase(ctx, auth.OpCaseShow, k); err != nil {
-		return node.StoredCase{}, err
+		return txn.StoredCase{}, err
 	}
 	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
-		return node.StoredCase{}, cmp.Or[error](err, errmap.NoCase(r.Case))
+		return txn.StoredCase{}, cmp.Or[error](err, errmap.NoCase(r.Case))
 	}
 	return c.foldAfter(ctx, r)
 }
 
 // foldAfter is caseAfter without its checks of rights.
-func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+func (c *call) foldAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
 	k := record.CaseKey(r.District, r.Case)
 	last := r.Entry.Seq
 	for entry, err := range c.journal(ctx, k, last) {
 		if err != nil {
-			return node.StoredCase{}, err
+			return txn.StoredCase{}, err
 		}
 		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
 			break
 		}
 		last = entry.Seq
 	}
-	folded, err := c.node.Fold(ctx, k, last)
+	folded, err := c.node.Cases.Fold(ctx, k, last)
 	if err != nil {
-		return node.StoredCase{}, errmap.NotFound(err, errmap.NoCase(r.Case))
+		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(r.Case))
 	}
 	after := folded.Stored()
 	after.Number = r.Number

@@ -23,8 +23,8 @@ import (
 func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
-	background.Go(func() { e.node.WatchClock(ctx, e.config.Poll) })
-	e.node.Run(ctx, e.config.Poll)
+	background.Go(func() { e.node.Clock.Watch(ctx, e.config.Poll) })
+	e.node.Scheduler.Run(ctx, e.config.Poll)
 	return nil
 }
 
@@ -32,7 +32,7 @@ func (e *Engine) Run(ctx context.Context) error {
 // entries are written, never the due dates that they state. It continues after an error and returns all errors
 // together.
 func (e *Engine) RunOnce(ctx context.Context) error {
-	if _, err := e.node.Now(ctx); err != nil {
+	if _, err := e.node.Clock.Now(ctx); err != nil {
 		return errmap.Wrap(err)
 	}
 	return e.runOnce(ctx, 0)
@@ -42,7 +42,7 @@ func (e *Engine) RunOnce(ctx context.Context) error {
 // steps meet, such as a district that does not answer, is reported once.
 func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 	var errs []error
-	for _, err := range e.node.RunOnce(ctx, summaryLag) {
+	for _, err := range e.node.Scheduler.RunOnce(ctx, summaryLag) {
 		err = errmap.Wrap(err)
 		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
 			errs = append(errs, err)
@@ -116,10 +116,10 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 // nextHandledTimer does the work that is due, and returns when the next timer may be. It returns zero if there is
 // none, or no handler to see it.
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
-	for _, s := range e.node.Subscriptions() {
+	for _, s := range e.node.Subscriptions.All() {
 		if !s.IgnoresTimers {
 			_ = e.runOnce(ctx, math.MaxInt64) // the last jump meets the error again
-			next, err := e.node.NextTimer(ctx)
+			next, err := e.node.Scheduler.NextTimer(ctx)
 			return next, errmap.Wrap(err)
 		}
 	}

@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/logtree"
+	"github.com/motcua/motcua/engine/internal/node/projection"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
@@ -147,7 +148,7 @@ func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64)
 // those entries or the register disagree with a seal of that size.
 func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []seal.Checkpoint) (map[store.Key]int64, error) {
 	stored := c.client.engine.store
-	lengths, tree, err := node.CasesUpTo(ctx, stored, log, size)
+	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -156,7 +157,7 @@ func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []
 		if sealed.District != log || sealed.Log.N != size {
 			continue
 		}
-		then, err := node.ReadTrees(ctx, stored, store.District{Name: log, Register: sealed.Register.N})
+		then, err := logtree.ReadTrees(ctx, stored, store.District{Name: log, Register: sealed.Register.N})
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -171,7 +172,7 @@ func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []
 
 // overJournals begins a query like c, in which each of some cases is the fold of the given number of its entries.
 func (c *call) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, *call, error) {
-	journals := node.NewOverlay(c.client.engine.store, c.now, false)
+	journals := projection.NewOverlay(c.client.engine.store, c.now, false)
 	for k, length := range lengths {
 		journals.EndAt(k, length)
 	}

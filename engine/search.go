@@ -60,7 +60,7 @@ func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID
 	}
 	for _, log := range logs {
 		first := store.Key{District: log, Case: keyedID(log, text)}
-		rows, err := l.node.Rows(ctx, []store.Key{first})
+		rows, err := l.node.Cases.Rows(ctx, []store.Key{first})
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

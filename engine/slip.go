@@ -288,7 +288,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 		return alike, err
 	}
 	for _, f := range alike {
-		row, err := c.node.CaseRow(ctx, f.Key)
+		row, err := c.node.Cases.CaseRow(ctx, f.Key)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

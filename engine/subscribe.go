@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -84,10 +85,10 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := checkSubscription(name, h == nil); err != nil {
 		return err
 	}
-	if err := e.node.BeginSubscription(ctx, name, ""); err != nil {
+	if err := e.node.Subscriptions.Begin(ctx, name, ""); err != nil {
 		return errmap.Wrap(err)
 	}
-	return e.subscribe(&node.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
+	return e.subscribe(&subscription.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d subscription.Delivery) error {
 		return e.callHandler(ctx, name, d, func(ctx context.Context) error {
 			event, err := e.eventOf(ctx, d, true)
 			if err != nil {
@@ -110,8 +111,8 @@ func checkSubscription(name string, lacksHandler bool) error {
 }
 
 // subscribe adds a subscription to the engine.
-func (e *Engine) subscribe(s *node.Subscription) (err error) {
-	e.node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+func (e *Engine) subscribe(s *subscription.Subscription) (err error) {
+	e.node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
 		if all[s.Name] != nil {
 			err = errs.New(ErrConflict, "«%s» already has a handler", s.Name)
 			return
@@ -124,7 +125,7 @@ func (e *Engine) subscribe(s *node.Subscription) (err error) {
 
 // eventOf describes a delivered entry with its case as it was then, so that a repeat says the same.
 // Without names, officers appear by their ids.
-func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames bool) (event view.Event, err error) {
+func (e *Engine) eventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (event view.Event, err error) {
 	ctx, q, err := e.Operator().begin(ctx)
 	if err != nil {
 		return view.Event{}, err
@@ -136,7 +137,7 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		}
 		return district.EpochEvent(*delivery.Epoch), nil
 	}
-	j, err := e.node.JournalUpTo(ctx, delivery)
+	j, err := e.node.Subscriptions.JournalUpTo(ctx, delivery)
 	if err != nil {
 		return view.Event{}, errmap.Wrap(err)
 	}
@@ -184,7 +185,7 @@ func (c *call) parentKey(ctx context.Context, f *casefile.Case) (string, error) 
 
 // callHandler calls a handler of the program, which may panic, end its goroutine or never return. A goroutine
 // for each call would be simpler, but costs as much as the event.
-func (e *Engine) callHandler(outer context.Context, name string, d node.Delivery, h func(context.Context) error) (err error) {
+func (e *Engine) callHandler(outer context.Context, name string, d subscription.Delivery, h func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(outer, e.config.HandlerTimeout)
 	defer cancel()
 	start := time.Now()
@@ -219,8 +220,8 @@ func (e *Engine) callHandler(outer context.Context, name string, d node.Delivery
 
 // reportDelivery reports the call of a handler to Config.Observe, and its failure to Config.Log unless the
 // engine has interrupted it.
-func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Delivery, start time.Time, err error, isInterrupted bool) {
-	if !node.WasTried(err) {
+func (e *Engine) reportDelivery(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error, isInterrupted bool) {
+	if !subscription.WasTried(err) {
 		return
 	}
 	if e.config.Observe != nil {
@@ -233,7 +234,7 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 		return
 	}
 	log := e.config.Log.With("subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
-	if errors.Is(err, node.ErrRejected) {
+	if errors.Is(err, subscription.ErrRejected) {
 		log.WarnContext(ctx, "a message was rejected and will not be retried")
 	} else {
 		log.WarnContext(ctx, "a message was not delivered, and is kept for another attempt")
@@ -265,28 +266,28 @@ func (e *Engine) Retry(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	if err := e.announceSubscriptions(ctx); err != nil || e.node.IsRunning() {
+	if err := e.announceSubscriptions(ctx); err != nil || e.node.Health.IsRunning() {
 		return err
 	}
 	return e.runSubscriptions(ctx)
 }
 
 // ownParked returns the parked cases of this engine's subscriptions, in the districts that answer.
-func (e *Engine) ownParked(ctx context.Context) ([]node.Parked, error) {
-	subs := e.node.Subscriptions()
+func (e *Engine) ownParked(ctx context.Context) ([]subscription.Parked, error) {
+	subs := e.node.Subscriptions.All()
 	if len(subs) == 0 {
 		return nil, nil
 	}
 	all, err := e.districts.Parked(ctx, "")
-	_, err = node.Missing(err)
-	return slices.DeleteFunc(all, func(p node.Parked) bool { return subs[p.Subscription] == nil }), errmap.Wrap(err)
+	_, err = directory.Missing(err)
+	return slices.DeleteFunc(all, func(p subscription.Parked) bool { return subs[p.Subscription] == nil }), errmap.Wrap(err)
 }
 
 // undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that
 // answer.
 func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parked, err error) {
 	all, err := e.ownParked(ctx)
-	subs := e.node.Subscriptions()
+	subs := e.node.Subscriptions.All()
 	if err != nil || len(subs) == 0 {
 		return nil, nil, err
 	}
@@ -301,7 +302,7 @@ func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parke
 			rejected = append(rejected, districts.DescribeDeadLetter(l, e.config.Language))
 		}
 	}
-	_, err = node.Missing(err)
+	_, err = directory.Missing(err)
 	return parked, rejected, errmap.Wrap(err)
 }
 
@@ -309,12 +310,12 @@ func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parke
 func (c *call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time, err error) {
 	subscriptions, err := kv.Rejecter.Items(ctx, c.store, k.District)
 	for _, s := range subscriptions {
-		wanted := node.DeadLetter{Subscription: s.Name, Case: k.Case}
-		l, found, err := kv.Get[node.DeadLetter](ctx, c.store, kv.DeadLetter, k.District, wanted.Name())
+		wanted := subscription.DeadLetter{Subscription: s.Name, Case: k.Case}
+		l, found, err := kv.Get[subscription.DeadLetter](ctx, c.store, kv.DeadLetter, k.District, wanted.Name())
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if age := c.now.Sub(l.Since); found && 0 <= age && age < node.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
+		if age := c.now.Sub(l.Since); found && 0 <= age && age < subscription.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
 			since = &l.Since
 		}
 	}
@@ -346,7 +347,7 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 	if !e.hasSubscriptions() {
 		return false, nil
 	}
-	if !e.node.IsRunning() {
+	if !e.node.Health.IsRunning() {
 		return false, e.scanSubscriptions(ctx)
 	}
 	announced, _ := kv.SubscriptionsChanged.Bytes(ctx, e.store, kv.WholeStore, "") // the node reports a store that does not answer
@@ -355,24 +356,24 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 	err = e.scanSubscriptions(ctx)
-	if _, failure := node.Missing(err); failure == nil {
+	if _, failure := directory.Missing(err); failure == nil {
 		e.scans.last.Store(&mark)
 	}
 	return false, err
 }
 
 func (e *Engine) hasSubscriptions() bool {
-	return e.hooks.Scans() || len(e.node.Subscriptions()) > 0
+	return e.hooks.Scans() || len(e.node.Subscriptions.All()) > 0
 }
 
 // scanSubscriptions reads what other engines may have stored about the subscriptions of this one.
 func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	hookErr := e.hooks.Scan(ctx)
-	if len(e.node.Subscriptions()) == 0 {
+	if len(e.node.Subscriptions.All()) == 0 {
 		return hookErr
 	}
 	all, err := e.districts.Parked(ctx, "")
-	e.node.NoteParked(all)
+	e.node.Subscriptions.NoteParked(all)
 	return cmp.Or(hookErr, err)
 }
 
@@ -382,6 +383,6 @@ func (e *Engine) runSubscriptions(ctx context.Context) error {
 		return nil
 	}
 	scanErr := e.scanSubscriptions(ctx)
-	_, err := e.node.RunSubscriptions(ctx)
+	_, err := e.node.Subscriptions.RunOnce(ctx)
 	return errmap.Wrap(errors.Join(scanErr, err))
 }

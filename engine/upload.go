@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -102,7 +102,7 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota in
 	files, _ := parseAttachment(p.ID)
 	own.mu.Lock()
 	defer own.mu.Unlock()
-	u.name = node.AttachmentName(files[0].Commitment())
+	u.name = txn.AttachmentName(files[0].Commitment())
 	return p, nil
 }
 
@@ -115,7 +115,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 		if u.name != "" && own.used > quota/4 {
 			waiting = append(waiting, u.name)
 		}
-		return u.name != "" && now.Sub(u.began) >= node.AttachmentLife
+		return u.name != "" && now.Sub(u.began) >= txn.AttachmentLife
 	})
 	gone := map[string]bool{}
 	for _, name := range waiting {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -38,9 +38,9 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 		return err
 	}
 	name := taskPrefix + task
-	return e.subscribe(&node.Subscription{
+	return e.subscribe(&subscription.Subscription{
 		Name: name, Wants: concernsTask, ReadsPresent: true,
-		Handle: func(ctx context.Context, d node.Delivery) error {
+		Handle: func(ctx context.Context, d subscription.Delivery) error {
 			if isDue, err := e.awaitsTask(ctx, d, task); !isDue {
 				return err
 			}
@@ -81,13 +81,13 @@ func concernsTask(e *casefile.Entry) bool {
 }
 
 // awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
-func (e *Engine) awaitsTask(ctx context.Context, d node.Delivery, task string) (bool, error) {
+func (e *Engine) awaitsTask(ctx context.Context, d subscription.Delivery, task string) (bool, error) {
 	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
 	return err == nil && l.Task(l.Machine) == task, err
 }
 
 // runTask calls a worker and makes its move, unless the case no longer waits for the task.
-func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
+func (e *Engine) runTask(ctx context.Context, d subscription.Delivery, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
 	client := e.Operator().Within(d.District)
 	var refusal error
 	for run, seen := 0, int64(0); ; run++ {

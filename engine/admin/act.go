@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -125,7 +125,7 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 }
 
 // add adds a version to the rollout of its procedure.
-func (x *act) add(p node.Published) {
+func (x *act) add(p catalogue.Published) {
 	i := slices.IndexFunc(x.rollouts, func(r *rollout) bool { return r.Procedure == p.Name })
 	if i < 0 {
 		i = len(x.rollouts)
@@ -146,7 +146,7 @@ func (x *act) check(ctx context.Context) error {
 	x.hasBothLevels = slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return r.isOfProvince() != x.rollouts[0].isOfProvince() })
 	for _, r := range x.rollouts {
 		if x.Calendar == nil {
-			own := node.Listed{Heading: source.Heading{Name: r.Procedure, Version: r.Version, Title: r.subject.Title, Code: r.subject.Code, Level: r.subject.Level}}
+			own := catalogue.Listed{Heading: source.Heading{Name: r.Procedure, Version: r.Version, Title: r.subject.Title, Code: r.subject.Code, Level: r.subject.Level}}
 			r.decisions = map[int]string{}
 			for _, other := range published {
 				if other.Name == own.Name {
@@ -416,7 +416,7 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	logs, err := x.call.Districts.Node.Logs(ctx)
+	logs, err := x.call.Districts.Node.Districts.Logs(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}

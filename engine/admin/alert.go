@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/health"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -33,12 +34,12 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	host := feature.HostOf(e)
 	now, err := host.Districts.Now(ctx)
 	if err != nil {
-		return describeStalls(host.Districts.Node.Stalls()), err
+		return describeStalls(host.Districts.Node.Health.Stalls()), err
 	}
 	all, err = storedAlerts(ctx, host, now)
-	lags, lagErr := host.Districts.Node.Lags(ctx)
-	for district, due := range host.Districts.Node.Status().Timers {
-		if o := host.Districts.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+	lags, lagErr := host.Districts.Node.Scheduler.Lags(ctx)
+	for district, due := range host.Districts.Node.Health.Status().Timers {
+		if o := host.Districts.Node.Registers.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
 			continue
 		}
 		all = append(all, view.Alert{
@@ -47,18 +48,18 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			Remedy: readTheLog,
 		})
 	}
-	all = append(all, describeStalls(append(host.Districts.Node.Stalls(), lags...))...)
+	all = append(all, describeStalls(append(host.Districts.Node.Health.Stalls(), lags...))...)
 	return all, cmp.Or(err, errmap.Wrap(lagErr))
 }
 
 // describeStalls returns an alert for each stall.
-func describeStalls(stalls []node.Stall) (all []view.Alert) {
+func describeStalls(stalls []health.Stall) (all []view.Alert) {
 	for _, s := range stalls {
 		a := stallAlerts[s.Work]
 		a.District = s.District
 		a.Left -= s.Last.Sub(s.Since)
 		a.Err = s.Err
-		if s.Work == node.Committing && errors.Is(s.Err, store.ErrLocked) {
+		if s.Work == health.Committing && errors.Is(s.Err, store.ErrLocked) {
 			a = view.LockAlert(a.District, a.Left, a.Err)
 		}
 		all = append(all, a)
@@ -70,26 +71,26 @@ var readTheLog = i18n.T("Ask the server's operator to find the error in the serv
 
 // stallAlerts describe each kind of stalled work. Left is how long it may fail, which for writes is longer than a
 // failover takes.
-var stallAlerts = map[node.Work]view.Alert{
-	node.Committing: {
+var stallAlerts = map[health.Work]view.Alert{
+	health.Committing: {
 		What: "write", Left: 25 * time.Second, Remedy: readTheLog,
 		Cause: i18n.T("No change to a case can be saved."),
 	},
-	node.Growing: {
+	health.Growing: {
 		What: "write_disk", Left: view.AtOnce,
 		Cause:  i18n.T("The database's disk is full, so nothing can be saved."),
 		Remedy: i18n.T("Free some space or enlarge the disk, but do not delete any database file. Work then resumes automatically."),
 	},
-	node.Reading: {
+	health.Reading: {
 		What: "district", Left: 30 * time.Second,
 		Cause:  i18n.T("The district's data cannot be read."),
 		Remedy: i18n.T("Ask the server's operator to check the database machine that holds this district."),
 	},
-	node.Background: {
+	health.Background: {
 		What: "background", Left: 15 * time.Minute, Remedy: readTheLog,
 		Cause: i18n.T("Background work keeps failing."),
 	},
-	node.Lagging: {
+	health.Lagging: {
 		What: "lag", Left: 30 * time.Minute,
 		Cause:  i18n.T("Background work hangs or cannot keep up, so child cases, lists or notifications may be late."),
 		Remedy: i18n.T("After a restore or a large import, wait. Otherwise, ask the server's operator to read the server log and restart the server."),
@@ -109,11 +110,11 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 	if err != nil {
 		return all, err
 	}
-	logs, err := host.Districts.Node.Logs(ctx)
-	if _, err = node.Missing(err); err != nil {
+	logs, err := host.Districts.Node.Districts.Logs(ctx)
+	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}
-	outlines, outlineErr := host.Districts.Node.Outlines(ctx, logs)
+	outlines, outlineErr := host.Districts.Node.Districts.Outlines(ctx, logs)
 	for _, o := range outlines {
 		if !o.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{
@@ -143,6 +144,6 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 	}
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, err := host.Hooks().Alerts(ctx, now)
-	_, err = node.Missing(err)
+	_, err = directory.Missing(err)
 	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(outlineErr), deliveryErr, errmap.Wrap(err))
 }

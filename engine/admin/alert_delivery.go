@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -56,12 +57,12 @@ const (
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
 func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
-	subs := host.Districts.Node.Subscriptions()
+	subs := host.Districts.Node.Subscriptions.All()
 	if len(subs) == 0 {
 		return nil, nil
 	}
 	index, named := map[[2]string]int{}, map[int][]string{}
-	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
+	add := func(a view.Alert, log, subscription string, since time.Time, reason subscription.Reason) int {
 		lineage, _, _ := host.Districts.LineageOf(ctx, log)
 		a.District = cmp.Or(lineage, log)
 		a.Left -= now.Sub(since)
@@ -81,7 +82,7 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 	for _, p := range parked {
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
-		case node.IsBuiltIn(p.Subscription):
+		case subscription.IsBuiltIn(p.Subscription):
 			if p.Attempts < minNoticeAttempts {
 				p.Since = calendar.Later(p.Since, now.Add(time.Hour-waitingNotices.Left))
 			}
@@ -96,10 +97,10 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 	}
 	letters, lettersErr := host.Districts.DeadLetters(ctx, "")
 	for _, l := range letters {
-		if now.Sub(l.Since) >= node.DeadLetterAge {
+		if now.Sub(l.Since) >= subscription.DeadLetterAge {
 			continue
 		}
-		if l.Officer == "" && !node.IsBuiltIn(l.Subscription) {
+		if l.Officer == "" && !subscription.IsBuiltIn(l.Subscription) {
 			if subs[l.Subscription] != nil {
 				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
 			}
@@ -110,6 +111,6 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 	for i, names := range named {
 		all[i].Cause = i18n.T("Notifications were rejected, most likely for a wrong address: %s.", strings.Join(names, ", "))
 	}
-	_, err = node.Missing(cmp.Or(parkedErr, lettersErr))
+	_, err = directory.Missing(cmp.Or(parkedErr, lettersErr))
 	return all, errmap.Wrap(err)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -133,7 +133,7 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})
 		city.Load(Police)
 		city.Load(Ward)
-		feature.HostOf(city.Engine).Districts.Node.AddJob(node.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
+		feature.HostOf(city.Engine).Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
 			<-gate
 			return false, nil
 		}})

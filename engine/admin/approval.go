@@ -151,7 +151,7 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 	if len(districts) == 0 {
 		return nil, nil
 	}
-	logs, err := c.Districts.Node.Logs(ctx, districts...)
+	logs, err := c.Districts.Node.Districts.Logs(ctx, districts...)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -79,7 +79,7 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 		return errs.New(errs.ErrInvalid, "the system clock has not jumped, so there is nothing to confirm")
 	}
 	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
-	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
+	if stated.Sub(hold.Seen).Abs() >= clock.MaxLeap {
 		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(hold.Seen), format(stated))
 	}
 	districts, err := c.Districts.Store.Districts(ctx)
@@ -113,5 +113,5 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 	if now == nil {
 		return err
 	}
-	return errmap.Wrap(c.Districts.Node.Trust(ctx, now.Seen))
+	return errmap.Wrap(c.Districts.Node.Clock.Trust(ctx, now.Seen))
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -50,7 +51,7 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 		return Coverage{}, err
 	}
 	withdrawals, err := call.Today.Districts.Withdrawals(ctx)
-	if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
+	if _, err := directory.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
 		return Coverage{}, errmap.Wrap(err)
 	}
 	for len(published) > 0 {
@@ -128,7 +129,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 }
 
 // coverageOf returns the coverage of one procedure, given its versions in ascending order.
-func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (ProcedureCoverage, error) {
+func (c *call) coverageOf(ctx context.Context, versions []catalogue.Listed, covered []coveredDistrict, withdrawals districts.Withdrawals) (ProcedureCoverage, error) {
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []DistrictCoverage{}, Lacking: []string{}}
@@ -147,7 +148,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered [
 		for _, v := range run.ReportedWithdrawn(latest.Version) {
 			withdrawn[v] = true
 		}
-		at := slices.IndexFunc(versions, func(v node.Listed) bool { return v.Version == running })
+		at := slices.IndexFunc(versions, func(v catalogue.Listed) bool { return v.Version == running })
 		if at < 0 {
 			doc.Lacking = append(doc.Lacking, d.District)
 			continue
@@ -179,7 +180,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, covered [
 }
 
 // coverage describes how the district runs version v of a procedure.
-func (d *coveredDistrict) coverage(run register.Run, v *node.Listed) DistrictCoverage {
+func (d *coveredDistrict) coverage(run register.Run, v *catalogue.Listed) DistrictCoverage {
 	x := DistrictCoverage{District: d.District, Version: v.Version, Identity: v.Identity, CaseCounts: d.counts[v.Name]}
 	if since := d.Adopted(run); !since.IsZero() {
 		x.Since = &since
@@ -192,7 +193,7 @@ func (d *coveredDistrict) coverage(run register.Run, v *node.Listed) DistrictCov
 
 // addOpenCases adds a district's open cases of a procedure to open, by version. Summaries do not record the version, so
 // it reads the cases, but only those that are older than the version in force.
-func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDistrict, versions []node.Listed) error {
+func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDistrict, versions []catalogue.Listed) error {
 	name := versions[0].Name
 	total, run := d.open[name], d.Run(name)
 	switch {
@@ -215,13 +216,13 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 }
 
 // scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
-func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []node.Listed) ([]ScheduledAdoption, error) {
+func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict, published []catalogue.Listed) ([]ScheduledAdoption, error) {
 	list := []ScheduledAdoption{}
 	if c.Districts.Present != nil { // plans leave no history
 		return list, nil
 	}
 	plans, err := c.Today.Districts.UncheckedPlans(ctx, "")
-	if _, err := node.Missing(err); err != nil {
+	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	type key struct {
@@ -287,14 +288,14 @@ func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district 
 }
 
 // describeScheduled describes a planned adoption. published must be sorted by name and version.
-func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []node.Listed) ScheduledAdoption {
+func (c *call) describeScheduled(a *districts.Adoption, on calendar.Date, published []catalogue.Listed) ScheduledAdoption {
 	s := ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
 		s.Calendar = districts.CalendarEdition(*a.Calendar)
 		s.Title = a.Calendar.Title.In(c.Lang)
 		return s
 	}
-	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *districts.Adoption) int {
+	at, isPublished := slices.BinarySearchFunc(published, a, func(p catalogue.Listed, a *districts.Adoption) int {
 		return cmp.Or(cmp.Compare(p.Name, a.Procedure), cmp.Compare(p.Version, cmp.Or(a.To, a.From)))
 	})
 	if s.Title = a.Procedure; isPublished {

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -105,7 +105,7 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
 	doc := DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
-	for key := range call.Districts.Node.Districts.Cached(district).Timeline.Adoptions() {
+	for key := range call.Districts.Node.Registers.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
 		}
@@ -176,7 +176,7 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.Loa
 }
 
 // countConfidentialLifts returns the number of confidential cases that meet a time limit which they had missed.
-func countConfidentialLifts(adjusted []node.Adjustment) int {
+func countConfidentialLifts(adjusted []scheduler.Adjustment) int {
 	cases := map[string]bool{}
 	for _, a := range adjusted {
 		if a.IsConfidential && len(a.Lifted) > 0 {
@@ -234,7 +234,7 @@ func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calenda
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Districts.Node.Zone(ctx, l.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Districts.Node.Districts.Zone(ctx, l.District) // a district that does not exist yet has none
 	}
 	for _, change := range l.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -97,7 +97,7 @@ func localParts(l *lineage, m *procedure.Machine) (names []string) {
 }
 
 // runsOn returns the version of a procedure that a district has after the call, on a date or now for 0. It is zero if there is none.
-func (x *act) runsOn(ctx context.Context, l *lineage, name string, on calendar.Date) (node.Published, error) {
+func (x *act) runsOn(ctx context.Context, l *lineage, name string, on calendar.Date) (catalogue.Published, error) {
 	if i := slices.IndexFunc(l.parts, func(t *target) bool { return t.Procedure == name && t.on <= on }); i >= 0 && l.parts[i].To != l.parts[i].From {
 		return l.parts[i].machine, nil
 	}
@@ -108,12 +108,12 @@ func (x *act) runsOn(ctx context.Context, l *lineage, name string, on calendar.D
 		}
 	}
 	if version == 0 {
-		return node.Published{}, nil
+		return catalogue.Published{}, nil
 	}
 	return x.call.Districts.Procedure(ctx, name, version)
 }
 
-func (c partCheck) canOpen(parent, child node.Published) bool {
+func (c partCheck) canOpen(parent, child catalogue.Published) bool {
 	key := [2]string{parent.Identity, child.Identity}
 	if _, isKnown := c.fits[key]; !isKnown {
 		_, faults := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -40,7 +40,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	}
 	doc, err := call.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
-		return !slices.ContainsFunc(published, func(p node.Published) bool { return p.Identity == v.Identity })
+		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.Identity == v.Identity })
 	})
 	for _, p := range published {
 		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, call.Lang)...)

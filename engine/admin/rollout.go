@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -29,11 +29,11 @@ type rollout struct {
 	// Version is the version that is meant. A decision may have several versions of a procedure, of which lowest is the
 	// first; all of them are cancelled or withdrawn together.
 	Version, lowest int
-	isEverywhere    bool           // the procedure is being introduced in all districts
-	isAmended       bool           // some district was left alone, because it has a higher version
-	subject         node.Published // the version; zero for a calendar
-	sameCode        []node.Listed  // the versions of other procedures that have its code and level
-	decisions       map[int]string // the decision of each published version
+	isEverywhere    bool                // the procedure is being introduced in all districts
+	isAmended       bool                // some district was left alone, because it has a higher version
+	subject         catalogue.Published // the version; zero for a calendar
+	sameCode        []catalogue.Listed  // the versions of other procedures that have its code and level
+	decisions       map[int]string      // the decision of each published version
 	targets         []*target
 }
 
@@ -319,7 +319,7 @@ func (r *rollout) isBarredAnywhere(version int) bool {
 }
 
 // version returns a published version of the procedure. The subject counts as published.
-func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
+func (r *rollout) version(ctx context.Context, number int) (catalogue.Published, error) {
 	p, err := r.call.Districts.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {
 		return r.subject, nil

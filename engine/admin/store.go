@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
 // IsEmpty reports whether the store has no district, as before the first set-up. It uses no cache. If the store lists
@@ -36,12 +36,12 @@ type LogProgress struct {
 // Progress returns the progress of the logs of the named districts, or of all districts if none is named. It reads no
 // case, and returns an error only if none of the districts answers.
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
-	logs, err := feature.HostOf(e).Districts.Node.Progress(ctx, districts...)
+	logs, err := feature.HostOf(e).Districts.Node.Scheduler.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))
 	for _, l := range logs {
 		p.Positions[l.District] = l.End
 		p.Lags = append(p.Lags, Lag{l.District, "deliver", l.Delivered, l.End - l.Delivered}, Lag{l.District, "summary", l.Summarised, l.End - l.Summarised})
 	}
-	p.Missing, err = node.Missing(err)
+	p.Missing, err = directory.Missing(err)
 	return p, errmap.Wrap(err)
 }

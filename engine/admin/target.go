@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -22,11 +23,11 @@ type lineage struct {
 	district, by string
 	isAllowed    bool // the caller's right has been checked
 	state        *register.State
-	adoptions    []districts.Plan  // its planned adoptions
-	files        []districts.Plan  // its scheduled district files, the earliest first
-	parts        []*target         // what the act does here
-	adjusted     []node.Adjustment // the open cases whose due dates a calendar moved
-	err          error             // why it was not written
+	adoptions    []districts.Plan       // its planned adoptions
+	files        []districts.Plan       // its scheduled district files, the earliest first
+	parts        []*target              // what the act does here
+	adjusted     []scheduler.Adjustment // the open cases whose due dates a calendar moved
+	err          error                  // why it was not written
 }
 
 // target is the part of a rollout that concerns one district.
@@ -40,7 +41,7 @@ type target struct {
 	rewritten []districts.Plan      // the plans that a withdrawal changes
 	on        calendar.Date         // 0 for now
 	status    RolloutStatus
-	machine   node.Published // the version To
+	machine   catalogue.Published // the version To
 	obstacles source.Obstacles
 	// isDuplicate reports that one of the obstacles is another procedure with the same code.
 	isDuplicate bool
@@ -52,7 +53,7 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	if l := x.lineages[district]; l != nil {
 		return l, nil
 	}
-	state, err := x.call.Districts.Node.Districts.Refresh(ctx, district)
+	state, err := x.call.Districts.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
 	}

@@ -83,7 +83,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
-	state, err := c.Districts.Node.Districts.Refresh(ctx, district)
+	state, err := c.Districts.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err er
 		return doc, err
 	}
 	s.machines = c.Districts.Node.Machines
-	row, err := c.Districts.Node.CaseRow(ctx, k)
+	row, err := c.Districts.Node.Cases.CaseRow(ctx, k)
 	if err != nil {
 		return doc, errmap.NotFound(err, errmap.NoCase(ref))
 	}

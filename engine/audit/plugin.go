@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -32,7 +32,7 @@ func New() *Plugin { return &Plugin{} }
 // Attach implements [engine.Plugin]. It writes nothing, and never fails.
 func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	w := &worker{Host: feature.HostOf(e)}
-	w.Districts.Node.AddJob(node.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
+	w.Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
 	return nil
 }
 
@@ -56,7 +56,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	var failures error
 	for _, item := range queue {
 		s := item.Value.Scope
-		isDone, err := w.Districts.Node.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
+		isDone, err := w.Districts.Node.Leases.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
 		if isDone && err == nil {
 			return true, failures
 		}

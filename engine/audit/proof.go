@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/logtree"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -128,7 +129,7 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 
 // disclose returns the personal values of a case that have one of the names, if the caller may read them. It returns an
 // empty slice, not nil, if there are no names.
-func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase, names []string) ([]view.ProvedValue, error) {
+func (c *call) disclose(ctx context.Context, k store.Key, found txn.StoredCase, names []string) ([]view.ProvedValue, error) {
 	values := []view.ProvedValue{}
 	if len(names) == 0 {
 		return values, nil
@@ -158,7 +159,7 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
 // such seal in seals, or the current seal if seals is nil.
-func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
+func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*logtree.Trees, seal.Seal, error) {
 	now, isAuditCopy, err := c.Districts.Trees(ctx, district)
 	if err != nil {
 		return nil, seal.Seal{}, err
@@ -175,7 +176,7 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
 			continue
 		}
-		then, err := node.ReadTrees(ctx, c.Districts.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		then, err := logtree.ReadTrees(ctx, c.Districts.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
 			return then, k.Seal, errmap.Wrap(err)
 		}
@@ -192,7 +193,7 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 // addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the register
 // records of the calendars that the entries name, and of the units that held the case, as they were then.
 // It strikes from the entries what it has found.
-func addInclusions(doc *view.CaseProof, trees *node.Trees, entries []casefile.Entry) (err error) {
+func addInclusions(doc *view.CaseProof, trees *logtree.Trees, entries []casefile.Entry) (err error) {
 	for i := range doc.Entries {
 		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {
 			return err

@@ -151,7 +151,7 @@ func readEpochs(ctx context.Context, r *districts.Service, district string) (map
 	}
 	epochs := map[string]string{}
 	for _, log := range logs {
-		state, err := r.Node.Districts.Recent(ctx, log)
+		state, err := r.Node.Registers.Recent(ctx, log)
 		if err != nil {
 			return nil, err
 		}

@@ -21,8 +21,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -40,7 +45,7 @@ type storeSource struct {
 	// nobody writes to the store.
 	live []store.District
 	// machines, if set, supplies the procedures that the engine has compiled already.
-	machines *node.Machines
+	machines *catalogue.Machines
 	// hidesConfidential is set if the caller is no auditor.
 	hidesConfidential bool
 }
@@ -140,11 +145,11 @@ func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
 func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
 
 func (s *storeSource) Summarised(district string) (c replay.Summarised, err error) {
-	c.Log, c.Register, err = node.SummaryCursors(s.ctx, s.store, district)
+	c.Log, c.Register, err = summary.Cursors(s.ctx, s.store, district)
 	if err != nil {
 		return c, err
 	}
-	c.Corrected, err = node.CorrectedUpTo(s.ctx, s.store, district)
+	c.Corrected, err = scheduler.CorrectedUpTo(s.ctx, s.store, district)
 	return c, err
 }
 
@@ -157,7 +162,7 @@ func (s *storeSource) CountSummaries(district string) (n int64, err error) {
 }
 
 func (s *storeSource) ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error) {
-	return s.node.ReplacementOf(s.ctx, state, c)
+	return s.node.Cases.ReplacementOf(s.ctx, state, c)
 }
 
 func (s *storeSource) Names(district string) ([]store.Item, error) {
@@ -207,7 +212,7 @@ func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine
 		found, err := s.machines.Worded(s.ctx, all[i].Identity, all[i].Wording)
 		return found.Machine, err
 	}
-	return node.Compile(all, i)
+	return catalogue.Compile(all, i)
 }
 
 func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
@@ -216,7 +221,7 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 	if s.attachments == nil {
 		return nil, nil
 	}
-	p, err := s.attachments.Open(s.ctx, node.AttachmentName(commitment))
+	p, err := s.attachments.Open(s.ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
@@ -228,12 +233,12 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 	return sum.Sum(nil), errors.Join(err, p.Close())
 }
 
-func (s *storeSource) Copy() (store.Copy, error) { return node.CopyInfo(s.ctx, s.store) }
+func (s *storeSource) Copy() (store.Copy, error) { return storecopy.CopyInfo(s.ctx, s.store) }
 
 func (s *storeSource) HasAttachments() bool { return s.attachments != nil }
 
 func (s *storeSource) CheckDistrict(district string) error {
-	return node.CheckDistrict(s.ctx, s.store, district)
+	return storecopy.CheckDistrict(s.ctx, s.store, district)
 }
 
 // Check runs the store's own integrity check, if the store has one and nobody writes to it.

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -45,7 +46,7 @@ type (
 //     lack the mark of admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := feature.HostOf(e)
-	source, err := node.CopyInfo(ctx, host.Districts.Store)
+	source, err := storecopy.CopyInfo(ctx, host.Districts.Store)
 	if err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
@@ -61,13 +62,13 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 			return Result{}, err
 		}
 	}
-	result, err := host.Districts.Node.Backup(ctx, to, logs, opts)
+	result, err := storecopy.Backup(ctx, host.Districts.Node, to, logs, opts)
 	return result, copyError(err)
 }
 
 // Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.
 func Verify(ctx context.Context, s store.Store, written Result) error {
-	return copyError(node.Verify(ctx, s, written))
+	return copyError(storecopy.Verify(ctx, s, written))
 }
 
 // IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Call it before
@@ -130,25 +131,25 @@ func logsToCopy(ctx context.Context, host *feature.Host, district string) ([]str
 
 // copyError turns the error of a backup or restore into an error of the engine.
 func copyError(err error) error {
-	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
+	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed", occupied.District)
 		if occupied.IsOther {
 			return refusal.WithHint("use an empty database, or name the district to add")
 		}
 		return refusal.WithHint("use an empty database")
 	}
-	if tied, ok := errors.AsType[*node.TiedError](err); ok {
+	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
 		return errs.New(errs.ErrConflict, "case %s is still being worked on with «%s», so the district cannot leave yet", tied.Number, tied.Other).
 			WithHint("finish that shared work first")
 	}
-	if locked, ok := errors.AsType[*node.LockedError](err); ok {
+	if locked, ok := errors.AsType[*catalogue.LockedError](err); ok {
 		return errs.Invalid(locked)
 	}
 	switch {
-	case errors.Is(err, node.ErrAhead):
+	case errors.Is(err, storecopy.ErrAhead):
 		return errs.New(errs.ErrInvalid, "the backup is dated in the future").
 			WithHint("check the clocks of both machines")
-	case errors.Is(err, node.ErrDiffers):
+	case errors.Is(err, storecopy.ErrDiffers):
 		return errs.New(errs.ErrCorrupt, "the copy differs from the original when read back").
 			WithHint("check the disk, then copy again")
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -49,7 +49,7 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 		return result, nil, err
 	}
 	from := feature.HostOf(reader)
-	info, err := node.CopyInfo(ctx, backup)
+	info, err := storecopy.CopyInfo(ctx, backup)
 	if err != nil {
 		return result, nil, errmap.Wrap(err)
 	}
@@ -63,8 +63,8 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	if err := checkClockKind(ctx, host, from, logs); err != nil {
 		return result, nil, err
 	}
-	result, begun, err := host.Districts.Node.Restore(ctx, from.Districts.Node, logs, opts)
-	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
+	result, begun, err := storecopy.Restore(ctx, host.Districts.Node, from.Districts.Node, logs, opts)
+	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
 	for _, state := range begun {
@@ -116,7 +116,7 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs,
 		if state.HasLeft() && district == "" {
 			continue
 		}
-		if state, err = host.Districts.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
+		if state, err = host.Districts.Node.Epochs.Begin(ctx, log, register.Declared); err != nil {
 			return doc, errmap.Wrap(err)
 		}
 		doc.Epochs = append(doc.Epochs, presenter.LastEpoch(state))
@@ -126,7 +126,7 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs,
 
 // explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
 // can do.
-func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store, occupied *node.OccupiedError) error {
+func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store, occupied *storecopy.OccupiedError) error {
 	name := occupied.District
 	if ends, _ := host.Districts.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
 		if loaded, _ := kv.Revision.Items(ctx, host.Districts.Store, name); len(loaded) > 0 {
@@ -139,7 +139,7 @@ func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store
 	}
 	isStale, staleErr := continues(ctx, host.Districts.Store, backup, name)
 	isNewer, newerErr := continues(ctx, backup, host.Districts.Store, name)
-	state, err := host.Districts.Node.Districts.Refresh(ctx, name)
+	state, err := host.Districts.Node.Registers.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
 		return errmap.Wrap(err)
 	}

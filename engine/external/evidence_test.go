@@ -132,7 +132,7 @@ func TestTheAuditCatchesAListUnderAnotherDay(t *testing.T) {
 	id := list.ID()
 	id.Day, id.Digest = id.Day-1, stored.Digest()
 	Must(t, kv.Write(t.Context(), c.Store, "ward", kv.List.Item(id.Digest, stored.Pack())))
-	districts := node.New(node.Config{Store: c.Store}).Districts
+	districts := node.New(node.Config{Store: c.Store}).Registers
 	state, err := districts.Refresh(t.Context(), "ward")
 	Must(t, err)
 	records, err := state.RecordsForEvidence([]register.Record{register.Evidence(register.ListKind, id.Key(), id)}, "binh", Monday.Add(10*time.Hour))

@@ -110,8 +110,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
 		return err
 	}
-	isSilent, err := nf.Districts.Node.IsSilent(ctx, district)
-	if err != nil || nf.Districts.Node.IsTrial {
+	isSilent, err := nf.Districts.Node.Epochs.IsSilent(ctx, district)
+	if err != nil || nf.Districts.Node.Epochs.IsTrial() {
 		return errmap.Wrap(err)
 	}
 	now, err := nf.Districts.Now(ctx)

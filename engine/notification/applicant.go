@@ -19,7 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -85,7 +86,7 @@ func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err erro
 }
 
 // handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
-func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error {
+func (nf *notifier) handleApplicant(ctx context.Context, d subscription.Delivery) error {
 	if d.Epoch != nil {
 		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) })
 	}
@@ -117,10 +118,10 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 }
 
 // mayBeTold reports whether a case is not confidential, and has a value that may contain its applicant's address.
-func mayBeTold(l node.StoredCase) bool { return !l.Machine.Confidential && contactOf(l.Case) != "" }
+func mayBeTold(l txn.StoredCase) bool { return !l.Machine.Confidential && contactOf(l.Case) != "" }
 
 // mayConcernRoot reports whether a case is a child whose entries can change what its root needs from the applicant.
-func mayConcernRoot(l node.StoredCase) bool {
+func mayConcernRoot(l txn.StoredCase) bool {
 	if l.Case.Parent.Case == "" || l.Machine.Confidential {
 		return false
 	}
@@ -134,7 +135,7 @@ func mayConcernRoot(l node.StoredCase) bool {
 
 // requeueRoot has the subscription look at the root of a child case again, if its applicant is owed a message. Only the
 // root's own district sends that message, so that two parts cannot both send it.
-func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, child *casefile.Case) error {
+func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Delivery, child *casefile.Case) error {
 	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator(), feature.CaseQuery)
 	if err != nil {
 		return err
@@ -152,7 +153,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, chi
 		return err
 	}
 	if certain := child.At.Add(casefile.TakeBackWithin); certain.After(now) {
-		return &node.PostponedError{Until: certain}
+		return &subscription.PostponedError{Until: certain}
 	}
 	d, err := nf.readWithParts(ctx, root, nf.Config.Language)
 	if err != nil {
@@ -162,10 +163,10 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, chi
 	if err != nil || !a.isOwedNews(now) && !a.isInDoubt() {
 		return err
 	}
-	if err := kv.Write(ctx, nf.Districts.Store, root.District, node.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
+	if err := kv.Write(ctx, nf.Districts.Store, root.District, subscription.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
 		return errmap.Wrap(err)
 	}
-	return errmap.Wrap(nf.Districts.Node.RequestRetry(ctx, root.District, applicantSubscription))
+	return errmap.Wrap(nf.Districts.Node.Subscriptions.RequestRetry(ctx, root.District, applicantSubscription))
 }
 
 // readWithParts is readNow with the descendants that need something from the applicant.
@@ -183,7 +184,7 @@ func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.La
 
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
-func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
+func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) error {
 	district, _, err := nf.Districts.LineageOf(ctx, delivery.District)
 	if err != nil {
 		return err
@@ -201,7 +202,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		return err
 	}
 	if d.File.Seq < delivery.Seq { // the entry comes from an engine whose clock is ahead, and no query sees it yet
-		return &node.PostponedError{Until: d.Now.Add(casefile.TakeBackWithin)}
+		return &subscription.PostponedError{Until: d.Now.Add(casefile.TakeBackWithin)}
 	}
 	a, err := nf.applicantOf(ctx, d)
 	if err != nil {
@@ -212,16 +213,16 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		return err
 	}
 	if a.isInDoubt() {
-		return &node.PostponedError{Until: now.Add(unreadPartPause)}
+		return &subscription.PostponedError{Until: now.Add(unreadPartPause)}
 	}
-	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
+	letter := subscription.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if !a.isOwedNews(now) {
-		return errmap.Wrap(node.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter))
+		return errmap.Wrap(subscription.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
 		return nil
 	}
-	if err := node.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter); err != nil {
+	if err := subscription.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter); err != nil {
 		return errmap.Wrap(err)
 	}
 	if err := nf.addPrivate(ctx, a.Case); err != nil {
@@ -236,7 +237,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		if at = cal.NextOpen(at); !at.After(now) { // the calendar has ended
 			at = now.Add(time.Hour)
 		}
-		return &node.PostponedError{Until: at}
+		return &subscription.PostponedError{Until: at}
 	}
 
 	site := r.site
@@ -246,8 +247,8 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	n := a.progress.Notification(a.owed.topic, a.owed.replaces, site, lang)
 	n.ID, n.To = a.notificationID(), to
 	switch err := r.deliver(ctx, n); {
-	case errors.Is(err, node.ErrRejected):
-		letter.Reason = node.ReasonOf(err)
+	case errors.Is(err, subscription.ErrRejected):
+		letter.Reason = subscription.ReasonOf(err)
 		a.told.RejectedAt = now
 		a.told.RejectedContact = contactOf(d.File)
 		if !isAddressRejected(err) {
@@ -271,7 +272,7 @@ func (a *applicant) notificationID() string {
 
 // requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
 // what was sent. The subscription gets that epoch only once the district is approved.
-func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error {
+func (nf *notifier) requeueOpenCases(ctx context.Context, d subscription.Delivery) error {
 	now, err := nf.Districts.Now(ctx)
 	if err != nil || !d.Epoch.NeedsApproval {
 		return err
@@ -281,14 +282,14 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		items = append(items, node.Requeue(applicantSubscription, row.Case, row.Seq, now))
+		items = append(items, subscription.Requeue(applicantSubscription, row.Case, row.Seq, now))
 	}
 	for page := range slices.Chunk(items, requeuePage) {
 		if err := kv.Write(ctx, nf.Districts.Store, d.District, page...); err != nil {
 			return errmap.Wrap(err)
 		}
 	}
-	return errmap.Wrap(nf.Districts.Node.RequestRetry(ctx, d.District, applicantSubscription))
+	return errmap.Wrap(nf.Districts.Node.Subscriptions.RequestRetry(ctx, d.District, applicantSubscription))
 }
 
 // resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
@@ -331,7 +332,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
 	state, stateErr := nf.Districts.Register(ctx, district)
 	parked, parkedErr := nf.Districts.Parked(ctx, district)
-	handled, err := nf.Districts.Node.Handled(ctx, applicantSubscription, district)
+	handled, err := nf.Districts.Node.Subscriptions.Handled(ctx, applicantSubscription, district)
 	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
 		return nil, err
 	}
@@ -365,7 +366,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // a command leaves the sending to the server
-		handled, err := nf.Districts.Node.Handled(ctx, applicantSubscription, d.File.District)
+		handled, err := nf.Districts.Node.Subscriptions.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -66,7 +66,7 @@ func maySendBack(m *procedure.Machine, event string) bool {
 
 // recordNews stores the news of an entry, and makes the district's next round due. A leader's prompt needs no item,
 // because the officer's work list shows it.
-func (nf *notifier) recordNews(ctx context.Context, d node.Delivery) error {
+func (nf *notifier) recordNews(ctx context.Context, d subscription.Delivery) error {
 	entry, err := record.DecodeEntry(d.Record)
 	if err != nil {
 		return err
@@ -99,8 +99,8 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 		for _, item := range stored {
 			switch n := item.Value; {
 			case !slices.Contains(view.OfficerTopics, n.Topic): // release 0.1.0 kept the applicants' news here too
-				requeued := node.Requeue(applicantSubscription, record.CaseKey(log, n.Case).Case, n.Seq, now)
-				err = cmp.Or(err, kv.Write(ctx, r.Districts.Store, log, requeued, kv.News.Deletion(item.Name)), r.Districts.Node.RequestRetry(ctx, log, applicantSubscription))
+				requeued := subscription.Requeue(applicantSubscription, record.CaseKey(log, n.Case).Case, n.Seq, now)
+				err = cmp.Or(err, kv.Write(ctx, r.Districts.Store, log, requeued, kv.News.Deletion(item.Name)), r.Districts.Node.Subscriptions.RequestRetry(ctx, log, applicantSubscription))
 			case n.At.After(now):
 				r.comeBack(n.At)
 			default:

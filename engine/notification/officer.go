@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -333,7 +333,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
-	var l node.StoredCase
+	var l txn.StoredCase
 	if l.Case = new(casefile.Case); c.External == nil {
 		if l, err = r.LoadCase(ctx, record.CaseKey(c.District, c.ID)); err != nil {
 			return nil, err

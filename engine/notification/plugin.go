@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -30,27 +31,27 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	if !p.config.hasSender() {
 		return nil
 	}
-	err := nf.Districts.Node.BeginSubscription(ctx, applicantSubscription, "")
+	err := nf.Districts.Node.Subscriptions.Begin(ctx, applicantSubscription, "")
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	// in release 0.1.0 that subscription served the officers too
-	err = nf.Districts.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
+	err = nf.Districts.Node.Subscriptions.Begin(ctx, officerSubscription, applicantSubscription)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Districts.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },
 	})
 	// Both ignore timers, because a notification says only what is true when it is sent.
 	return cmp.Or(
-		nf.Subscribe(&node.Subscription{Name: applicantSubscription, WantsEpochs: true, IgnoresTimers: true, Handle: nf.handleApplicant}),
-		nf.Subscribe(&node.Subscription{
+		nf.Subscribe(&subscription.Subscription{Name: applicantSubscription, WantsEpochs: true, IgnoresTimers: true, Handle: nf.handleApplicant}),
+		nf.Subscribe(&subscription.Subscription{
 			Name: officerSubscription, Wants: mayBeNews, IgnoresTimers: true,
-			Handle: func(ctx context.Context, d node.Delivery) error {
+			Handle: func(ctx context.Context, d subscription.Delivery) error {
 				return nf.CallHandler(ctx, officerSubscription, d, func(ctx context.Context) error { return nf.recordNews(ctx, d) })
 			},
 		}),

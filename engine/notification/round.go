@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -19,11 +19,11 @@ import (
 
 const (
 	// The plugin's subscriptions. The applicants have the name that release 0.1.0 used for both, and so its position.
-	applicantSubscription = node.BuiltInPrefix + "notices"
-	officerSubscription   = node.BuiltInPrefix + "officers"
+	applicantSubscription = subscription.BuiltInPrefix + "notices"
+	officerSubscription   = subscription.BuiltInPrefix + "officers"
 	// The destinations that can be paused.
-	mailDestination    = node.BuiltInPrefix + "mail"
-	gatewayDestination = node.BuiltInPrefix + "gateway"
+	mailDestination    = subscription.BuiltInPrefix + "mail"
+	gatewayDestination = subscription.BuiltInPrefix + "gateway"
 	// roundInterval is the longest time between two rounds of a district during working hours.
 	roundInterval = 5 * time.Minute
 	// maxRounds is how many districts can have their round at the same time.
@@ -59,7 +59,7 @@ func (r *round) hold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if isSilent, err := r.Districts.Node.IsSilent(ctx, r.districtID); isSilent {
+	if isSilent, err := r.Districts.Node.Epochs.IsSilent(ctx, r.districtID); isSilent {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
@@ -73,7 +73,7 @@ func (r *round) hold(ctx context.Context) error {
 	if alerts, err := kv.Alert.Items(ctx, r.Districts.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
 		return errmap.Wrap(err)
 	}
-	isDone, err := r.Districts.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+	isDone, err := r.Districts.Node.Leases.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
@@ -93,7 +93,7 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
-	if now, err = r.Districts.Node.Now(ctx); err != nil {
+	if now, err = r.Districts.Node.Clock.Now(ctx); err != nil {
 		return now, false, errmap.Wrap(err)
 	}
 	cal := r.district.Calendar()
@@ -143,27 +143,27 @@ func (r *round) send(ctx context.Context, n view.Notification) bool {
 // letter. Otherwise a later round finds that it is still owed.
 func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time) bool {
 	err := r.deliver(ctx, n)
-	if key := [2]string{r.districtID, n.To.Officer}; err == nil || errors.Is(err, node.ErrRejected) {
+	if key := [2]string{r.districtID, n.To.Officer}; err == nil || errors.Is(err, subscription.ErrRejected) {
 		r.failedAt.Delete(key)
-	} else if node.WasTried(err) {
+	} else if subscription.WasTried(err) {
 		f := r.failuresOf(n.To.Officer)
 		if now.Sub(f.last) >= noticeGrace { // what failed then has not been owed since
 			f.first = now
 		}
 		r.failedAt.Store(key, failures{f.first, now})
 	}
-	if postponed, ok := errors.AsType[*node.PostponedError](err); ok {
+	if postponed, ok := errors.AsType[*subscription.PostponedError](err); ok {
 		r.comeBack(postponed.Until)
 	}
-	if errors.Is(err, node.ErrRejected) {
+	if errors.Is(err, subscription.ErrRejected) {
 		r.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
-		letter := node.DeadLetter{Officer: n.To.Officer, Since: now, Reason: node.ReasonOf(err)}
+		letter := subscription.DeadLetter{Officer: n.To.Officer, Since: now, Reason: subscription.ReasonOf(err)}
 		if isAddressRejected(err) {
 			letter.Address = addressOf(n.To)
 		}
 		err = r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
 	}
-	if err != nil && node.WasTried(err) {
+	if err != nil && subscription.WasTried(err) {
 		r.Config.Log.WarnContext(ctx, "a notification was not sent and will be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
 	}
 	return err == nil
@@ -186,7 +186,7 @@ func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
 
 // isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
 func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
-	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Districts.Store, kv.DeadLetter, r.districtID, to.Officer)
+	letter, _, err := kv.Get[subscription.DeadLetter](ctx, r.Districts.Store, kv.DeadLetter, r.districtID, to.Officer)
 	if letter.Address == "" || letter.Address == addressOf(to) {
 		return letter.Address != "", errmap.Wrap(err)
 	}
@@ -201,7 +201,7 @@ func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 		return errmap.Wrap(err)
 	}
 	for _, l := range letters {
-		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > node.DeadLetterAge
+		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > subscription.DeadLetterAge
 		if isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer) {
 			if err := kv.DeadLetter.Delete(ctx, r.Districts.Store, r.districtID, l.Name()); err != nil {
 				return errmap.Wrap(err)

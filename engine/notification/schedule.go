@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
 // schedule says when this engine holds rounds. It is only kept in memory, because losing it merely
@@ -30,7 +30,7 @@ type failures struct{ first, last time.Time }
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
 // trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
 func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
-	now, err := nf.Districts.Node.Now(ctx)
+	now, err := nf.Districts.Node.Clock.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
 	}
@@ -73,11 +73,11 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 // are the districts without alerts that have merged into another, have moved to another database, or have no entry,
 // official list or predecessor. It returns none if there are only a few districts. In doubt, a district is not quiet.
 func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
-	if len(districts) <= node.FewDistricts {
+	if len(districts) <= directory.FewDistricts {
 		return nil
 	}
-	logs, _ := nf.Districts.Node.Logs(ctx, districts...)
-	outlines, _ := nf.Districts.Node.Outlines(ctx, logs)
+	logs, _ := nf.Districts.Node.Districts.Logs(ctx, districts...)
+	outlines, _ := nf.Districts.Node.Districts.Outlines(ctx, logs)
 	quiet, isEmpty := map[string]bool{}, map[string]bool{}
 	for _, d := range logs {
 		isEmpty[d.Name] = d.Log == 0

@@ -68,7 +68,7 @@ func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Rec
 	if q.from.IsZero() || !hasSummaries {
 		return r.stream(ctx, 1, endOfLog, visit)
 	}
-	unsummarised, err := c.Districts.Node.Unsummarised(ctx, q.district)
+	unsummarised, err := c.Districts.Node.Summaries.Unsummarised(ctx, q.district)
 	if err != nil {
 		return err
 	}
@@ -84,11 +84,11 @@ func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Rec
 
 // hasSummaries reports whether a log has usable summaries. It has none as of a past time, or while they are rebuilt.
 func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
-	logs, err := c.Districts.Node.Progress(ctx, district)
+	logs, err := c.Districts.Node.Scheduler.Progress(ctx, district)
 	if err != nil || len(logs) == 0 || logs[0].Summarised == 0 {
 		return false, err
 	}
-	isObsolete, err := c.Districts.Node.HasObsoleteSummaries(ctx, logs[0])
+	isObsolete, err := c.Districts.Node.Summaries.HasObsolete(ctx, logs[0])
 	return !isObsolete, err
 }
 

@@ -114,7 +114,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	progress, err := o.Districts.Node.Progress(ctx, slices.Concat(logs...)...)
+	progress, err := o.Districts.Node.Scheduler.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -124,7 +124,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 		isRecounted := false
 		isObsolete := false
 		if !isShort {
-			if isObsolete, err = o.Districts.Node.HasObsoleteSummaries(ctx, log); err != nil {
+			if isObsolete, err = o.Districts.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
 			}
 		}
@@ -151,7 +151,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		return false, err
 	}
 	if o.Districts.Present == nil {
-		if changed, err := o.Districts.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+		if changed, err := o.Districts.Node.Summaries.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
 			return false, errmap.Wrap(err)
 		}
 	}
@@ -159,7 +159,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	summaries, err := o.Districts.Node.FreshSummaries(ctx, reg, o.At)
+	summaries, err := o.Districts.Node.Summaries.Fresh(ctx, reg, o.At)
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		s := &summaries[i]

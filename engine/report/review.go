@@ -173,7 +173,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}
-	changed, err := o.Districts.Node.Unsummarised(ctx, log)
+	changed, err := o.Districts.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,11 +37,11 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 	if err != nil {
 		return t, err
 	}
-	logs, err := host.Districts.Node.Logs(ctx)
-	if _, err = node.Missing(err); err != nil {
+	logs, err := host.Districts.Node.Districts.Logs(ctx)
+	if _, err = directory.Missing(err); err != nil {
 		return t, errmap.Wrap(err)
 	}
-	outlines, err := host.Districts.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
+	outlines, err := host.Districts.Node.Districts.Outlines(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, errmap.Wrap(err)
 	}
@@ -51,7 +52,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := node.Gather(ctx, host.Districts.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+		parts, _ := directory.Gather(ctx, host.Districts.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
 			return count(ctx, host.Districts.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
@@ -66,7 +67,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 // count counts the open and the overdue cases of districts.
 func count(ctx context.Context, n *node.Node, names []string, now time.Time) (StoreTotals, error) {
 	t := StoreTotals{Districts: len(names)}
-	byDistrict, err := n.Count(ctx, names, now, store.Grouping{Found: true})
+	byDistrict, err := n.Summaries.Count(ctx, names, now, store.Grouping{Found: true})
 	for _, counts := range byDistrict {
 		for _, c := range counts {
 			if c.Outcome == "" {

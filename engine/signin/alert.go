@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -45,7 +45,7 @@ func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		return nil, err
 	}
 	items, err := a.host.Districts.Items(ctx, kv.Token, "")
-	if _, err = node.Missing(err); err != nil {
+	if _, err = directory.Missing(err); err != nil {
 		return nil, err
 	}
 	byHolder := map[[3]string][]grant{}
@@ -81,7 +81,7 @@ func (g *grant) serviceName() string {
 // anyway, or its district cannot be read.
 func (a *Access) explain(ctx context.Context, alert *view.Alert, g *grant) bool {
 	roster, err := a.roster(ctx, g.district)
-	if o := a.host.Districts.Node.Districts.LastOutline(g.district); o != nil && o.HasLeft { // its tokens went along
+	if o := a.host.Districts.Node.Registers.LastOutline(g.district); o != nil && o.HasLeft { // its tokens went along
 		return false
 	}
 	if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, g), engine.ErrUnauthenticated) {

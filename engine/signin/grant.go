@@ -186,7 +186,7 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
-	if err := a.host.Districts.Node.CheckAnswering(district); err != nil {
+	if err := a.host.Districts.Node.Health.CheckAnswering(district); err != nil {
 		return grant{}, errmap.Wrap(err)
 	}
 	g, err := a.loadGrant(ctx, table, district, hash(secret))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -17,7 +18,7 @@ import (
 // frequent are kinds that are read far more often than written; every writer must name them. On a database server,
 // Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
 func newCachedItems(host *feature.Host, frequent ...string) store.Items {
-	n := &cachedItems{store: host.Districts.Store, linger: host.Districts.Node.Linger(), copies: map[itemKey]itemCopy{}}
+	n := &cachedItems{store: host.Districts.Store, linger: directory.CacheTTL(host.Districts.Node.Store), copies: map[itemKey]itemCopy{}}
 	if n.linger > 0 {
 		n.frequent = frequent
 	}

@@ -65,7 +65,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all O
 		if err != nil {
 			return nil, err
 		}
-		host.Districts.Node.Districts.PinEpoch(ctx, state)
+		host.Districts.Node.Registers.PinEpoch(ctx, state)
 		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.LastSignOut().ID, Zone: state.Zone()}
 	}
 	return all, nil

@@ -17,7 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/register"
 )
 
@@ -31,18 +32,18 @@ type poster struct {
 // webhooks is incomplete, it ends none.
 func (p *poster) scan(ctx context.Context) error {
 	hooks, err := storedWebhooks(ctx, p.Host, "")
-	p.Districts.Node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
+	p.Districts.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
 		stored := map[string]bool{}
 		for _, hook := range hooks {
 			name := hook.subscription()
 			if stored[name] = true; all[name] == nil && len(hook.Logs) > 0 {
-				all[name] = &node.Subscription{Name: name, Districts: hook.Logs, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
+				all[name] = &subscription.Subscription{Name: name, Districts: hook.Logs, WantsEpochs: true, Handle: func(ctx context.Context, d subscription.Delivery) error {
 					return p.CallHandler(ctx, name, d, func(ctx context.Context) error { return p.post(ctx, &hook, d) })
 				}}
 			}
 		}
 		if err == nil {
-			maps.DeleteFunc(all, func(name string, _ *node.Subscription) bool {
+			maps.DeleteFunc(all, func(name string, _ *subscription.Subscription) bool {
 				return strings.HasPrefix(name, subscriptionPrefix) && !stored[name]
 			})
 		}
@@ -59,7 +60,7 @@ type envelope struct {
 
 // post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
 // has been removed.
-func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery) error {
+func (p *poster) post(ctx context.Context, hook *storedWebhook, d subscription.Delivery) error {
 	event, err := p.EventOf(ctx, d)
 	if err != nil {
 		return err
@@ -112,7 +113,7 @@ var errSuspended = i18n.NewError("the webhook is suspended, because the person w
 // isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
 // longer change it. The operator's webhooks are never suspended.
 func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (bool, error) {
-	ctx = node.WithRegisterCache(ctx)
+	ctx = directory.WithRegisterCache(ctx)
 	logs, err := h.Districts.LineageLogs(ctx, hook.district)
 	if err != nil {
 		return false, err

@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -101,7 +101,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	if err := call.Districts.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
+	if err := call.Districts.Node.Subscriptions.SkipTo(ctx, hook.subscription(), ends); err != nil {
 		return doc, errmap.Wrap(err)
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
@@ -141,17 +141,17 @@ func (c Client) List(ctx context.Context) (Webhooks, error) {
 			return doc, err
 		}
 		if w.Rejected = len(letters); len(letters) > 0 {
-			w.Rejection = new(districts.DescribeDeadLetter(slices.MinFunc(letters, func(a, b node.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
+			w.Rejection = new(districts.DescribeDeadLetter(slices.MinFunc(letters, func(a, b subscription.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
 		}
 		if w.IsSuspended, err = isSuspended(ctx, call.Host, &hook); err != nil {
 			return doc, err
 		}
-		parked = slices.DeleteFunc(parked, func(p node.Parked) bool { return !p.HasFailed() })
+		parked = slices.DeleteFunc(parked, func(p subscription.Parked) bool { return !p.HasFailed() })
 		if w.Behind, err = call.entriesBehind(ctx, hook); err != nil {
 			return doc, err
 		}
 		if w.Parked = len(parked); len(parked) > 0 {
-			w.Failure = new(districts.DescribeParked(slices.MinFunc(parked, func(a, b node.Parked) int { return a.Since.Compare(b.Since) }), call.Lang))
+			w.Failure = new(districts.DescribeParked(slices.MinFunc(parked, func(a, b subscription.Parked) int { return a.Since.Compare(b.Since) }), call.Lang))
 		}
 		doc.Webhooks = append(doc.Webhooks, w)
 	}
@@ -238,7 +238,7 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 		return 0, errmap.Wrap(err)
 	}
 	for _, log := range hook.Logs {
-		if err := call.Districts.Node.ForgetSubscription(ctx, log, hook.subscription()); err != nil {
+		if err := call.Districts.Node.Subscriptions.Forget(ctx, log, hook.subscription()); err != nil {
 			return 0, errmap.Wrap(err)
 		}
 	}
@@ -372,11 +372,11 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 // entriesBehind returns how many entries of its logs a webhook's subscription has not handled yet.
 func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, err error) {
 	for _, log := range hook.Logs {
-		handled, err := c.Districts.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Districts.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, errmap.Wrap(err)
 		}
-		ends, err := c.Districts.Node.Logs(ctx, log)
+		ends, err := c.Districts.Node.Districts.Logs(ctx, log)
 		if err != nil {
 			return 0, errmap.Wrap(err)
 		}
@@ -429,15 +429,15 @@ func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []stored
 }
 
 // undelivered returns the parked cases and the dead letters of a webhook.
-func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []node.Parked, letters []node.DeadLetter, err error) {
+func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []subscription.Parked, letters []subscription.DeadLetter, err error) {
 	for _, log := range hook.Logs {
 		p, parkedErr := c.Districts.Parked(ctx, log)
 		l, lettersErr := c.Districts.DeadLetters(ctx, log)
 		if err := cmp.Or(parkedErr, lettersErr); err != nil {
 			return nil, nil, errmap.Wrap(err)
 		}
-		parked = append(parked, slices.DeleteFunc(p, func(p node.Parked) bool { return p.Subscription != hook.subscription() })...)
-		letters = append(letters, slices.DeleteFunc(l, func(l node.DeadLetter) bool { return l.Subscription != hook.subscription() })...)
+		parked = append(parked, slices.DeleteFunc(p, func(p subscription.Parked) bool { return p.Subscription != hook.subscription() })...)
+		letters = append(letters, slices.DeleteFunc(l, func(l subscription.DeadLetter) bool { return l.Subscription != hook.subscription() })...)
 	}
 	return parked, letters, nil
 }
@@ -461,7 +461,7 @@ func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int,
 		note(l.District, l.Case, l.Seq)
 	}
 	for _, log := range hook.Logs {
-		handled, err := c.Districts.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Districts.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, err
 		}

@@ -197,7 +197,7 @@ func (b ban) check(info *types.Info, tree *ast.File, report reporter) {
 	ast.Inspect(tree, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ImportSpec:
-			if imported := importPath(n); slices.Contains(b.imports, imported) {
+			if imported := importPath(n); in(imported, b.imports) {
 				report(n, "may not import %s: %s", imported, b.rule)
 			}
 		case *ast.Ident:

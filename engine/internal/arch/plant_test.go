@@ -287,14 +287,14 @@ import "github.com/motcua/motcua/engine/internal/feature"
 
 func use(h *feature.Host) []any {
 	n := h.Districts.Node
-	return []any{n.Log, n.CaseRow, h.Districts.Node.CaseRow, h.Districts.Store}
+	return []any{n.Log, n.Cases, h.Districts.Node.Cases, h.Districts.Store}
 }
 `)
 	if err != nil {
 		t.Fatal(err)
 	}
 	load(t).typeCheck(p)
-	if got, want := nodeMembers([]*pkg{p}), []string{"CaseRow", "Log"}; !slices.Equal(got, want) {
+	if got, want := nodeMembers([]*pkg{p}), []string{"Cases", "Log"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -24,9 +24,21 @@ var layers = [][]string{
 	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record", "engine/externallist"},
+	{"engine/internal/node/catalogue"},
+	{"engine/internal/node/directory"},
+	{"engine/internal/node/health"},
+	{"engine/internal/node/clock"},
+	{"engine/internal/node/epoch"},
+	{"engine/internal/node/cursor"},
+	{"engine/internal/node/txn"},
+	{"engine/internal/node/logtree"},
+	{"engine/internal/node/summary"},
+	{"engine/internal/node/subscription"},
+	{"engine/internal/node/scheduler"},
+	{"engine/internal/node/projection"},
 	{"engine/auth", "engine/internal/node", "engine/view", "procedures"},
 	{"engine/errs"},
-	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match"},
+	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match", "engine/internal/storecopy"},
 	{"engine/internal/plugin", "engine/internal/errmap"},
 	{districts},
 	{"engine/internal/attachment"},
@@ -91,7 +103,7 @@ const (
 
 // maxNodeMembers is how many fields and methods of node.Node the features use. It may only fall: a new need becomes a
 // method of feature.Runner or feature.Reader.
-const maxNodeMembers = 35
+const maxNodeMembers = 16
 
 // districts reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
 const districts = "engine/internal/districts"
@@ -117,13 +129,13 @@ var bans = []ban{
 		in:   []string{"engine"}, imports: []string{"net/http", "flag", "html/template"},
 	},
 	{
-		rule: "recurring work is a node.Job, and has no ticker of its own",
+		rule: "recurring work is a scheduler.Job, and has no ticker of its own",
 		in:   []string{"engine"}, except: []string{"engine/internal/node"},
 		uses: []string{"time.NewTicker", "time.Tick"},
 	},
 	{
 		rule:    "the write path ends at the journal",
-		in:      []string{"engine/internal/node/execute.go", "engine/request.go", "engine/store"},
+		in:      []string{"engine/internal/node/txn/txn.go", "engine/internal/node/txn/load.go", "engine/internal/node/txn/execute.go", "engine/request.go", "engine/store"},
 		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},
 	},
 	{
@@ -200,7 +212,7 @@ var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {fsmCaller},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "cmd/internal/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
-	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/execute.go", "engine/internal/node/join.go", "cmd/motcua-lab/internal/bench"},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/txn/txn.go", "engine/internal/node/txn/join.go", "cmd/motcua-lab/internal/bench"},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},

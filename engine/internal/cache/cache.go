@@ -12,16 +12,23 @@ import "sync"
 // concurrent use.
 type Group struct {
 	mu      sync.Mutex
-	members []*sync.Map
+	members []func() // each clears one cache
 	shared  sync.Map // the caches of Shared, by a nil pointer of their type
 }
 
-// Clear removes all values from all caches of the group.
+// Add makes caches of other types members of the group, by the functions that clear them. Those must not use the group.
+func (g *Group) Add(clearers ...func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.members = append(g.members, clearers...)
+}
+
+// Clear removes all values from all caches of the group, in the order in which they joined it.
 func (g *Group) Clear() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, values := range g.members {
-		values.Clear()
+	for _, clearOne := range g.members {
+		clearOne()
 	}
 }
 
@@ -35,9 +42,7 @@ type Cache[K comparable, V any] struct {
 // New returns an empty cache that stays in the group for as long as the group exists.
 func New[K comparable, V any](g *Group) *Cache[K, V] {
 	c := new(Cache[K, V])
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.members = append(g.members, &c.values)
+	g.Add(c.Clear)
 	return c
 }
 

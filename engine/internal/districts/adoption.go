@@ -14,7 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -80,8 +81,8 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 // It writes the register of district last, because that register shows whether the work is complete. It
 // returns ErrInvalid if the district can no longer run a version, and ErrConflict if the district's calendar
 // changes during the adoption of a calendar.
-func (svc *Service) RecordAdoptions(ctx context.Context, district string, list []*Adoption, by string) (_ []node.Adjustment, err error) {
-	state, err := svc.Node.Districts.Refresh(ctx, district)
+func (svc *Service) RecordAdoptions(ctx context.Context, district string, list []*Adoption, by string) (_ []scheduler.Adjustment, err error) {
+	state, err := svc.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -141,7 +142,7 @@ func (svc *Service) AdoptionObstacle(ctx context.Context, s *register.State, a *
 }
 
 // ObstaclesText says in one line what keeps a district from running the version p.
-func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
+func ObstaclesText(o source.Obstacles, p catalogue.Published) i18n.Text {
 	var parts []i18n.Text
 	add := func(roles []string, msg i18n.Msg) {
 		var all match.Candidates

@@ -195,7 +195,7 @@ func (svc *Service) loadCalendar(
 	if adopted != nil {
 		return overlaid(adopted, f.Overlay())
 	}
-	if state := svc.Node.Districts.Cached(f.District); state != nil && state.LatestCalendar() != nil {
+	if state := svc.Node.Registers.Cached(f.District); state != nil && state.LatestCalendar() != nil {
 		if kept, err = svc.overlayOf(ctx, state); err != nil {
 			return nil, kept, err
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -19,7 +19,7 @@ import (
 // Publish stores procedure files and the child procedures that they need, all or none. faults are faults that the
 // caller has already found. Files with faults give an ErrInvalid that carries the caller's faults, followed by
 // those of the files.
-func (svc *Service) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]node.Published, error) {
+func (svc *Service) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]catalogue.Published, error) {
 	compiled, put, err := svc.Node.Machines.Prepare(ctx, files, Beside(files...), svc.config.Procedures, faults...)
 	if err != nil {
 		return nil, errmap.WrapFileError(err)
@@ -48,13 +48,13 @@ func Beside(files ...source.File) source.Lookup {
 
 // Procedure returns a published version of a procedure, or the highest version for 0. If the store lacks it, the
 // error is ErrNotFound.
-func (svc *Service) Procedure(ctx context.Context, name string, version int) (node.Published, error) {
+func (svc *Service) Procedure(ctx context.Context, name string, version int) (catalogue.Published, error) {
 	missing := i18n.T("the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
 		missing = i18n.T("the store has no procedure «%s»", name)
 		var err error
 		if version, err = svc.highestVersion(ctx, name); err != nil {
-			return node.Published{}, errmap.Wrap(err)
+			return catalogue.Published{}, errmap.Wrap(err)
 		}
 	}
 	p, err := svc.Node.Machines.Find(ctx, name, version)
@@ -180,8 +180,8 @@ func (svc *Service) newLatestVersions(ctx context.Context) *latestVersions {
 // file has passed those checks, the caller calls publish to store the new versions.
 func (svc *Service) compileProcedures(
 	ctx context.Context, f *organisation.File, local source.Lookup,
-) (found map[string]node.Published, publish func(context.Context) error, err error) {
-	found = map[string]node.Published{}
+) (found map[string]catalogue.Published, publish func(context.Context) error, err error) {
+	found = map[string]catalogue.Published{}
 	var files []source.File
 	for _, p := range f.Procedures {
 		if _, seen := found[p.Name]; seen {
@@ -192,7 +192,7 @@ func (svc *Service) compileProcedures(
 			return nil, nil, err
 		}
 		if file.Text != nil {
-			files, found[p.Name] = append(files, file), node.Published{}
+			files, found[p.Name] = append(files, file), catalogue.Published{}
 			continue
 		}
 		published, err := svc.Node.Machines.Find(ctx, p.Name, p.Version)

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -31,7 +31,7 @@ type checkedFile struct {
 	calendar  *calendar.Calendar
 	overlay   keptOverlay
 	framework *finding.Framework // nil keeps the one in force
-	machines  map[string]node.Published
+	machines  map[string]catalogue.Published
 	// publish stores those procedures in machines that the store lacks.
 	publish  func(context.Context) error
 	warnings source.Faults
@@ -168,7 +168,7 @@ func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) er
 // effect only after the date on. It changes f and machines to match, and returns the versions that must wait.
 // current is nil for a new district.
 func (svc *Service) holdBackEarly(
-	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]node.Published, on calendar.Date,
+	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]catalogue.Published, on calendar.Date,
 ) (early []*procedure.Machine, err error) {
 	if current == nil {
 		return nil, nil
@@ -193,7 +193,7 @@ func (svc *Service) holdBackEarly(
 func (svc *Service) loadRules(
 	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
 ) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
-	state := svc.Node.Districts.Cached(f.District)
+	state := svc.Node.Registers.Cached(f.District)
 	if keeps && state != nil {
 		kept, err = svc.overlayOf(ctx, state)
 		return state.LatestCalendar(), kept, nil, err
@@ -312,7 +312,7 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 		return text, o.err
 	}
 	if m.Confidential {
-		if vacantRole(org, m) == "" && slices.Contains(o.service.Node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
+		if vacantRole(org, m) == "" && slices.Contains(o.service.Node.Registers.Cached(log).Timeline.Versions(m.Name), m.Version) {
 			text = i18n.T("there may be some (confidential)")
 		}
 		return text, nil

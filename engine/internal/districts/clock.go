@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -16,7 +16,7 @@ import (
 // During a hold it is the last trusted time; see [Service.Hold]. It returns ErrUnavailable if the clocks of this
 // machine and the store differ by more than the node's Skew.
 func (svc *Service) Now(ctx context.Context) (time.Time, error) {
-	now, err := svc.Node.Trusted(ctx)
+	now, err := svc.Node.Clock.Trusted(ctx)
 	return now, errmap.Wrap(err)
 }
 
@@ -33,8 +33,8 @@ func (svc *Service) Hold(ctx context.Context) (*view.ClockHold, error) {
 	if svc.IsVirtual {
 		return nil, nil
 	}
-	_, err := svc.Node.Now(ctx)
-	if hold, ok := errors.AsType[*node.HoldError](err); ok {
+	_, err := svc.Node.Clock.Now(ctx)
+	if hold, ok := errors.AsType[*clock.HoldError](err); ok {
 		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}, nil
 	}
 	return nil, errmap.Wrap(err)
@@ -45,7 +45,7 @@ func (svc *Service) CheckClock(ctx context.Context) error {
 	if svc.IsVirtual {
 		return nil
 	}
-	_, err := svc.Node.Now(ctx)
+	_, err := svc.Node.Clock.Now(ctx)
 	return errmap.Wrap(err)
 }
 
@@ -66,7 +66,7 @@ func (svc *Service) advancePast(ctx context.Context, at time.Time) error {
 // QueryTime is [Service.Now] for a query. A command at the very time of a change to a register is dated one tick
 // later. If the clock has not moved since this engine made such a change, the query must look that far too.
 func (svc *Service) QueryTime(ctx context.Context) (time.Time, error) {
-	now, err := svc.Node.QueryTime(ctx)
+	now, err := svc.Node.Clock.QueryTime(ctx)
 	if !svc.IsVirtual && now.UnixMicro() == svc.lastChange.Load() {
 		now = now.Add(calendar.Tick)
 	}

@@ -164,7 +164,7 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	var timeline *organisation.Timeline // nil for a new district
 	if o.find(file.District) != nil {
-		state, err := o.service.Node.Districts.Get(o.ctx, file.District)
+		state, err := o.service.Node.Registers.Get(o.ctx, file.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

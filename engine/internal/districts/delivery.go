@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 )
 
 const (
@@ -35,7 +35,7 @@ type Pause struct {
 	// Since is when the destination first failed, and Until when it may be tried again.
 	Since, Until time.Time
 	Failures     int
-	node.Reason
+	subscription.Reason
 }
 
 // IsCurrent reports whether the destination failed when it was last tried, and that was not long ago.
@@ -51,11 +51,11 @@ type destination struct {
 }
 
 // Send calls send to deliver one message, unless the named destination is paused. Every message that leaves the engine
-// passes through it. The result is one that a handler of a [node.Subscription] can return:
+// passes through it. The result is one that a handler of a [subscription.Subscription] can return:
 //
 //   - nil if the message was accepted;
-//   - a *node.PostponedError if the destination is paused, or if send returns an *errs.UnreachableError, which pauses it;
-//   - an error that matches node.ErrRejected if send returns an *errs.RejectedError;
+//   - a *subscription.PostponedError if the destination is paused, or if send returns an *errs.UnreachableError, which pauses it;
+//   - an error that matches subscription.ErrRejected if send returns an *errs.RejectedError;
 //   - any other error of send, which concerns only this attempt.
 func (svc *Service) Send(ctx context.Context, name string, send func() error) error {
 	known, ok := svc.destinations.Load(name)
@@ -78,7 +78,7 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 		case err != nil:
 			return err
 		case pause.Until.After(now):
-			return &node.PostponedError{Until: pause.Until, Reason: pause.Reason}
+			return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason}
 		case pause.Failures == 0:
 			release()
 		}
@@ -100,17 +100,17 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 
 // InsistOnEpoch returns the result of sending d, but turns the rejection of an epoch into a pause. If later entries
 // overtook an epoch, their receiver would drop them when it finally got that epoch.
-func InsistOnEpoch(d node.Delivery, err error) error {
+func InsistOnEpoch(d subscription.Delivery, err error) error {
 	if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && d.Epoch != nil {
 		return &errs.UnreachableError{Err: i18n.NewError("the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())}
 	}
 	return err
 }
 
-// rejection makes an error match node.ErrRejected, and keeps its text.
+// rejection makes an error match subscription.ErrRejected, and keeps its text.
 type rejection struct{ error }
 
-func (r rejection) Unwrap() []error { return []error{node.ErrRejected, r.error} }
+func (r rejection) Unwrap() []error { return []error{subscription.ErrRejected, r.error} }
 
 // pauseOf returns the pause of a destination. If the store fails, it returns what this engine knew before.
 func (svc *Service) pauseOf(ctx context.Context, name string, d *destination) Pause {
@@ -144,9 +144,9 @@ func (svc *Service) pause(ctx context.Context, name string, d *destination, retr
 		p.Until = now.Add(backoff.Delay(firstPause, lastPause, p.Failures))
 	}
 	p.Until = calendar.Later(p.Until, now.Add(min(retryAfter, maxRetryAfter)))
-	p.Reason = node.ReasonOf(failure)
+	p.Reason = subscription.ReasonOf(failure)
 	svc.setPause(ctx, name, d, p)
-	return &node.PostponedError{Until: p.Until, Reason: p.Reason, Err: failure}
+	return &subscription.PostponedError{Until: p.Until, Reason: p.Reason, Err: failure}
 }
 
 // setPause stores or ends a pause. It needs d.mu. If the store fails, messages are only tried more often, because
@@ -163,41 +163,41 @@ func (svc *Service) setPause(ctx context.Context, name string, d *destination, p
 
 // Parked returns the parked cases of a district, or of all districts for "", sorted by district and subscription.
 // Its errors are those of [Service.Items].
-func (svc *Service) Parked(ctx context.Context, district string) ([]node.Parked, error) {
+func (svc *Service) Parked(ctx context.Context, district string) ([]subscription.Parked, error) {
 	items, readErr := svc.Items(ctx, kv.Parked, district)
-	all, err := node.DecodeParked(items)
+	all, err := subscription.DecodeParked(items)
 	return all, cmp.Or(err, readErr)
 }
 
 // DeadLetters returns the dead letters of a district, or of all districts for "", sorted by district. Its errors are
 // those of [Service.Items].
-func (svc *Service) DeadLetters(ctx context.Context, district string) ([]node.DeadLetter, error) {
+func (svc *Service) DeadLetters(ctx context.Context, district string) ([]subscription.DeadLetter, error) {
 	items, readErr := svc.Items(ctx, kv.DeadLetter, district)
-	all, err := node.DecodeDeadLetters(items)
+	all, err := subscription.DecodeDeadLetters(items)
 	return all, cmp.Or(err, readErr)
 }
 
 // Retry ends the pause of a subscription's destination, and makes its parked cases and dead letters due in some logs.
 // A case with a dead letter begins again at the rejected entry, so that its entries arrive in order.
-func (svc *Service) Retry(ctx context.Context, subscription string, logs []string) error {
+func (svc *Service) Retry(ctx context.Context, name string, logs []string) error {
 	now, err := svc.Now(ctx)
 	if err != nil {
 		return err
 	}
-	if err := kv.Pause.Delete(ctx, svc.Store, kv.WholeStore, subscription); err != nil {
+	if err := kv.Pause.Delete(ctx, svc.Store, kv.WholeStore, name); err != nil {
 		return errmap.Wrap(err)
 	}
 	for _, log := range logs {
 		letters, err := svc.DeadLetters(ctx, log)
 		for _, l := range letters {
-			if l.Subscription == subscription && err == nil {
-				err = kv.Write(ctx, svc.Store, log, node.Requeue(subscription, l.Case, l.Seq, now), kv.DeadLetter.Deletion(l.Name()))
+			if l.Subscription == name && err == nil {
+				err = kv.Write(ctx, svc.Store, log, subscription.Requeue(name, l.Case, l.Seq, now), kv.DeadLetter.Deletion(l.Name()))
 			}
 		}
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		if err := svc.Node.RequestRetry(ctx, log, subscription); err != nil {
+		if err := svc.Node.Subscriptions.RequestRetry(ctx, log, name); err != nil {
 			return errmap.Wrap(err)
 		}
 	}

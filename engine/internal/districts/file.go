@@ -69,7 +69,7 @@ func (svc *Service) checkNamesAreRecorded(ctx context.Context, state *register.S
 		if commitment == state.Names()[item.Name] {
 			continue
 		}
-		records, err := svc.Node.Districts.Records(ctx, state.District, 0)
+		records, err := svc.Node.Registers.Records(ctx, state.District, 0)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -24,8 +24,8 @@ func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
 // slice.
 func (svc *Service) LineagesAmong(ctx context.Context, districts []string) (_ []string, err error) {
 	return slices.DeleteFunc(districts, func(name string) bool {
-		state, readErr := svc.Node.Districts.Get(ctx, name)
-		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
+		state, readErr := svc.Node.Registers.Get(ctx, name)
+		if readErr != nil && !errors.Is(readErr, directory.ErrNoDistrict) {
 			err = errors.Join(err, errmap.Wrap(readErr))
 		}
 		return readErr == nil && state.Timeline.Latest().ContinuedBy() != ""
@@ -39,11 +39,11 @@ func (svc *Service) LineagesAmong(ctx context.Context, districts []string) (_ []
 // other unknown district is returned as its own only log.
 func (svc *Service) Logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
-		all, err := svc.Node.Logs(ctx)
+		all, err := svc.Node.Districts.Logs(ctx)
 		return svc.ExistingDistricts(ctx, NamesOf(all)), errmap.Wrap(err)
 	}
-	state, err := svc.Node.Districts.Recent(ctx, district)
-	if errors.Is(err, node.ErrNoDistrict) {
+	state, err := svc.Node.Registers.Recent(ctx, district)
+	if errors.Is(err, directory.ErrNoDistrict) {
 		if svc.Present != nil {
 			continued, err := svc.Present.Logs(ctx, district)
 			if continued = svc.ExistingDistricts(ctx, continued); err != nil || len(continued) > 0 {
@@ -65,15 +65,15 @@ func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) [
 		return districts
 	}
 	return slices.DeleteFunc(districts, func(name string) bool {
-		_, err := svc.Node.Districts.Get(ctx, name)
-		return errors.Is(err, node.ErrNoDistrict)
+		_, err := svc.Node.Registers.Get(ctx, name)
+		return errors.Is(err, directory.ErrNoDistrict)
 	})
 }
 
 // ContinuedBy returns the district that has taken over a district's cases. It returns "" if there is none, or if
 // the register cannot be read.
 func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
-	state, err := svc.Node.Districts.Get(ctx, district)
+	state, err := svc.Node.Registers.Get(ctx, district)
 	if err != nil {
 		return ""
 	}
@@ -82,7 +82,7 @@ func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
 
 // LineageLogs returns the logs of the lineage to which a district now belongs.
 func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string, error) {
-	state, err := svc.Node.Districts.Recent(ctx, district)
+	state, err := svc.Node.Registers.Recent(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()
 	}
@@ -92,8 +92,8 @@ func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string,
 // LogOfCase returns the district whose log holds a case, among a district and those that it continues. If none of them
 // has the case, it returns district.
 func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
-	state, err := svc.Node.Districts.Get(ctx, district)
-	if errors.Is(err, node.ErrNoDistrict) {
+	state, err := svc.Node.Registers.Get(ctx, district)
+	if errors.Is(err, directory.ErrNoDistrict) {
 		return district, nil
 	}
 	if err != nil {
@@ -107,7 +107,7 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 	for _, name := range continued {
 		keys = append(keys, store.Key{District: name, Case: id})
 	}
-	rows, err := svc.Node.Rows(ctx, keys)
+	rows, err := svc.Node.Cases.Rows(ctx, keys)
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
@@ -146,7 +146,7 @@ func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 	for i, l := range listed {
 		names[i] = l.Name
 	}
-	found, err := svc.Node.Logs(ctx, names...) // a listed district may have no record
+	found, err := svc.Node.Districts.Logs(ctx, names...) // a listed district may have no record
 	if len(found) > 0 {
 		return false, nil
 	}

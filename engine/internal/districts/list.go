@@ -83,7 +83,7 @@ func (svc *Service) PruneApplicants(ctx context.Context, district string) error 
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	state, err := svc.Node.Districts.Refresh(ctx, district)
+	state, err := svc.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -118,7 +118,7 @@ func (svc *Service) Lists(ctx context.Context, district string) ([]List, error) 
 	if err != nil || len(items) == 0 {
 		return nil, errmap.Wrap(err)
 	}
-	state, err := cmp.Or(svc.Present, svc).Node.Districts.Refresh(ctx, district)
+	state, err := cmp.Or(svc.Present, svc).Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

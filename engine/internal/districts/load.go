@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -49,7 +49,7 @@ type Loaded struct {
 	// Calendar is the version of the calendar that the file puts in force.
 	Calendar string
 	// Adjusted lists the cases that got another holder or other due dates, or stopped being late.
-	Adjusted []node.Adjustment
+	Adjusted []scheduler.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
 	// Changes describes the differences that the file makes. Foreseen is the district with those changes, and has
@@ -166,7 +166,7 @@ func (svc *Service) recordFile(ctx context.Context, f *organisation.File, checke
 		if err != nil {
 			return nil, err
 		}
-		epoch, err := svc.Node.InheritedEpoch(ctx, now)
+		epoch, err := svc.Node.Epochs.Inherited(ctx, now)
 		if err != nil || epoch.ID == "" {
 			return records, err
 		}
@@ -185,8 +185,8 @@ func (svc *Service) correctCases(ctx context.Context, l *Loaded) error {
 		if err != nil {
 			break
 		}
-		var moved []node.Adjustment
-		moved, err = svc.Node.Correct(ctx, update.District, now)
+		var moved []scheduler.Adjustment
+		moved, err = svc.Node.Scheduler.Correct(ctx, update.District, now)
 		l.Adjusted = append(l.Adjusted, moved...)
 	}
 	return errmap.Wrap(err)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -26,8 +26,8 @@ type organisations struct {
 
 // find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
 func (o *organisations) find(district string) *organisation.View {
-	state, err := o.service.Node.Districts.Refresh(o.ctx, district)
-	if errors.Is(err, node.ErrNoDistrict) {
+	state, err := o.service.Node.Registers.Refresh(o.ctx, district)
+	if errors.Is(err, directory.ErrNoDistrict) {
 		return nil
 	}
 	if err != nil {

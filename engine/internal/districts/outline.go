@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -18,7 +18,7 @@ import (
 // in the past, it reads the registers that have changed since then.
 func (svc *Service) Outlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
 	if svc.Present == nil {
-		all, err := svc.Node.Outlines(ctx, districts)
+		all, err := svc.Node.Districts.Outlines(ctx, districts)
 		return all, errmap.Wrap(err)
 	}
 	all, err := svc.Present.Outlines(ctx, districts)
@@ -32,7 +32,7 @@ func (svc *Service) Outlines(ctx context.Context, districts []store.District) ([
 			continue
 		}
 		if !o.ChangedAt.Before(then) {
-			state, err := svc.Node.Districts.Peek(ctx, o.District)
+			state, err := svc.Node.Registers.Peek(ctx, o.District)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
@@ -51,7 +51,7 @@ func (svc *Service) LineageOutlines(ctx context.Context, districts []store.Distr
 
 // AllOutlines returns the outlines of all lineages, sorted by id. It fails if any district cannot be read.
 func (svc *Service) AllOutlines(ctx context.Context) ([]*register.Outline, error) {
-	logs, err := svc.Node.Logs(ctx)
+	logs, err := svc.Node.Districts.Logs(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -60,22 +60,22 @@ func (svc *Service) AllOutlines(ctx context.Context) ([]*register.Outline, error
 
 // AnsweringOutlines is [Service.AllOutlines], except that it omits the districts that do not answer.
 func (svc *Service) AnsweringOutlines(ctx context.Context) ([]*register.Outline, error) {
-	logs, err := svc.Node.Logs(ctx)
-	if _, err := node.Missing(err); err != nil {
+	logs, err := svc.Node.Districts.Logs(ctx)
+	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	return svc.LineageOutlines(ctx, logs)
 }
 
 // LogsWithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
-// a code that fits. A result of at most [node.FewDistricts] logs is not narrowed.
+// a code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
 func (svc *Service) LogsWithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
 	return func() ([]string, error) {
 		names, err := logs()
-		if err != nil || len(names) <= node.FewDistricts {
+		if err != nil || len(names) <= directory.FewDistricts {
 			return names, err
 		}
-		districts, err := svc.Node.Logs(ctx, names...)
+		districts, err := svc.Node.Districts.Logs(ctx, names...)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

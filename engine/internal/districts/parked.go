@@ -2,12 +2,12 @@ package districts
 
 import (
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // DescribeParked returns a parked case as a response, with the error of its handler in a language.
-func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
+func DescribeParked(p subscription.Parked, lang i18n.Lang) view.Parked {
 	return view.Parked{
 		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
 		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: p.Text().In(lang),
@@ -15,6 +15,6 @@ func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
 }
 
 // DescribeDeadLetter is [DescribeParked] for a dead letter.
-func DescribeDeadLetter(l node.DeadLetter, lang i18n.Lang) view.Parked {
-	return DescribeParked(node.Parked{Subscription: l.Subscription, District: l.District, Case: l.Case, Seq: l.Seq, Attempts: 1, Since: l.Since, Reason: l.Reason}, lang)
+func DescribeDeadLetter(l subscription.DeadLetter, lang i18n.Lang) view.Parked {
+	return DescribeParked(subscription.Parked{Subscription: l.Subscription, District: l.District, Case: l.Case, Seq: l.Seq, Attempts: 1, Since: l.Since, Reason: l.Reason}, lang)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -142,10 +142,10 @@ func (svc *Service) Plans(ctx context.Context, district string) ([]Plan, error) 
 
 // UncheckedPlans returns the stored plans of a district, or of all districts for "", sorted by date. It reads no
 // register, so nothing may be recorded from the result. If some districts do not answer, it returns the plans of the
-// others with a *node.MissingError.
+// others with a *directory.MissingError.
 func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan, error) {
 	items, readErr := svc.Items(ctx, kv.Plan, district)
-	if _, err := node.Missing(readErr); err != nil {
+	if _, err := directory.Missing(readErr); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	var plans []Plan

@@ -14,7 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 )
 
@@ -45,7 +45,7 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 		return false, nil // another caller has done it
 	}
 	plans, readErr := svc.UncheckedPlans(ctx, "")
-	if _, err := node.Missing(readErr); err != nil {
+	if _, err := directory.Missing(readErr); err != nil {
 		return false, errmap.Wrap(err)
 	}
 	svc.plans.known.Store(&plans)
@@ -74,7 +74,7 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 // ApplyDuePlans is [Service.ApplyPlans] at the current time. It is the job that [New] adds to the node, so it does
 // nothing if the clock cannot be read.
 func (svc *Service) ApplyDuePlans(ctx context.Context) (again bool, err error) {
-	now, err := svc.Node.Now(ctx)
+	now, err := svc.Node.Clock.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
 	}
@@ -96,7 +96,7 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 	concerns := func(p Plan) bool {
 		return !p.At.After(now) && (p.Adoption != nil && p.District == district || bytes.Contains(p.File, []byte(district)))
 	}
-	if known := svc.plans.known.Load(); known != nil && svc.Node.IsRunning() && !svc.IsVirtual && !slices.ContainsFunc(*known, concerns) {
+	if known := svc.plans.known.Load(); known != nil && svc.Node.Health.IsRunning() && !svc.IsVirtual && !slices.ContainsFunc(*known, concerns) {
 		return false
 	}
 	return svc.TryApplyPlans(ctx, now)

@@ -88,7 +88,7 @@ func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*org
 	if err != nil {
 		return nil, err
 	}
-	if err := checkPosition(checkedAt, svc.Node.Districts.Cached(p.District).Changed, position); err != nil {
+	if err := checkPosition(checkedAt, svc.Node.Registers.Cached(p.District).Changed, position); err != nil {
 		return nil, err
 	}
 	p.Base = source.FormatDistrict(base)
@@ -98,7 +98,7 @@ func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*org
 // forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
 func (svc *Service) forgetUnchangedCalendar(ctx context.Context, p *Plan, district string) error {
-	kept, err := svc.overlayOf(ctx, svc.Node.Districts.Cached(district))
+	kept, err := svc.overlayOf(ctx, svc.Node.Registers.Cached(district))
 	if err != nil || kept.Base == nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (svc *Service) checkPlan(ctx context.Context, p *Plan) (f *checkedFile, con
 	if err != nil {
 		return nil, nil, err
 	}
-	if revision := source.District(p.Name, p.File).Revision; revision > svc.Node.Districts.Cached(p.District).Revision {
+	if revision := source.District(p.Name, p.File).Revision; revision > svc.Node.Registers.Cached(p.District).Revision {
 		merged.Revision = revision
 	}
 	f, err = svc.checkPlanAs(ctx, p, source.FormatDistrict(merged), position)
@@ -184,7 +184,7 @@ func (svc *Service) recordOmission(ctx context.Context, p *Plan, conflicts []i18
 		if s.Position == 0 {
 			return nil, nil
 		}
-		if all, err := svc.Node.Districts.Records(ctx, p.District, 0); err != nil || slices.ContainsFunc(all, isIt) {
+		if all, err := svc.Node.Registers.Records(ctx, p.District, 0); err != nil || slices.ContainsFunc(all, isIt) {
 			return nil, err
 		}
 		return []register.Record{register.Evidence(register.OmissionKind, p.ID, register.Omission{On: p.Date(), Conflicts: conflicts})}, nil
@@ -343,7 +343,7 @@ func (svc *Service) foreseePlan(ctx context.Context, p *Plan, before *organisati
 		return nil, nil, err
 	}
 	text := source.FormatDistrict(after)
-	if state := svc.Node.Districts.Cached(p.District); state != nil {
+	if state := svc.Node.Registers.Cached(p.District); state != nil {
 		for _, u := range state.Timeline.Latest().Units() {
 			if before.Unit(u.ID) == nil { // the register has yet to learn who succeeds it, so only the file can be checked
 				return after, conflicts, errmap.WrapFileError(source.District(p.Name, text).Faults().Err())

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -26,7 +26,7 @@ func (svc *Service) forgetInPlans(ctx context.Context, district string, logs []s
 		return false, err
 	}
 	plans, err := svc.UncheckedPlans(ctx, "")
-	if missing, other := node.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
+	if missing, other := directory.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
 		return false, errmap.Wrap(err)
 	}
 	for _, p := range plans {

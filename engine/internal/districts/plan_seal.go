@@ -53,7 +53,7 @@ func (svc *Service) schedulingRegister(ctx context.Context, p *Plan) (*register.
 		return nil, errmap.Wrap(err)
 	}
 	for _, d := range districts {
-		state, err := svc.Node.Districts.Get(ctx, d.Name)
+		state, err := svc.Node.Registers.Get(ctx, d.Name)
 		if err != nil || state.Position < d.Register {
 			state, err = svc.registerToChange(ctx, d.Name)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -36,7 +36,7 @@ func (svc *Service) preview(ctx context.Context, f *checkedFile) (Loaded, error)
 		if !f.opts.DryRun || state.Position == 0 || len(records) == 0 {
 			continue
 		}
-		adjusted, err := svc.Node.Foresee(ctx, state, next)
+		adjusted, err := svc.Node.Previewer.Foresee(ctx, state, next)
 		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
 			return l, errmap.Wrap(err)
 		}
@@ -83,14 +83,14 @@ func (svc *Service) describeChanges(ctx context.Context, l *Loaded, f *checkedFi
 		after.District = i18n.Verbatim(f.District)
 	}
 	l.Foreseen = &presenter.District{Register: next, Names: after}
-	stored, err := svc.Node.Districts.Records(ctx, f.District, 0)
-	if err != nil && !errors.Is(err, node.ErrNoDistrict) {
+	stored, err := svc.Node.Registers.Records(ctx, f.District, 0)
+	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
 		return errmap.Wrap(err)
 	}
 	changes := register.Changes(append(stored[:min(int64(len(stored)), l.Position)], records...))
 	var runs []*procedure.Machine
 	if l.Position > 0 { // for the titles of what the file drops
-		if runs, err = svc.Procedures(ctx, svc.Node.Districts.Cached(f.District).Timeline.Latest()); err != nil {
+		if runs, err = svc.Procedures(ctx, svc.Node.Registers.Cached(f.District).Timeline.Latest()); err != nil {
 			return err
 		}
 	}
@@ -111,7 +111,7 @@ func (svc *Service) describeChanges(ctx context.Context, l *Loaded, f *checkedFi
 		l.Changes = append(l.Changes, i18n.Text{VI: described[0][i], EN: described[1][i]})
 	}
 	if l.Position > 0 {
-		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), svc.Node.Districts.Cached(f.District).Timeline.Latest().People())
+		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), svc.Node.Registers.Cached(f.District).Timeline.Latest().People())
 		l.Changes = slices.Concat(l.Changes, presenter.Renamed(before, after, slices.Compact(slices.Sorted(slices.Values(known)))))
 	}
 	return nil

@@ -58,7 +58,7 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 	}
 	if edited.Base == "" {
 		exportedAt, _ := strconv.ParseInt(string(comment[1]), 10, 64) // an absurd one is a conflict
-		if checkPosition(exportedAt, svc.Node.Districts.Cached(edited.District).Changed, position) == nil {
+		if checkPosition(exportedAt, svc.Node.Registers.Cached(edited.District).Changed, position) == nil {
 			return nil, nil
 		}
 		return nil, errs.New(errs.ErrConflict, "the district has changed since this file was exported").
@@ -117,18 +117,18 @@ func mergeFiles(
 func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisation.File) (base *organisation.File, err error) {
 	point, title, _ := strings.Cut(edited.Base, ".")
 	at, ok := record.ParseBase(point)
-	records, err := svc.Node.Districts.Records(ctx, edited.District, 0)
+	records, err := svc.Node.Registers.Records(ctx, edited.District, 0)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	if !ok || at.Seq < 1 || at.Seq > int64(len(records)) || record.NewBase(at.Seq, records[at.Seq-1].Hash) != at {
 		return nil, errStaleExport(i18n.T("the file was exported from another database, or from changes that a restore has lost"))
 	}
-	then, err := svc.Node.Districts.Empty(edited.District).With(records[:at.Seq])
+	then, err := svc.Node.Registers.Empty(edited.District).With(records[:at.Seq])
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	now := svc.Node.Districts.Cached(edited.District)
+	now := svc.Node.Registers.Cached(edited.District)
 	names, err := svc.DisplayNames(ctx, edited.District)
 	if err != nil {
 		return nil, err

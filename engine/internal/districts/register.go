@@ -10,15 +10,17 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/logtree"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Register returns the current register of a district for a query. It uses the cache of [node.WithRegisterCache] if
+// Register returns the current register of a district for a query. It uses the cache of [directory.WithRegisterCache] if
 // ctx has one, so a change must not rest on the result. An unknown district is an ErrNotFound.
 func (svc *Service) Register(ctx context.Context, district string) (*register.State, error) {
-	state, err := svc.Node.Districts.Recent(ctx, district)
+	state, err := svc.Node.Registers.Recent(ctx, district)
 	if err != nil {
 		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
 	}
@@ -59,7 +61,7 @@ func (svc *Service) AppendAt(
 			out.Position = state.Position
 			return out, errmap.Wrap(err)
 		}
-		next, err := svc.Node.Districts.Append(ctx, state, records)
+		next, err := svc.Node.Registers.Append(ctx, state, records)
 		var past *store.PastError
 		switch {
 		case errors.As(err, &past):
@@ -92,7 +94,7 @@ func (svc *Service) AppendEvidence(ctx context.Context, district, by string, bui
 
 // Trees returns the hash trees over a district's log and register as they are now, and whether the store is
 // an audit copy. An unknown district is an ErrNotFound.
-func (svc *Service) Trees(ctx context.Context, district string) (t *node.Trees, isAuditCopy bool, err error) {
+func (svc *Service) Trees(ctx context.Context, district string) (t *logtree.Trees, isAuditCopy bool, err error) {
 	var found []store.District
 	if store.CheckItems(district, nil) == nil { // otherwise no store could hold the name
 		if found, err = svc.Store.Districts(ctx, district); err != nil {
@@ -102,17 +104,17 @@ func (svc *Service) Trees(ctx context.Context, district string) (t *node.Trees, 
 	if len(found) == 0 {
 		return nil, false, errmap.NoDistrict(district)
 	}
-	info, err := node.CopyInfo(ctx, svc.Store)
+	info, err := storecopy.CopyInfo(ctx, svc.Store)
 	if err != nil {
 		return t, info.ForAudit, errmap.Wrap(err)
 	}
-	t, err = node.ReadTrees(ctx, svc.Store, found[0])
+	t, err = logtree.ReadTrees(ctx, svc.Store, found[0])
 	return t, info.ForAudit, errmap.Wrap(err)
 }
 
 // RegisterChanges returns every change in a district's register, in order.
 func (svc *Service) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
-	records, err := svc.Node.Districts.Records(ctx, district, 0)
+	records, err := svc.Node.Registers.Records(ctx, district, 0)
 	return register.Changes(records), errmap.Wrap(err)
 }
 
@@ -135,9 +137,9 @@ type registerUpdate struct {
 
 // registerToChange reads a district's register afresh. The register of a new district is empty.
 func (svc *Service) registerToChange(ctx context.Context, district string) (*register.State, error) {
-	state, err := svc.Node.Districts.Refresh(ctx, district)
-	if errors.Is(err, node.ErrNoDistrict) {
-		state, err = svc.Node.Districts.Empty(district), nil
+	state, err := svc.Node.Registers.Refresh(ctx, district)
+	if errors.Is(err, directory.ErrNoDistrict) {
+		state, err = svc.Node.Registers.Empty(district), nil
 		state.Virtual = svc.IsVirtual
 	}
 	return state, errmap.Wrap(err)

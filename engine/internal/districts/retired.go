@@ -23,7 +23,7 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 		if org == nil {
 			continue
 		}
-		lineage = append(lineage, o.service.Node.Districts.Cached(district))
+		lineage = append(lineage, o.service.Node.Registers.Cached(district))
 		for _, u := range org.Units() {
 			for _, officer := range u.Officers {
 				delete(arrivals, officer.ID)

@@ -14,6 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -90,31 +93,24 @@ func New(n *node.Node, config Config) *Service {
 		titles: cache.New[struct{}, cachedTitles](&n.Caches),
 		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
 	}}
-	n.AddJob(node.Job{Name: "plans", Do: r.ApplyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
+	n.Scheduler.AddJob(scheduler.Job{Name: "plans", Do: r.ApplyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
 	return r
 }
 
 // Over returns a service for one query, which reads through an overlay of the store. isPast says that the overlay
 // shows an earlier time. The result shares the caches of r, and writes only to the overlay.
-func (svc *Service) Over(overlay *node.Overlay, isPast bool) *Service {
-	config := node.Config{
-		Store: overlay, Machines: svc.Node.Machines, Directory: svc.Node.Directory, Log: svc.Node.Log, LocalNow: svc.Node.LocalNow,
-		Virtual: true, InstantDelivery: true, Lease: svc.Node.Lease,
-	}
-	derived := &Service{Store: overlay, IsVirtual: true, shared: svc.shared}
+func (svc *Service) Over(overlay *projection.Overlay, isPast bool) *Service {
+	derived := &Service{Store: overlay, Node: svc.Node.Over(overlay, isPast), IsVirtual: true, shared: svc.shared}
 	if isPast {
 		derived.Present = svc
-	} else {
-		config.Districts = svc.Node.Districts
 	}
-	derived.Node = node.New(config)
 	return derived
 }
 
 // Items returns the items of a table in a district, or in all districts for "". Its errors are not wrapped.
 //
 // If the store cannot answer for all districts at once, Items asks them separately. It then misses the districts
-// that are only planned, and returns the errors of [node.Gather].
+// that are only planned, and returns the errors of [directory.Gather].
 func (svc *Service) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
 	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
 		for _, district := range districts {
@@ -129,13 +125,13 @@ func (svc *Service) Items(ctx context.Context, table kv.Table, district string) 
 	if district != "" || svc.IsVirtual {
 		return read(ctx, []string{district})
 	}
-	if items, err := node.Ask(ctx, svc.Node.Directory, "", read); err == nil {
+	if items, err := directory.Ask(ctx, svc.Node.Directory, "", read); err == nil {
 		return items, nil
 	}
 	names, err := svc.Node.Directory.Names(ctx)
 	if err != nil {
 		return nil, err
 	}
-	parts, err := node.Gather(ctx, svc.Node.Directory, names, read)
+	parts, err := directory.Gather(ctx, svc.Node.Directory, names, read)
 	return slices.Concat(parts...), err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
 // DistrictTitle returns the title of a district for a message, or its id if the title cannot be read.
@@ -52,7 +52,7 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 // needs. If it needs many, they are read all at once.
 func (svc *Service) TitleLookup(ctx context.Context, count int) func(district string) i18n.Text {
 	var titles map[string]i18n.Text
-	if count > node.FewDistricts {
+	if count > directory.FewDistricts {
 		titles, _ = svc.Titles(ctx) // if this fails, each title is read by itself
 	}
 	return func(district string) i18n.Text {
@@ -78,7 +78,7 @@ func (svc *Service) addOldTitles(ctx context.Context, titles map[string]i18n.Tex
 		return nil
 	}
 	items, err := svc.Items(ctx, kv.Lineage, "")
-	if _, err := node.Missing(err); err != nil {
+	if _, err := directory.Missing(err); err != nil {
 		return err
 	}
 	for _, item := range items {

@@ -65,7 +65,7 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 	}
 	for _, log := range logs {
 		if o.find(log) != nil {
-			list = append(list, o.service.Node.Districts.Cached(log).Timeline)
+			list = append(list, o.service.Node.Registers.Cached(log).Timeline)
 		}
 	}
 	return list

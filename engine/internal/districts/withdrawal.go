@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -33,11 +33,11 @@ func (w Withdrawals) Without(procedure string, versions []int) []int {
 }
 
 // Withdrawals returns the versions that are withdrawn from all districts. All registers record them, so it can do
-// without the districts that do not answer. Its errors are those of [node.Ask].
+// without the districts that do not answer. Its errors are those of [directory.Ask].
 func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	present := svc.present()
-	logs, err := present.Node.Logs(ctx)
-	if _, err := node.Missing(err); err != nil {
+	logs, err := present.Node.Districts.Logs(ctx)
+	if _, err := directory.Missing(err); err != nil {
 		return nil, err
 	}
 	outlines, err := present.Outlines(ctx, logs)
@@ -78,7 +78,7 @@ func (svc *Service) foldWithdrawals(ctx context.Context, recorded []register.Wit
 }
 
 func (svc *Service) withdrawalItems(ctx context.Context) ([]store.Item, error) {
-	return node.Ask(ctx, svc.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
+	return directory.Ask(ctx, svc.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Withdrawal.Items(ctx, svc.Store, kv.WholeStore)
 	})
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -26,8 +27,8 @@ func Wrap(err error) error {
 	}
 	_, isError := errors.AsType[*errs.Error](err)
 	_, isRefusal := errors.AsType[*errs.RefusedError](err)
-	skew, isSkew := errors.AsType[*node.SkewError](err)
-	hold, isHeld := errors.AsType[*node.HoldError](err)
+	skew, isSkew := errors.AsType[*clock.SkewError](err)
+	hold, isHeld := errors.AsType[*clock.HoldError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 	switch {
 	case isError || isRefusal:
@@ -62,7 +63,7 @@ func Wrap(err error) error {
 		return errs.New(errs.ErrInvalid, "the database rejected the data").
 			WithCause(err)
 	}
-	if missing, _ := node.Missing(err); missing != nil {
+	if missing, _ := directory.Missing(err); missing != nil {
 		return MissingError(missing).WithCause(err)
 	}
 	return errs.New(errs.ErrUnavailable, "the database did not respond").
@@ -87,7 +88,7 @@ func WrapFileError(err error) error {
 }
 
 // errHeld returns the error for a change during a hold.
-func errHeld(hold *node.HoldError) *errs.Error {
+func errHeld(hold *clock.HoldError) *errs.Error {
 	return &errs.Error{
 		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
 		Hint: i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -124,7 +124,7 @@ type Rights interface {
 	// ActAs hides from the operator the confidential cases that are closed to an officer. For "" it hides none.
 	ActAs(officer string)
 	// WithoutHiddenMoves removes the adjustments of the confidential cases that the caller may not see.
-	WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error)
+	WithoutHiddenMoves(ctx context.Context, moved []scheduler.Adjustment) ([]scheduler.Adjustment, error)
 }
 
 // Reader has the methods that read districts and cases as of the call's time, in the client's language.

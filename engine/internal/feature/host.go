@@ -5,7 +5,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -40,7 +41,7 @@ type engineRunner interface {
 type Runner interface {
 	// LoadCase reads the row of a case, with everything that has fallen due if the host serves a query.
 	// An unknown case is an ErrNotFound.
-	LoadCase(ctx context.Context, k store.Key) (node.StoredCase, error)
+	LoadCase(ctx context.Context, k store.Key) (txn.StoredCase, error)
 	// Numbers returns the numbers of those cases that exist, by case id.
 	Numbers(ctx context.Context, keys []store.Key) (map[string]string, error)
 	// ProjectDistrict brings all cases of a district up to the time of a query, in memory. It does nothing
@@ -52,12 +53,12 @@ type Runner interface {
 	// Hooks returns the hooks of all plugins.
 	Hooks() plugin.List
 	// Subscribe adds a subscription. A name that is in use is an ErrConflict.
-	Subscribe(*node.Subscription) error
+	Subscribe(*subscription.Subscription) error
 	// CallHandler calls h for a delivery to the named subscription. It limits the call to Config.HandlerTimeout,
 	// turns a panic into an error, and reports the call to Config.Observe.
-	CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error
+	CallHandler(ctx context.Context, name string, d subscription.Delivery, h func(context.Context) error) error
 	// EventOf describes a delivered entry or epoch, with the ids of officers in place of their names.
-	EventOf(ctx context.Context, d node.Delivery) (view.Event, error)
+	EventOf(ctx context.Context, d subscription.Delivery) (view.Event, error)
 	// AnnounceSubscriptions makes every running engine call its Scan hooks within Config.Poll.
 	AnnounceSubscriptions(ctx context.Context) error
 

@@ -1,45 +1,51 @@
-// Package node runs cases for package engine: it loads them, has them decided and commits
-// the result, and it does the background work that follows a commit.
+// Package node assembles what one process needs to run the cases of a store. A [Node] does no work itself: it builds
+// its parts, connects them, and holds them in named fields.
 //
 //	n := node.New(node.Config{Store: s, Log: log, LocalNow: time.Now, Lease: 5 * time.Second})
-//	go n.Run(ctx, time.Second)
-//	tx, err := n.Load(ctx, node.Request{Key: key, At: now}) // then Decide and Commit
+//	go n.Scheduler.Run(ctx, time.Second)
+//	tx, err := n.Cases.Load(ctx, txn.Request{Key: key, At: now}) // then Decide and Commit
 //
-// The write path is [Txn]. The commits and row reads of concurrent callers are batched
-// into single store calls, and the rows that the node wrote last are cached.
+// The parts are in the packages below this one. Each imports only those that are listed before it:
 //
-// Background work ([Node.Run], [Node.RunOnce]) goes district by district: it corrects open
-// cases after a change of the register, fires timers, delivers messages between cases and
-// writes summaries. A lease gives each district to one of the nodes that share a store,
-// and all nodes use the store's clock. A node that does not believe the clock holds: see
-// [HoldError]. One that finds its store gone back in time begins an epoch: see [Node.Guard].
+//   - catalogue compiles, caches and publishes the versions of procedures.
+//   - directory lists the districts, caches their registers, and reads many districts without waiting for a slow one.
+//   - health records which work is failing or late.
+//   - clock tells the time, and whether to trust it.
+//   - epoch detects a store that went back in time.
+//   - cursor keeps positions in logs, and leases on named work.
+//   - txn loads one case, has a command decided, and commits the result.
+//   - logtree builds the Merkle trees for seals.
+//   - summary builds and counts the summaries that lists and reports read.
+//   - subscription hands entries to the handlers of a program.
+//   - scheduler fires timers, delivers messages between cases and corrects cases, under a district's lease.
+//   - projection does the scheduler's work in memory, for a query.
 //
-// Recurring work that needs no lease is a [Job]. Run and RunOnce both call the jobs.
+// Three things must reach a later part from an earlier one, and [New] connects them. A commit is reported to the
+// scheduler. A clock that is trusted again lets package epoch finish a restore. And a store that went back in time
+// clears the caches of all parts, through Node.Caches.
 //
-// A [Subscription] hands the entries of logs to a function of the program, beside that work and
-// under a lease of its own.
-//
-// One district's trouble stays its own. A district whose calls are slow or fail is batched apart,
-// no round of background work waits for a district, and whatever reads many districts goes
-// through [Gather]. It reads their outlines and not their registers: see [Node.Outlines].
-//
-// A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
-//
-// The package holds no rules of procedures, which are in package casefile, and presents
-// nothing to people.
+// A node knows no caller and checks no right. It holds no rules of procedures, which are in package casefile, and
+// presents nothing to people.
 package node
 
 import (
 	"context"
 	"log/slog"
-	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
-	"github.com/motcua/motcua/engine/internal/batch"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/cursor"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
+	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -48,106 +54,136 @@ type Config struct {
 	Store store.Store
 	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
 	Attachments store.Attachments
-	// Machines, Districts and Directory are caches that another node may share. Nil creates new ones.
-	Machines  *Machines
-	Districts *Districts
-	Directory *Directory
-	Log       *slog.Logger
+	Log         *slog.Logger
 	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
 	// it; with a negative Skew the store's clock is ignored.
 	LocalNow func() time.Time
 	Skew     time.Duration
 	// Virtual is set if the store has a virtual clock, which never moves by itself.
 	Virtual bool
-	// InstantDelivery makes a message between cases arrive at the instant it was sent,
-	// instead of the instant it is delivered.
-	InstantDelivery bool
-	// Lease is how long a district's lease lasts.
+	// Lease is how long a lease lasts.
 	Lease time.Duration
 }
 
-// Node is one process's share of the engine over a store. It is safe for concurrent use.
+// Node is one process's share of the engine over a store. It is safe for concurrent use, and its fields must not be
+// changed.
 type Node struct {
 	Config
-	// Caches is the group of the caches of whoever uses the node. It is cleared when the store has gone
+	// Caches is the group of the caches of the node and of whoever uses it. It is cleared when the store has gone
 	// back in time.
 	Caches cache.Group
-	// IsTrial marks a node that tries a draft in a scratch store. It must be set before the node is used.
-	IsTrial bool
 
-	id                 uuid.UUID // identifies this node as the owner of leases
-	clock              *clock
-	trust              trust
-	rollbacks          rollbacks
-	committer          *batch.Committer
-	rows               *batch.RowLoader
-	cache              rowCache
-	journals           journalCache
-	caseLocks          caseLocks
-	workers            districtWorkers
-	subscriptions      subscriptions
-	sweepTurns         concurrent.WorkSlots // one for each case whose timers a sweep is firing
-	jobs               []Job                // those of AddJob
-	runs               atomic.Int32         // calls of Run in progress
-	status             status
-	stalls             stalls
-	wakeup             concurrent.Signal
-	wakeAt             atomic.Int64              // when the loop wakes by itself, in Unix microseconds
-	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
+	Machines      *catalogue.Machines
+	Directory     *directory.Directory
+	Registers     *directory.Registers
+	Districts     *directory.Districts
+	Health        *health.Monitor
+	Clock         *clock.Clock
+	Epochs        *epoch.Keeper
+	Leases        cursor.Leases
+	Cases         *txn.Cases
+	Summaries     *summary.Summariser
+	Subscriptions *subscription.Dispatcher
+	Scheduler     *scheduler.Scheduler
+	Courier       *scheduler.Courier
+	Previewer     *projection.Previewer
 }
 
-// New returns a node. It starts nothing.
+// New returns a node that shares nothing with another. It starts nothing.
 func New(config Config) *Node {
 	n := &Node{Config: config}
-	if n.Machines == nil {
-		n.Machines = newMachines(n.Store)
-	}
-	if n.Districts == nil {
-		n.Districts = newDistricts(n.Store)
-		n.Districts.linger = n.Linger()
-	}
-	if n.Directory == nil {
-		n.Directory = newDirectory(n.Store)
-	}
-	n.id = uuid.New()
-	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
-	n.stalls = stalls{now: n.LocalNow, directory: n.Directory, current: map[stallKey]Stall{}, pending: map[*store.Change]pendingCommit{}}
-	n.committer = batch.NewCommitter(n.Store, n.stalls.beginCommit)
-	n.rows = batch.NewRowLoader(n.Store)
-	n.caseLocks.held = map[store.Key]*caseLock{}
-	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}
-	n.wakeup = concurrent.NewSignal()
-	n.sweepTurns = make(concurrent.WorkSlots, n.parallelism(maxSettling))
+	n.build(false)
 	return n
 }
 
-// Linger returns how long a node relies on a register or a token that it has read from a server, so
-// that a program's every request need not read both again. Whoever changes one waits as long before
-// saying that it is done, so no node acts on what is known to be changed. For a store in this
-// process, where reading is cheap, it is 0.
-func (n *Node) Linger() time.Duration {
-	if _, isServer := n.Store.(store.WallClock); isServer {
-		return 100 * time.Millisecond
+// Over returns a node for one query, which reads through an overlay of n's store and writes only to that overlay. Its
+// clock stands at the overlay's instant, and its messages between cases arrive at the instant they were sent.
+//
+// It shares n's procedures and directory. It shares n's registers too, unless isPast says that the overlay shows an
+// earlier time, when they were shorter. It has no attachments, no subscriptions and none of n's cached rows.
+func (n *Node) Over(overlay *projection.Overlay, isPast bool) *Node {
+	derived := &Node{
+		Config:    Config{Store: overlay, Log: n.Log, LocalNow: n.LocalNow, Virtual: true, Lease: n.Lease},
+		Machines:  n.Machines,
+		Directory: n.Directory,
 	}
-	return 0
+	if !isPast {
+		derived.Registers = n.Registers
+	}
+	derived.build(true)
+	return derived
 }
 
-// maxParallelCases is how many cases of a district are delivered or corrected at a time,
-// so that one commit serves many.
-const maxParallelCases = 256
-
-// parallelism returns how many pieces of work may run at a time: limit, or 1 on a virtual clock, so that a scenario
-// writes the same log every time.
-func (n *Node) parallelism(limit int) int {
-	if n.Virtual {
-		return 1
+// ForCopy returns a node over a store into which n's is being copied. It shares only n's procedures.
+func (n *Node) ForCopy(to store.Store) *Node {
+	target := &Node{
+		Config:   Config{Store: to, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true},
+		Machines: n.Machines,
 	}
-	return limit
+	target.build(false)
+	return target
 }
 
-// logError logs a failure of background work, unless the cause is that ctx has ended.
-func (n *Node) logError(ctx context.Context, message, district string, err error) {
-	if ctx.Err() == nil {
-		n.Log.ErrorContext(ctx, message, "district", district, "error", err)
+// NewProjector returns a projector for a node from [Node.Over]. until and isPast are those of its overlay.
+func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
+	return projection.NewProjector(projection.Config{
+		Store: n.Store, Districts: n.Districts, Registers: n.Registers,
+		Cases: n.Cases, Scheduler: n.Scheduler, Courier: n.Courier,
+	}, until, isPast)
+}
+
+// build makes the parts that the node does not share with another. It runs for every query, so it must stay cheap.
+func (n *Node) build(instantDelivery bool) {
+	if n.Machines == nil {
+		n.Machines = catalogue.New(n.Store)
 	}
+	if n.Directory == nil {
+		n.Directory = directory.New(n.Store)
+	}
+	if n.Registers == nil {
+		n.Registers = directory.NewRegisters(n.Store, directory.CacheTTL(n.Store))
+	}
+	n.Districts = directory.NewDistricts(n.Store, n.Directory, n.Registers)
+
+	n.Health = health.New(health.Config{
+		Store: n.Store, Directory: n.Directory, Log: n.Log, LocalNow: n.LocalNow, Virtual: n.Virtual,
+	})
+	n.Clock = clock.New(clock.Config{
+		Store: n.Store, Districts: n.Districts, Registers: n.Registers,
+		Log: n.Log, LocalNow: n.LocalNow, Skew: n.Skew, Virtual: n.Virtual,
+		WhenTrusted: func(ctx context.Context) error { return n.Epochs.FinishOwedRestore(ctx) },
+	})
+	n.Epochs = epoch.New(epoch.Config{
+		Store: n.Store, Machines: n.Machines, Districts: n.Districts, Registers: n.Registers, Clock: n.Clock,
+		Log: n.Log, Caches: &n.Caches,
+	})
+	n.Leases = cursor.NewLeases(n.Store, n.Lease)
+
+	n.Cases = txn.New(txn.Config{
+		Store: n.Store, Attachments: n.Attachments, Machines: n.Machines, Registers: n.Registers,
+		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs,
+		Log: n.Log, LocalNow: n.LocalNow, InstantDelivery: instantDelivery,
+		OnCommit: func(c txn.Committed) { n.Scheduler.NoteCommit(&c) },
+	})
+	n.Summaries = summary.New(n.Store, n.Machines, n.Cases)
+
+	wakeup := concurrent.NewSignal()
+	n.Subscriptions = subscription.New(subscription.Config{
+		Store: n.Store, Machines: n.Machines, Directory: n.Directory, Districts: n.Districts, Registers: n.Registers,
+		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs, Leases: n.Leases, Cases: n.Cases, Wakeup: wakeup,
+	})
+	n.Scheduler = scheduler.New(scheduler.Config{
+		Store: n.Store, Machines: n.Machines, Directory: n.Directory, Districts: n.Districts, Registers: n.Registers,
+		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs,
+		Cases: n.Cases, Summaries: n.Summaries, Subscriptions: n.Subscriptions,
+		Log: n.Log, InstantDelivery: instantDelivery, LeasePeriod: n.Lease, Wakeup: wakeup,
+	})
+	n.Courier = n.Scheduler.Courier()
+	n.Previewer = projection.NewPreviewer(n.Cases, n.Scheduler)
+
+	// These join first, so they are empty by the time that the caches which are computed from them are cleared.
+	n.Caches.Add(
+		n.Scheduler.ClearCache, n.Registers.ClearCache, n.Machines.ClearCache, n.Cases.ClearCache,
+		n.Subscriptions.ClearJournals,
+	)
 }

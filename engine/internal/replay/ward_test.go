@@ -231,7 +231,7 @@ func recordRestore(at time.Time, by string) step { return recordRestoreTo(at, by
 // recordRestoreTo is recordRestore, but says that the log survived only up to a position.
 func recordRestoreTo(at time.Time, by string, position int64) step {
 	return step{"restore", at, func(w *ward) error {
-		districts := node.New(node.Config{Store: w.store}).Districts
+		districts := node.New(node.Config{Store: w.store}).Registers
 		state, err := districts.Refresh(w.Context(), "ward")
 		must(w, err)
 		found, err := w.store.Districts(w.Context(), "ward")

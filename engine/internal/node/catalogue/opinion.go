@@ -1,0 +1,74 @@
+package catalogue
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The procedure of an opinion is never stored. It is derived from the file of its parent, so it is wherever the parent
+// is, and no list of stored procedures offers it for adoption.
+
+// opinionKey names an opinion by the identity of its parent and the name of the child.
+type opinionKey struct{ parent, child string }
+
+// opinion returns the derived procedure of a child, or store.ErrNotFound.
+func (p Published) opinion(child string) (Published, error) {
+	derived := p.Machine.Opinion(child)
+	if derived == nil {
+		return Published{}, fmt.Errorf("opinion %q of procedure %q version %d: %w", child, p.Name, p.Version, store.ErrNotFound)
+	}
+	return Published{Machine: derived, Definition: p.Definition.Opinion(child)}, nil
+}
+
+func (m *Machines) knownOpinion(identity string) (key opinionKey, isKnown bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	key, isKnown = m.opinions[identity]
+	return key, isKnown
+}
+
+// searchOpinion finds the opinion with an identity among those of the stored procedures, or returns store.ErrNotFound.
+func (m *Machines) searchOpinion(ctx context.Context, identity string) (Published, error) {
+	candidates, err := m.Mentioning(ctx, "opens") // compiling a whole catalogue takes seconds
+	if err != nil {
+		return Published{}, err
+	}
+	for _, candidate := range slices.Backward(candidates) {
+		parent, err := m.get(ctx, candidate)
+		if err != nil {
+			return Published{}, err
+		}
+		i := slices.IndexFunc(parent.Opinions, func(o *procedure.Machine) bool { return o.Identity == identity })
+		if i < 0 {
+			continue
+		}
+		_, child := procedure.SplitOpinion(parent.Opinions[i].Name)
+		m.mu.Lock()
+		m.opinions[identity] = opinionKey{candidate, child}
+		m.mu.Unlock()
+		return parent.opinion(child)
+	}
+	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
+}
+
+// wordedOpinion returns an opinion in a wording that one of its parent's stored wordings yields, or else latest.
+func wordedOpinion(all []store.Definition, latest Published, wording string) (Published, error) {
+	name, child := procedure.SplitOpinion(latest.Name)
+	for i, d := range all {
+		if d.Procedure != name || versionOf(d) != latest.Version {
+			continue
+		}
+		parent, err := compileStored(all, i)
+		if err != nil {
+			return Published{}, err
+		}
+		if found, err := parent.opinion(child); err != nil || found.Wording == wording {
+			return found, err
+		}
+	}
+	return latest, nil
+}

@@ -1,0 +1,134 @@
+// Package clock tells a node the time, and whether to trust it.
+//
+// All nodes of a store use the store's clock, and a node whose own clock differs too much decides nothing: see
+// [SkewError]. If the time jumps, or is implausible at a start, the node rejects commands and pauses timers until the
+// clock is corrected or confirmed: see [HoldError].
+//
+// The package fires no timer; that is package scheduler. Working time and due dates are in package calendar.
+package clock
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Config says what a [Clock] works with.
+type Config struct {
+	Store     store.Store
+	Districts *directory.Districts
+	Registers *directory.Registers
+	Log       *slog.Logger
+	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
+	// it; with a negative Skew the store's clock is ignored.
+	LocalNow func() time.Time
+	Skew     time.Duration
+	// Virtual is set if the store has a virtual clock, which never moves by itself.
+	Virtual bool
+	// WhenTrusted, if not nil, is called before [Clock.Now] returns a reading of a real clock, and can make it fail. It
+	// finishes the work that had to wait while the clock was in doubt, and must be cheap when there is none.
+	WhenTrusted func(context.Context) error
+}
+
+// Clock is the time of one node. It is safe for concurrent use.
+type Clock struct {
+	store       store.Store
+	districts   *directory.Districts
+	registers   *directory.Registers
+	log         *slog.Logger
+	localNow    func() time.Time
+	skew        time.Duration
+	virtual     bool
+	whenTrusted func(context.Context) error
+
+	source *source
+	trust  trust
+}
+
+// New returns a clock. It decides whether to trust the time when it is first read.
+func New(config Config) *Clock {
+	return &Clock{
+		store:       config.Store,
+		districts:   config.Districts,
+		registers:   config.Registers,
+		log:         config.Log,
+		localNow:    config.LocalNow,
+		skew:        config.Skew,
+		virtual:     config.Virtual,
+		whenTrusted: config.WhenTrusted,
+		source:      newSource(config.Store, config.LocalNow, config.Skew),
+	}
+}
+
+// Of returns a new clock with the same settings for another store. It shares no cache with c, and reads nothing but s.
+func (c *Clock) Of(s store.Store) *Clock {
+	registers := directory.NewRegisters(s, directory.CacheTTL(s))
+	return New(Config{
+		Store: s, Districts: directory.NewDistricts(s, directory.New(s), registers), Registers: registers,
+		Log: c.log, LocalNow: c.localNow, Skew: c.skew, Virtual: c.virtual,
+	})
+}
+
+// IsVirtual reports whether the clock moves only when it is advanced.
+func (c *Clock) IsVirtual() bool { return c.virtual }
+
+// Parallelism returns how many pieces of work may run at a time: limit, or 1 on a virtual clock, so that a scenario
+// writes the same log every time.
+func (c *Clock) Parallelism(limit int) int {
+	if c.virtual {
+		return 1
+	}
+	return limit
+}
+
+// Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
+// It returns a *HoldError if the clock is not believed.
+func (c *Clock) Now(ctx context.Context) (time.Time, error) {
+	if c.virtual {
+		now, _, err := c.store.Now(ctx)
+		return calendar.Truncate(now), err
+	}
+	now, err := c.source.now(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if c.isDoubted() {
+		if err := c.believe(ctx, now); err != nil {
+			return time.Time{}, err
+		}
+	}
+	if c.whenTrusted != nil {
+		if err := c.whenTrusted(ctx); err != nil {
+			return time.Time{}, err
+		}
+	}
+	return now, nil
+}
+
+// QueryTime is [Clock.Trusted] for a query, which hides all later entries. The node's clock may be behind that of
+// another node, so it asks the store's, which is behind none. A query thus sees every command acknowledged before it.
+func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
+	now, err := c.Now(ctx)
+	if hold, ok := errors.AsType[*HoldError](err); ok {
+		return hold.Trusted, nil
+	}
+	if err != nil || c.virtual || c.source.wall == nil {
+		return now, err
+	}
+	storeTime, err := c.source.wall.WallTime(ctx)
+	return calendar.Later(now, calendar.Truncate(storeTime)), err
+}
+
+// Trusted is [Clock.Now] for reading. During a hold it returns the trusted instant.
+func (c *Clock) Trusted(ctx context.Context) (time.Time, error) {
+	now, err := c.Now(ctx)
+	if hold, ok := errors.AsType[*HoldError](err); ok {
+		return hold.Trusted, nil
+	}
+	return now, err
+}

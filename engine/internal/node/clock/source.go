@@ -1,0 +1,107 @@
+package clock
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// A reading of the store's clock is refreshed after refreshAfter, and unusable after expireAfter.
+const (
+	refreshAfter = time.Second
+	expireAfter  = 10 * time.Second
+)
+
+// maxDrift bounds how fast this machine's clock may run: by one part in maxDrift, ten
+// times the drift of the worst real clocks.
+const maxDrift = 1000
+
+// SkewError reports that this machine's clock and the store's are too far apart to decide
+// anything on this machine. It matches store.ErrUnavailable.
+type SkewError struct {
+	// By is how far this machine's clock is ahead.
+	By time.Duration
+}
+
+func (e *SkewError) Error() string {
+	return fmt.Sprintf("this machine's clock is %s ahead of the store's", e.By.Round(time.Millisecond))
+}
+
+// Is matches store.ErrUnavailable, because the clocks can be corrected.
+func (e *SkewError) Is(target error) bool { return target == store.ErrUnavailable }
+
+// source is the time by which a node decides. If the store has its own clock, the node is never
+// ahead of it: it adds slightly less than the elapsed monotonic time to its last reading. If
+// the local clock disagrees, one of the two is wrong, and the node decides nothing.
+type source struct {
+	local   func() time.Time
+	wall    store.WallClock // nil if the local clock decides
+	maxSkew time.Duration
+
+	mu   sync.Mutex
+	last atomic.Pointer[reading]
+}
+
+// reading is a time of the store's clock, and when it was received.
+type reading struct {
+	storeTime time.Time
+	received  time.Time
+}
+
+func newSource(st store.Store, local func() time.Time, maxSkew time.Duration) *source {
+	s := &source{local: local, maxSkew: maxSkew}
+	if wall, ok := st.(store.WallClock); ok && maxSkew >= 0 {
+		s.wall = wall
+	}
+	return s
+}
+
+// now returns the current instant, in UTC and truncated to microseconds.
+func (s *source) now(ctx context.Context) (time.Time, error) {
+	if s.wall == nil {
+		return calendar.Truncate(s.local()), nil
+	}
+	r := s.last.Load()
+	if r == nil || time.Since(r.received) > refreshAfter {
+		var err error
+		if r, err = s.refresh(ctx, r); err != nil {
+			return time.Time{}, err
+		}
+	}
+	elapsed := time.Since(r.received)
+	now := r.storeTime.Add(elapsed - elapsed/maxDrift)
+	if by := s.local().Sub(now); by.Abs() > s.maxSkew {
+		return time.Time{}, &SkewError{By: by}
+	}
+	return calendar.Truncate(now), nil
+}
+
+// refresh reads the store's clock. Only one caller does so; the others use the old reading
+// until it expires.
+func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
+	isUsable := old != nil && time.Since(old.received) < expireAfter
+	if !isUsable {
+		s.mu.Lock()
+	} else if !s.mu.TryLock() {
+		return old, nil
+	}
+	defer s.mu.Unlock()
+	if r := s.last.Load(); r != old {
+		return r, nil // another caller has refreshed it
+	}
+	t, err := s.wall.WallTime(ctx)
+	if err != nil && isUsable {
+		return old, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &reading{storeTime: t, received: time.Now()}
+	s.last.Store(r)
+	return r, nil
+}

@@ -1,0 +1,93 @@
+package directory
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/register"
+)
+
+// ConsentedFrom returns the first instant, not before from, at which a district accepts the request of another for an
+// opinion. It must have the unit that is asked, and must name a district of the asker's lineage in its answers, or
+// belong to that lineage itself. It returns zero if there is no such instant yet.
+func (rs *Registers) ConsentedFrom(ctx context.Context, asker string, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
+	asked, err := rs.Refresh(ctx, req.District)
+	if errors.Is(err, ErrNoDistrict) || err == nil && asked.HasLeft() {
+		return time.Time{}, nil
+	}
+	if err != nil {
+		return time.Time{}, err
+	}
+	successors, err := rs.successorsOf(ctx, asker)
+	if err != nil {
+		return time.Time{}, err
+	}
+	registers := append([]*register.State{asked}, successors...)
+	for at := AfterLastRecord(asked, from); !at.IsZero(); at = afterNextChange(registers, at) {
+		org := asked.Timeline.At(at)
+		lineage := lineageAt(successors, at)
+		isOfLineage := func(district string) bool { return slices.Contains(lineage, district) }
+		hasUnit := org.Unit(org.CurrentUnit(req.Unit)) != nil
+		if hasUnit && (isOfLineage(req.District) || slices.ContainsFunc(org.Answers(), isOfLineage)) {
+			return at, nil
+		}
+	}
+	return time.Time{}, nil
+}
+
+// AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
+func (rs *Registers) AskersOf(ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time) (string, error) {
+	if req.Askers == "" {
+		return "", nil
+	}
+	successors, err := rs.successorsOf(ctx, req.District)
+	if err != nil {
+		return "", err
+	}
+	return req.AskersIn(lineageAt(successors, at), parent), nil
+}
+
+// successorsOf returns the register of a district, followed by those of the districts that have continued it in turn.
+func (rs *Registers) successorsOf(ctx context.Context, district string) (states []*register.State, err error) {
+	isRead := func(s *register.State) bool { return s.District == district }
+	for district != "" && !slices.ContainsFunc(states, isRead) {
+		state, err := rs.Refresh(ctx, district)
+		if errors.Is(err, ErrNoDistrict) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		states = append(states, state)
+		district = state.Timeline.Latest().ContinuedBy()
+	}
+	return states, nil
+}
+
+// lineageAt returns the districts of a lineage at an instant, given the result of successorsOf. It may repeat some.
+func lineageAt(successors []*register.State, at time.Time) (districts []string) {
+	for _, state := range successors {
+		org := state.Timeline.At(at)
+		districts = append(districts, state.District)
+		districts = append(districts, org.Continues()...)
+		if org.ContinuedBy() == "" {
+			break
+		}
+	}
+	return districts
+}
+
+// afterNextChange returns the first instant after at from which any of the registers says something else, or zero.
+func afterNextChange(registers []*register.State, at time.Time) (first time.Time) {
+	for _, state := range registers {
+		next := state.Timeline.NextChange(at)
+		if !next.IsZero() {
+			first = calendar.Sooner(first, next.Add(calendar.Tick))
+		}
+	}
+	return first
+}

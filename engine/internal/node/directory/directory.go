@@ -1,0 +1,149 @@
+// Package directory knows the districts of a store, and reads them so that one district's trouble stays its own.
+//
+//   - [Directory] lists the districts and their hosts, and remembers which have timed out. Whatever reads many
+//     districts goes through [Gather], which returns what it could read and names the rest in a [MissingError].
+//   - [Registers] caches the register of each district, and appends to it.
+//   - [Districts] says where the logs of districts end, and reads their outlines, so that a question about many
+//     districts needs none of their registers.
+//
+// It reads no case. What a change of a register may contain is decided in package register.
+package directory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// splitAfter is how long a read of several districts may take before they are also read one by one.
+	splitAfter = 200 * time.Millisecond
+	// maxAsked is how many districts of a host are read one by one at a time. If that many have
+	// failed and none has answered, the host is down.
+	maxAsked = 4
+	// silenceMemory is how long nobody waits again for a district that has timed out.
+	silenceMemory = 10 * time.Second
+)
+
+// errSilent is the error of a district that has timed out.
+var errSilent = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
+
+// MissingError reports that some districts could not be read, while others could.
+type MissingError struct {
+	// Districts are sorted. Cause is the error of the first.
+	Districts []string
+	Cause     error
+}
+
+func (e *MissingError) Error() string {
+	names := strings.Join(e.Districts[:min(len(e.Districts), concurrent.MaxErrors)], ", ")
+	return fmt.Sprintf("%d district(s) cannot be read (%s): %v", len(e.Districts), names, e.Cause)
+}
+
+func (e *MissingError) Unwrap() error { return e.Cause }
+
+// Unreachable returns the *MissingError of a district that is known not to answer.
+func Unreachable(district string) error { return &MissingError{[]string{district}, errSilent} }
+
+// Missing returns the districts that a *MissingError names, or else the error.
+func Missing(err error) ([]string, error) {
+	if missing, ok := errors.AsType[*MissingError](err); ok {
+		return missing.Districts, nil
+	}
+	return nil, err
+}
+
+// Directory knows which districts there are, where they are kept, and which of them have lately
+// been silent. It is safe for concurrent use.
+type Directory struct {
+	store store.Store
+
+	mu       sync.Mutex
+	hosts    map[string]string    // by district, as last listed; only those with a host
+	silentAt map[string]time.Time // by district
+}
+
+// New returns the directory of a store.
+func New(s store.Store) *Directory {
+	return &Directory{store: s, silentAt: map[string]time.Time{}}
+}
+
+// Names returns the sorted names of all districts, without asking any. Some may not exist.
+func (d *Directory) Names(ctx context.Context) ([]string, error) {
+	listings, err := d.store.Directory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	names := make([]string, len(listings))
+	hosts := map[string]string{}
+	for i, l := range listings {
+		if names[i] = l.Name; l.Host != "" {
+			hosts[l.Name] = l.Host
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.hosts = hosts
+	return names, nil
+}
+
+// Host returns the machine that keeps a district, or "" if the store has only one.
+func (d *Directory) Host(name string) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.hosts[name]
+}
+
+// group returns districts by their host, apart from those that are silent.
+func (d *Directory) group(names []string) (byHost map[string][]string, silent []string) {
+	byHost = map[string][]string{}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, name := range names {
+		if at, ok := d.silentAt[name]; ok && time.Since(at) < silenceMemory {
+			silent = append(silent, name)
+		} else {
+			byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
+		}
+	}
+	return byHost, silent
+}
+
+// setSilent records whether districts are silent.
+func (d *Directory) setSilent(isSilent bool, names ...string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, name := range names {
+		if delete(d.silentAt, name); isSilent {
+			d.silentAt[name] = time.Now()
+		}
+	}
+}
+
+// Probe asks one silent district of each host, and lets the result stand for the others. So a
+// running node finds out that they are back, and no request has to wait for them meanwhile.
+func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
+	byHost := map[string][]string{}
+	d.mu.Lock()
+	for name := range d.silentAt {
+		byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
+	}
+	d.mu.Unlock()
+	var probes sync.WaitGroup
+	for _, names := range byHost {
+		probes.Go(func() {
+			r := readPatiently(ctx, names[0], func(ctx context.Context, names []string) ([]store.District, error) {
+				return d.store.Districts(ctx, names...)
+			})
+			d.setSilent(r.err == errSilent, names...)
+		})
+	}
+	probes.Wait()
+	return false, nil
+}

@@ -1,0 +1,74 @@
+package directory
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Districts reads the districts of one node's store. It is safe for concurrent use.
+//
+// A node that answers a query has its own, because its store is an overlay. It may still share the [Directory] and
+// the [Registers] of the node below.
+type Districts struct {
+	store     store.Store
+	directory *Directory
+	registers *Registers
+}
+
+// NewDistricts returns a reader of the districts in a store.
+func NewDistricts(s store.Store, d *Directory, rs *Registers) *Districts {
+	return &Districts{store: s, directory: d, registers: rs}
+}
+
+// Logs returns those of the named districts that exist, sorted, or all if none is named. Its errors
+// are those of [Gather].
+func (ds *Districts) Logs(ctx context.Context, names ...string) (all []store.District, err error) {
+	if len(names) == 0 {
+		if names, err = ds.directory.Names(ctx); err != nil {
+			return nil, err
+		}
+	}
+	parts, err := Gather(ctx, ds.directory, names, ds.readLogs)
+	all = slices.Concat(parts...)
+	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
+	return all, err
+}
+
+// Reach returns a *MissingError unless a district answers, as [Ask] does.
+func (ds *Districts) Reach(ctx context.Context, name string) error {
+	_, err := Ask(ctx, ds.directory, name, ds.readLogs)
+	return err
+}
+
+func (ds *Districts) readLogs(ctx context.Context, names []string) ([]store.District, error) {
+	found, err := ds.store.Districts(ctx, names...)
+	ds.registers.NoteCurrent(ctx, found)
+	return found, err
+}
+
+// Zone returns the local time of a district. For "" it returns that of the first district that
+// answers, or UTC if there is none.
+func (ds *Districts) Zone(ctx context.Context, district string) (calendar.Zone, error) {
+	if district == "" {
+		logs, err := ds.Logs(ctx)
+		if _, err = Missing(err); err != nil || len(logs) == 0 {
+			return calendar.Zone{}, err
+		}
+		district = logs[0].Name
+	}
+	state, err := ds.registers.Recent(ctx, district)
+	return state.Zone(), err
+}
+
+// IsStored reports whether the store has the last record of a register.
+func (ds *Districts) IsStored(ctx context.Context, known *register.State) (bool, error) {
+	for rec, err := range ds.store.Register(ctx, known.District, known.Position-1) {
+		return err == nil && rec.Hash == known.Head, err
+	}
+	return false, nil
+}

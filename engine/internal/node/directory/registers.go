@@ -1,0 +1,236 @@
+package directory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// ErrNoDistrict is returned for a district without a register. It matches
+// store.ErrNotFound.
+var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
+
+// Registers caches the folded registers and the outlines of districts. It is safe for concurrent use.
+type Registers struct {
+	store  store.Registers
+	ttl    time.Duration // see CacheTTL
+	readAt sync.Map      // by district: the time.Time at which the last read by Recent began
+
+	outlining chan struct{} // semaphore of one slot; see readAllOutlines
+
+	mu       sync.RWMutex
+	known    map[string]*register.State
+	outlines map[string]*register.Outline
+	era      int // counts the calls of ClearCache
+}
+
+// sharedPool is a register.Pool that is safe for concurrent use.
+type sharedPool struct {
+	mu   sync.Mutex
+	pool register.Pool
+}
+
+// parser serves all nodes of the process, because each query about the past has a node of its own.
+var parser sharedPool
+
+func (p *sharedPool) Calendar(body string) (*calendar.Calendar, i18n.Text) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pool.Calendar(body)
+}
+
+func (p *sharedPool) Framework(body string) (*finding.Framework, i18n.Text) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pool.Framework(body)
+}
+
+// CacheTTL returns how long a node relies on a register or a token that it has read from a server, so
+// that a program's every request need not read both again. Whoever changes one waits as long before
+// saying that it is done, so no node acts on what is known to be changed. For a store in this
+// process, where reading is cheap, it is 0.
+func CacheTTL(s store.Store) time.Duration {
+	if _, isServer := s.(store.WallClock); isServer {
+		return 100 * time.Millisecond
+	}
+	return 0
+}
+
+// NewRegisters returns an empty cache of the registers in a store. ttl is the store's [CacheTTL] if the cache serves
+// queries, and 0 otherwise.
+func NewRegisters(s store.Registers, ttl time.Duration) *Registers {
+	return &Registers{
+		store: s, ttl: ttl, outlining: make(chan struct{}, 1),
+		known: map[string]*register.State{}, outlines: map[string]*register.Outline{},
+	}
+}
+
+// Get returns the cached register of a district, and reads it only if there is none. It
+// may lag behind the store; a commit that rests on it detects that.
+func (rs *Registers) Get(ctx context.Context, name string) (*register.State, error) {
+	rs.mu.RLock()
+	found := rs.known[name]
+	rs.mu.RUnlock()
+	if found != nil {
+		return found, nil
+	}
+	return rs.Refresh(ctx, name)
+}
+
+// Refresh reads the new records of a register and returns its current state. If there are
+// none, it returns the same *State as before.
+func (rs *Registers) Refresh(ctx context.Context, name string) (*register.State, error) {
+	return rs.read(ctx, name, true)
+}
+
+// Peek is Refresh, but caches no register that is not cached yet.
+func (rs *Registers) Peek(ctx context.Context, name string) (*register.State, error) {
+	return rs.read(ctx, name, false)
+}
+
+func (rs *Registers) read(ctx context.Context, name string, keeps bool) (*register.State, error) {
+	rs.mu.RLock()
+	state, era := rs.known[name], rs.era
+	rs.mu.RUnlock()
+	if keeps = keeps || state != nil; state == nil {
+		state = rs.Empty(name)
+	}
+	records, err := rs.Records(ctx, name, state.Position)
+	if err != nil {
+		return nil, err
+	}
+	if rs.currentEra() != era { // the records may continue another history
+		return rs.read(ctx, name, keeps)
+	}
+	if len(records) == 0 && state.Position == 0 {
+		return nil, fmt.Errorf("%q: %w", name, ErrNoDistrict)
+	}
+	if len(records) == 0 {
+		return state, nil
+	}
+	next, err := state.With(records)
+	if err != nil {
+		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
+	}
+	if keeps {
+		return rs.put(next), nil
+	}
+	return next, nil
+}
+
+// Empty returns the register of a district before its first record.
+func (rs *Registers) Empty(name string) *register.State {
+	return &register.State{District: name, Parser: &parser}
+}
+
+// put caches a register unless a longer one is cached, and returns the cached one.
+func (rs *Registers) put(next *register.State) *register.State {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if known := rs.known[next.District]; known != nil && known.Position >= next.Position {
+		return known
+	}
+	rs.known[next.District] = next
+	return next
+}
+
+// AllCached returns the registers that are cached now.
+func (rs *Registers) AllCached() map[string]*register.State {
+	rs.mu.RLock()
+	defer rs.mu.RUnlock()
+	return maps.Clone(rs.known)
+}
+
+// ClearCache drops all registers and outlines. A read that is under way starts over.
+func (rs *Registers) ClearCache() {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	clear(rs.known)
+	clear(rs.outlines)
+	rs.era++
+}
+
+// Cached returns the cached register of a district, or nil. It asks no store.
+func (rs *Registers) Cached(name string) *register.State {
+	rs.mu.RLock()
+	defer rs.mu.RUnlock()
+	return rs.known[name]
+}
+
+// Records reads the records of a register after a position. An unknown district has none.
+func (rs *Registers) Records(ctx context.Context, name string, after int64) ([]register.Record, error) {
+	var records []register.Record
+	for rec, err := range rs.store.Register(ctx, name, after) {
+		if err != nil {
+			return nil, err
+		}
+		r, err := register.Decode(rec.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("%w: register of %q, record %d: %w", store.ErrCorrupt, name, rec.Position, err)
+		}
+		records = append(records, r)
+	}
+	return records, nil
+}
+
+// Append appends records to the register that ends at state, and returns the new state. It
+// fails with store.ErrConflict if someone else has appended meanwhile. It returns once no node
+// relies on the old state any more.
+func (rs *Registers) Append(ctx context.Context, state *register.State, records []register.Record) (_ *register.State, err error) {
+	defer func() {
+		if state.Position > 0 && !errors.Is(err, store.ErrConflict) { // nobody has a copy of an empty register
+			time.Sleep(rs.ttl)
+		}
+	}()
+	rows := make([]store.RegisterRecord, len(records))
+	for i, r := range records {
+		rows[i] = store.RegisterRecord{Position: r.Position, At: r.At, Kind: r.Kind, Bytes: r.Bytes, Hash: r.Hash}
+	}
+	err = rs.store.Append(ctx, state.District, state.Position, rows)
+	if errors.Is(err, store.ErrUnavailable) {
+		// The outcome is unknown: the records may have been stored.
+		last := &records[len(records)-1]
+		if latest, readErr := rs.Refresh(ctx, state.District); readErr == nil && latest.Position >= last.Position && latest.Head == last.Hash {
+			return latest, nil
+		}
+		return nil, err
+	}
+	if err != nil {
+		return nil, err
+	}
+	next, err := state.With(records)
+	if err != nil {
+		return nil, err
+	}
+	return rs.put(next), nil
+}
+
+// AfterLastRecord returns now, or one tick later if the register's last change has that
+// very instant. A record counts only after its instant.
+func AfterLastRecord(s *register.State, now time.Time) time.Time {
+	if now.Equal(s.ChangedAt) {
+		return now.Add(calendar.Tick)
+	}
+	return now
+}
+
+// HasLeft reports whether a district is closed here. It reads the store only if that was so before.
+func (rs *Registers) HasLeft(ctx context.Context, district string) bool {
+	state, err := rs.Get(ctx, district)
+	if err != nil {
+		return err == nil && state.HasLeft()
+	}
+	if state.HasLeft() {
+		state, err = rs.Refresh(ctx, district)
+	}
+	return err == nil && state.HasLeft()
+}

@@ -1,0 +1,156 @@
+package directory
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// registerTTL is how long a register that was read for a query stays valid for that query.
+const registerTTL = time.Second
+
+// registerCache remembers what one query knows of each register. It is safe for concurrent use.
+type registerCache struct {
+	mu     sync.Mutex
+	readAt map[registerKey]time.Time
+	pins   []epochPin // only appended to
+}
+
+// epochPin is the id of the epoch in which a caller was let in; see PinEpoch.
+type epochPin struct {
+	registerKey
+	epoch string
+}
+
+func (c *registerCache) isFresh(k registerKey) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at, ok := c.readAt[k]
+	return ok && time.Since(at) < registerTTL
+}
+
+func (c *registerCache) noteRead(k registerKey) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.readAt == nil {
+		c.readAt = map[registerKey]time.Time{}
+	}
+	c.readAt[k] = time.Now()
+}
+
+// registerCacheKey is the context key of a *registerCache.
+type registerCacheKey struct{}
+
+// registerKey identifies a register in one Registers. A query may use several, as of
+// different instants.
+type registerKey struct {
+	registers *Registers
+	name      string
+}
+
+// WithRegisterCache returns a context in which [Registers.Recent] reads each register at
+// most once a second. A context that has such a cache keeps it.
+func WithRegisterCache(ctx context.Context) context.Context {
+	if _, ok := ctx.Value(registerCacheKey{}).(*registerCache); ok {
+		return ctx
+	}
+	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
+}
+
+// PinEpoch records that the caller of a request was let in under a register. In a context from
+// [WithRegisterCache], a later command then fails with store.ErrUnavailable if an epoch has begun
+// that ends sessions and suspends tokens.
+func (rs *Registers) PinEpoch(ctx context.Context, state *register.State) {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return
+	}
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	k := registerKey{rs, state.District}
+	if !slices.ContainsFunc(cache.pins, func(p epochPin) bool { return p.registerKey == k }) {
+		cache.pins = append(cache.pins, epochPin{k, state.LastSignOut().ID})
+	}
+}
+
+// CheckPins fails if a district has left the epoch that was pinned. known is the register on which
+// a decision rests.
+func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err error) {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return nil
+	}
+	cache.mu.Lock()
+	pins := cache.pins
+	cache.mu.Unlock()
+	for _, pin := range pins {
+		if pin.registers != rs { // such as those of a trial run
+			continue
+		}
+		name, state := pin.name, known
+		if name != known.District {
+			if state, err = rs.Get(ctx, name); err != nil {
+				return err
+			}
+		}
+		if state.LastSignOut().ID != pin.epoch {
+			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, name)
+		}
+	}
+	return nil
+}
+
+// Recent is Refresh for queries: see [WithRegisterCache]. Commands must use Refresh.
+func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, error) {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return rs.lately(ctx, name)
+	}
+	if cache.isFresh(registerKey{rs, name}) {
+		return rs.Get(ctx, name)
+	}
+	state, err := rs.lately(ctx, name)
+	if err != nil {
+		return state, err
+	}
+	cache.noteRead(registerKey{rs, name})
+	return state, nil
+}
+
+// lately is Refresh, unless a read began less than ttl ago. It still returns every record whose
+// Append has returned.
+func (rs *Registers) lately(ctx context.Context, name string) (*register.State, error) {
+	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
+		return rs.Get(ctx, name)
+	}
+	began := time.Now()
+	state, err := rs.Refresh(ctx, name)
+	if err != nil {
+		return state, err
+	}
+	if rs.ttl > 0 {
+		rs.readAt.Store(name, began)
+	}
+	return state, nil
+}
+
+// NoteCurrent records for Recent which cached registers are complete, so that the same query need
+// not read them.
+func (rs *Registers) NoteCurrent(ctx context.Context, all []store.District) {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
+		return
+	}
+	rs.mu.RLock()
+	defer rs.mu.RUnlock()
+	for _, district := range all {
+		if state := rs.known[district.Name]; state != nil && state.Position >= district.Register {
+			cache.noteRead(registerKey{rs, district.Name})
+		}
+	}
+}

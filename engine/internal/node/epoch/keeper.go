@@ -1,0 +1,165 @@
+// Package epoch detects that a store has gone back in time, as after a restore or a failover to a standby that lagged.
+//
+// The [Keeper] then begins an epoch: a record in a district's register that says that work may be lost, and that keeps
+// new case numbers apart from the lost ones. It also stops the node's background work and clears its caches, so that
+// nothing of the lost history is written into the new one. While an epoch awaits approval, nothing of the district may
+// leave the process: see [Keeper.IsSilent].
+//
+// The package copies no data; backup and restore are in package storecopy.
+package epoch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Config says what a [Keeper] works with.
+type Config struct {
+	Store     store.Store
+	Machines  *catalogue.Machines
+	Districts *directory.Districts
+	Registers *directory.Registers
+	Clock     *clock.Clock
+	Log       *slog.Logger
+	// Caches is cleared when the store has gone back in time.
+	Caches *cache.Group
+}
+
+// Keeper begins the epochs of one node, and remembers what it needs to detect that its store went back in time. It is
+// safe for concurrent use.
+type Keeper struct {
+	store     store.Store
+	machines  *catalogue.Machines
+	districts *directory.Districts
+	registers *directory.Registers
+	clock     *clock.Clock
+	log       *slog.Logger
+	caches    *cache.Group
+
+	guard   *Guard // nil in a node that only copies or projects
+	isTrial bool
+
+	restoring sync.Mutex
+	isOwed    atomic.Bool // the item of a backup is still to be acted on
+
+	mu    sync.Mutex
+	seen  map[string]sighting
+	stops map[*context.CancelCauseFunc]bool // of the background work in progress
+}
+
+// New returns a keeper. It detects nothing until [Keeper.Guard] is called.
+func New(config Config) *Keeper {
+	return &Keeper{
+		store:     config.Store,
+		machines:  config.Machines,
+		districts: config.Districts,
+		registers: config.Registers,
+		clock:     config.Clock,
+		log:       config.Log,
+		caches:    config.Caches,
+	}
+}
+
+// Guard is what a node tells its owner about a store that went back in time.
+type Guard struct {
+	// Begun is called for each epoch that the node has begun.
+	Begun func(*register.State)
+}
+
+// Guard makes the node begin an epoch whenever its store turns out to have gone back in time, and
+// does so now if it has. It must be called before the node is used. A read-only store is left alone.
+func (k *Keeper) Guard(ctx context.Context, g Guard) error {
+	k.guard = &g
+	server, isServer := k.store.(store.Server)
+	if !isServer {
+		return k.finishRestore(ctx)
+	}
+	if err := server.OnReconnect(ctx, k.reconnect); err != nil {
+		return err
+	}
+	if _, err := ReadRestoreItem(ctx, k.store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
+		return nil
+	}
+	return k.finishRestore(ctx)
+}
+
+// IsGuarding reports whether [Keeper.Guard] has been called, which is not so in a node that only copies or projects.
+func (k *Keeper) IsGuarding() bool { return k.guard != nil }
+
+// MarkAsTrial says that the node tries a draft in a scratch store. It must be called before the node is used.
+func (k *Keeper) MarkAsTrial() { k.isTrial = true }
+
+// IsTrial reports whether [Keeper.MarkAsTrial] has been called.
+func (k *Keeper) IsTrial() bool { return k.isTrial }
+
+// IsSilent reports whether nothing of a district may leave the process: no notification, no webhook, and no call of a
+// handler or worker. That is so while the district or one that it continues awaits approval, after it has left, and
+// always in a trial. Whatever sends must ask first. It reads the store only if the district was silent before.
+func (k *Keeper) IsSilent(ctx context.Context, district string) (bool, error) {
+	if k.isTrial {
+		return true, nil
+	}
+	for names := []string{district}; len(names) > 0; names = names[1:] {
+		isSilent := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
+		state, err := k.registers.Get(ctx, names[0])
+		if err != nil {
+			return true, err
+		}
+		if isSilent(state) {
+			state, err = k.registers.Refresh(ctx, names[0])
+			if err != nil || isSilent(state) {
+				return true, err
+			}
+		}
+		if names[0] == district {
+			names = append(names, state.Timeline.Latest().Continues()...)
+		}
+	}
+	return false, nil
+}
+
+// ErrRolledBack is the cause with which a context of [Keeper.UntilRolledBack] ends.
+var ErrRolledBack = fmt.Errorf("%w: the store may have been rolled back", store.ErrUnavailable)
+
+// UntilRolledBack returns a context for background work. It ends when the node forgets its caches,
+// because work that was read from a lost history must not be written into the new one.
+func (k *Keeper) UntilRolledBack(ctx context.Context) (context.Context, func()) {
+	ctx, stop := context.WithCancelCause(ctx)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.stops == nil {
+		k.stops = map[*context.CancelCauseFunc]bool{}
+	}
+	k.stops[&stop] = true
+	return ctx, func() {
+		stop(nil)
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		delete(k.stops, &stop)
+	}
+}
+
+func (k *Keeper) stopWork() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for stop := range k.stops {
+		(*stop)(ErrRolledBack)
+	}
+}
+
+// clearCaches drops everything that the node and its owner have cached of the store.
+func (k *Keeper) clearCaches() {
+	k.stopWork()
+	k.caches.Clear()
+}

@@ -1,0 +1,71 @@
+package epoch
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// ReadRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
+// Left, the backup is a district on its way, which stays closed until it is restored.
+func ReadRestoreItem(ctx context.Context, s store.Store, wait time.Duration) (register.Epoch, error) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	e, found, err := kv.Get[register.Epoch](ctx, s, kv.Restore, kv.WholeStore, "")
+	if err != nil {
+		return e, err
+	}
+	if !found {
+		err = store.ErrNotFound
+	}
+	return e, err
+}
+
+// WriteRestoreItem makes the next writer of a store begin an epoch in every district.
+func WriteRestoreItem(ctx context.Context, s store.Items, e register.Epoch) error {
+	e.Occasion = record.RandomID()
+	return kv.Restore.Put(ctx, s, kv.WholeStore, "", e)
+}
+
+// finishRestore begins the epochs of a backup that has not been written to yet. If it is
+// interrupted, the item stays and the next process goes on.
+func (k *Keeper) finishRestore(ctx context.Context) error {
+	k.restoring.Lock()
+	defer k.restoring.Unlock()
+	e, err := ReadRestoreItem(ctx, k.store, time.Minute)
+	if err == nil && e.Cause != register.Left {
+		k.isOwed.Store(true)
+		err = k.beginEpochs(ctx, k.store, e)
+		k.clearCaches()
+	}
+	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrReadOnly) {
+		k.isOwed.Store(false)
+		return nil
+	}
+	return err
+}
+
+// FinishOwedRestore begins the epochs that had to wait while the clock was in doubt. Without any, it asks no store.
+func (k *Keeper) FinishOwedRestore(ctx context.Context) error {
+	if !k.isOwed.Load() {
+		return nil
+	}
+	return k.finishRestore(ctx)
+}
+
+// BeginRestored begins an epoch in the districts that a restore has just written: the named ones, or all.
+func (k *Keeper) BeginRestored(ctx context.Context, e register.Epoch, names ...string) error {
+	return k.beginEpochs(ctx, k.store, e, names...)
+}
+
+// AfterRestore makes the node start afresh once a backup has been restored into its store.
+func (k *Keeper) AfterRestore(ctx context.Context) error {
+	k.clearCaches()
+	k.clock.Distrust() // an old backup looks like long downtime
+	return k.finishRestore(ctx)
+}

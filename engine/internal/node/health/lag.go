@@ -1,0 +1,47 @@
+package health
+
+import (
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+)
+
+// awaited is background work that should end.
+type awaited struct {
+	district string
+	position int64 // of the log, which the district's readers must pass
+	began    time.Time
+	err      error // says what it is
+}
+
+var errReadersBehind = errors.New("messages between cases, or summaries, are behind the log")
+
+// AwaitReaders records that the readers of a district have reached a position of its log, short of its end. They lag
+// until they pass that end, however far the log has grown by then.
+func (m *Monitor) AwaitReaders(district string, reached, end int64) {
+	if old, ok := m.awaited.Load(district); !ok || reached >= old.(*awaited).position {
+		m.awaited.Store(district, &awaited{district, end, time.Now(), errReadersBehind})
+	}
+}
+
+// EndReadersLag records that the readers of a district have nothing left to do.
+func (m *Monitor) EndReadersLag(district string) { m.awaited.Delete(district) }
+
+// AwaitCall records that a call of a job is in progress, until end is called. unfinished is the error of its lag.
+func (m *Monitor) AwaitCall(unfinished error) (end func()) {
+	call := &awaited{began: time.Now(), err: unfinished}
+	m.awaited.Store(call, call)
+	return func() { m.awaited.Delete(call) }
+}
+
+// Lags returns the readers and the calls that have been awaited for more than a second. It asks no store.
+func (m *Monitor) Lags() (all []Stall) {
+	now := m.localNow()
+	for _, value := range m.awaited.Range {
+		if a := value.(*awaited); time.Since(a.began) > concurrent.Timeout {
+			all = append(all, Stall{Work: Lagging, District: a.district, Since: now.Add(-time.Since(a.began)), Last: now, Err: a.err})
+		}
+	}
+	return all
+}

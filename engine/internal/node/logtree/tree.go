@@ -1,0 +1,190 @@
+package logtree
+
+import (
+	"bytes"
+	"context"
+	"math/bits"
+	"slices"
+	"strconv"
+
+	"golang.org/x/mod/sumdb/tlog"
+
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/merkle"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The tree over a log is cut into blocks of blockSize entries. Hashes inside a block are computed
+// from the log when they are needed. Those above are kept, so that a seal reads one block and a
+// proof two, however long the log is. A block's item in [kv.Tree] holds the hash of its last entry,
+// and then the root of each subtree that ends with the block, from the lowest.
+const (
+	blockHeight = 12
+	blockSize   = 1 << blockHeight
+)
+
+// tree reads the hashes of the tree over the first entries of a log. It serves one call.
+type tree struct {
+	ctx      context.Context // tlog passes none
+	store    store.Store
+	district string
+	size     int64
+
+	kept   int64                  // the blocks before this one have items
+	items  map[int64][]byte       // by block, as read or computed
+	blocks map[int64]*merkle.Tree // read for hashes inside them
+}
+
+// newTree returns the tree over the first size entries of a log.
+func newTree(ctx context.Context, s store.Store, district string, size int64) (*tree, error) {
+	t := &tree{ctx: ctx, store: s, district: district, size: size, items: map[int64][]byte{}, blocks: map[int64]*merkle.Tree{}}
+	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
+		if ok, err := t.isKept(t.kept - 1); ok || err != nil {
+			return t, err
+		}
+	}
+	return t, nil
+}
+
+// isKept reports whether a block has an item that was made from this log, and not from one that a
+// restore has lost.
+func (t *tree) isKept(block int64) (bool, error) {
+	item, err := t.readItem(block)
+	if item == nil {
+		return false, err
+	}
+	for rec, err := range t.store.Log(t.ctx, t.district, (block+1)*blockSize-1) {
+		return bytes.HasPrefix(item, rec.Hash[:]), err
+	}
+	return false, nil
+}
+
+// readItem returns the stored item of a block, or nil if there is none of the right length.
+func (t *tree) readItem(block int64) ([]byte, error) {
+	item, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
+	if err == nil && len(item) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
+		return nil, nil
+	}
+	return item, err
+}
+
+// item returns the item of a complete block, and computes it unless it is kept.
+func (t *tree) item(block int64) (item []byte, err error) {
+	if item = t.items[block]; item == nil && block < t.kept {
+		item, err = t.readItem(block)
+	}
+	if item == nil && err == nil {
+		item, err = t.computeItem(block)
+	}
+	t.items[block] = item
+	return item, err
+}
+
+func (t *tree) computeItem(block int64) ([]byte, error) {
+	leaves, last, err := t.readBlock(block)
+	if err != nil {
+		return nil, err
+	}
+	hashes, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
+	item := slices.Clone(last[:])
+	for _, h := range hashes {
+		item = append(item, h[:]...)
+	}
+	return item, err
+}
+
+// readBlock returns the tree over the entries of a block, and the hash of the last one.
+func (t *tree) readBlock(block int64) (leaves *merkle.Tree, last [32]byte, err error) {
+	first, leaves := block*blockSize, new(merkle.Tree)
+	size := min(blockSize, t.size-first)
+	rows := func(keys []store.Key) ([]store.Row, error) { return t.store.Rows(t.ctx, keys) }
+	for leaf, err := range record.Leaves(t.district, t.store.Log(t.ctx, t.district, first), rows) {
+		if err != nil {
+			return nil, last, err
+		}
+		if leaves.Append(leaf.TreeHash()); leaves.Size() == size {
+			return leaves, leaf.Hash, nil
+		}
+	}
+	return nil, last, &store.CorruptError{District: t.district, Why: journal.Differs("position", first+leaves.Size(), t.size)}
+}
+
+// above returns the root of the nth subtree of 2^level blocks.
+func (t *tree) above(level int, n int64) (tlog.Hash, error) {
+	item, err := t.item((n+1)<<level - 1)
+	if err != nil {
+		return tlog.Hash{}, err
+	}
+	return tlog.Hash(item[(1+level)*tlog.HashSize:]), nil
+}
+
+// hash returns the root of the nth subtree of 2^level entries.
+func (t *tree) hash(level int, n int64) (h tlog.Hash, err error) {
+	if level >= blockHeight {
+		return t.above(level-blockHeight, n)
+	}
+	perBlock := int64(blockSize >> level)
+	block := n / perBlock
+	if t.blocks[block] == nil {
+		if t.blocks[block], _, err = t.readBlock(block); err != nil {
+			return h, err
+		}
+	}
+	hashes, err := t.blocks[block].ReadHashes([]int64{tlog.StoredHashIndex(level, n%perBlock)})
+	if err != nil {
+		return h, err
+	}
+	return hashes[0], nil
+}
+
+// ReadHashes implements [tlog.HashReader].
+func (t *tree) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
+	return hashReader(t.hash)(indexes)
+}
+
+// hashReader makes a reader of a function that returns the root of the nth subtree of a level.
+func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReaderFunc {
+	return func(indexes []int64) (hashes []tlog.Hash, err error) {
+		hashes = make([]tlog.Hash, len(indexes))
+		for i, index := range indexes {
+			if hashes[i], err = hash(tlog.SplitStoredHashIndex(index)); err != nil {
+				return hashes, err
+			}
+		}
+		return hashes, nil
+	}
+}
+
+// Writer stores the upper hashes of the tree over one district's log. It is not safe for concurrent use.
+type Writer struct {
+	store    store.Store
+	district string
+	blocks   int64 // how many have items, as far as this writer knows
+}
+
+// NewWriter returns the writer of a district.
+func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s, district: district} }
+
+// Extend writes the items of the blocks that are complete in a log that ends at end.
+func (w *Writer) Extend(ctx context.Context, end int64) error {
+	if end/blockSize == w.blocks {
+		return nil
+	}
+	t, err := newTree(ctx, w.store, w.district, end)
+	if err != nil {
+		return err
+	}
+	for block := t.kept; block < end/blockSize; block++ {
+		item, err := t.item(block)
+		if err != nil {
+			return err
+		}
+		if err := kv.Tree.PutBytes(ctx, w.store, w.district, strconv.FormatInt(block, 10), item); err != nil {
+			return err
+		}
+	}
+	w.blocks = end / blockSize
+	return nil
+}

@@ -1,0 +1,149 @@
+// Package scheduler does the work that no caller asks for. It fires timers, and delivers the messages between cases.
+//
+// [Scheduler.Run] works in rounds. A round reads which districts have work, and makes one pass over each, in this
+// order: it corrects open cases after a change of the register (correct.go), opens the child cases that had to wait
+// (deferred.go), fires the timers that are due (sweep.go), has the [Courier] deliver messages (deliver.go), and writes
+// summaries (summarise.go). A lease gives each district to one of the nodes that share a store, and no round waits for
+// a district. [Scheduler.RunOnce] does the same without leases, until nothing is left.
+//
+// Recurring work that needs no lease is a [Job]. Run and RunOnce call the jobs, and run the subscriptions too.
+//
+// The package decides nothing about a case: every change goes through package txn.
+package scheduler
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
+	"github.com/motcua/motcua/engine/internal/node/summary"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// maxParallelCases is how many cases of a district are delivered or corrected at a time,
+// so that one commit serves many.
+const maxParallelCases = 256
+
+// Config says what a [Scheduler] works with.
+type Config struct {
+	Store         store.Store
+	Machines      *catalogue.Machines
+	Directory     *directory.Directory
+	Districts     *directory.Districts
+	Registers     *directory.Registers
+	Health        *health.Monitor
+	Clock         *clock.Clock
+	Epochs        *epoch.Keeper
+	Cases         *txn.Cases
+	Summaries     *summary.Summariser
+	Subscriptions *subscription.Dispatcher
+	Log           *slog.Logger
+	// InstantDelivery is the same as in [txn.Config].
+	InstantDelivery bool
+	// LeasePeriod is how long a district's lease lasts.
+	LeasePeriod time.Duration
+	// Wakeup makes the loop plan a round without waiting for the next poll.
+	Wakeup concurrent.Signal
+}
+
+// Scheduler does the background work of one node. It is safe for concurrent use.
+type Scheduler struct {
+	store         store.Store
+	directory     *directory.Directory
+	districts     *directory.Districts
+	registers     *directory.Registers
+	health        *health.Monitor
+	clock         *clock.Clock
+	epochs        *epoch.Keeper
+	cases         *txn.Cases
+	summaries     *summary.Summariser
+	subscriptions *subscription.Dispatcher
+	leasePeriod   time.Duration
+	wakeup        concurrent.Signal
+
+	id         uuid.UUID // identifies this node as the owner of leases
+	workers    districtWorkers
+	courier    *Courier
+	sweepTurns concurrent.WorkSlots // one for each case whose timers a sweep is firing
+	jobs       []Job                // those of AddJob
+	wakeAt     atomic.Int64         // when the loop wakes by itself, in Unix microseconds
+}
+
+// New returns a scheduler. It starts nothing.
+func New(config Config) *Scheduler {
+	s := &Scheduler{
+		store:         config.Store,
+		directory:     config.Directory,
+		districts:     config.Districts,
+		registers:     config.Registers,
+		health:        config.Health,
+		clock:         config.Clock,
+		epochs:        config.Epochs,
+		cases:         config.Cases,
+		summaries:     config.Summaries,
+		subscriptions: config.Subscriptions,
+		leasePeriod:   config.LeasePeriod,
+		wakeup:        config.Wakeup,
+		id:            uuid.New(),
+		workers:       districtWorkers{store: config.Store, subscriptions: config.Subscriptions, byName: map[string]*districtWorker{}},
+		sweepTurns:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxSettling)),
+	}
+	s.courier = newCourier(config, &s.workers)
+	return s
+}
+
+// Courier returns the courier with which the scheduler delivers messages.
+func (s *Scheduler) Courier() *Courier { return s.courier }
+
+// ClearCache drops what the scheduler and the subscriptions know of each district.
+func (s *Scheduler) ClearCache() { s.workers.clear() }
+
+// Run does all background work until ctx ends, and returns once that work has stopped. It runs
+// the loop, which it restarts whenever the store has gone back in time, and calls each [Job] on a
+// goroutine of its own. It also looks for signs of a rollback that neither a commit nor a new connection
+// would show.
+func (s *Scheduler) Run(ctx context.Context, poll time.Duration) {
+	end := s.health.BeginRun()
+	defer end()
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { s.epochs.Watch(ctx, poll) })
+	for _, job := range s.allJobs() {
+		running.Go(func() { s.repeat(ctx, job, poll) })
+	}
+	for ctx.Err() == nil {
+		working, stop := s.epochs.UntilRolledBack(ctx)
+		s.runLoop(working, poll)
+		stop()
+		s.workers.clear() // the loop may have made some while it stopped
+	}
+}
+
+// NoteCommit hands a commit of this node to the readers of its district, so that they need not read it back. It wakes
+// the loop if the commit gives it work.
+func (s *Scheduler) NoteCommit(c *txn.Committed) {
+	var messages []store.Record
+	for i := range c.Entries {
+		if IsMessage(&c.Entries[i], c.After.Parent.Case != "") {
+			messages = append(messages, c.Record(i))
+		}
+	}
+
+	w := s.workers.get(c.District)
+	w.delivery.Progress.AddOwn(c.First, c.Last(), messages)
+	w.summary.Progress.AddOwn(c.First, c.Last(), []store.Record{{Case: c.Case, Position: c.Last()}})
+	w.subscribers.Feed(c)
+	s.wakeLoop(c.Wake, len(messages) > 0)
+}

@@ -1,0 +1,185 @@
+package subscription
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/cursor"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Config says what a [Dispatcher] works with.
+type Config struct {
+	Store     store.Store
+	Machines  *catalogue.Machines
+	Directory *directory.Directory
+	Districts *directory.Districts
+	Registers *directory.Registers
+	Health    *health.Monitor
+	Clock     *clock.Clock
+	Epochs    *epoch.Keeper
+	Leases    cursor.Leases
+	Cases     *txn.Cases
+	// Wakeup makes the scheduler plan a round, after which the subscribers look for work.
+	Wakeup concurrent.Signal
+}
+
+// Dispatcher runs the subscriptions of one node. It is safe for concurrent use.
+type Dispatcher struct {
+	store     store.Store
+	machines  *catalogue.Machines
+	directory *directory.Directory
+	districts *directory.Districts
+	registers *directory.Registers
+	health    *health.Monitor
+	clock     *clock.Clock
+	epochs    *epoch.Keeper
+	leases    cursor.Leases
+	cases     *txn.Cases
+	wakeup    concurrent.Signal
+
+	journals journalCache
+
+	// byDistrict has the subscriptions of all districts under "". It is replaced, never changed, so commits read it
+	// without a lock.
+	byDistrict atomic.Pointer[map[string][]*Subscription]
+	changing   sync.Mutex
+
+	startMu sync.RWMutex
+	start   func(*subscriber) // starts a subscriber's goroutine; nil unless the loop runs
+
+	statesMu sync.Mutex
+	states   map[string]*District // by name
+}
+
+// New returns a dispatcher without subscriptions. It starts nothing.
+func New(config Config) *Dispatcher {
+	return &Dispatcher{
+		store:     config.Store,
+		machines:  config.Machines,
+		directory: config.Directory,
+		districts: config.Districts,
+		registers: config.Registers,
+		health:    config.Health,
+		clock:     config.Clock,
+		epochs:    config.Epochs,
+		leases:    config.Leases,
+		cases:     config.Cases,
+		wakeup:    config.Wakeup,
+		states:    map[string]*District{},
+	}
+}
+
+// ClearJournals drops the cached journals.
+func (dp *Dispatcher) ClearJournals() { dp.journals.clear() }
+
+// of returns the subscriptions that read a district's log.
+func (dp *Dispatcher) of(district string) []*Subscription {
+	index := dp.byDistrict.Load()
+	switch {
+	case index == nil:
+		return nil
+	case (*index)[district] == nil:
+		return (*index)[""]
+	}
+	return slices.Concat((*index)[""], (*index)[district])
+}
+
+// All returns the node's subscriptions by name.
+func (dp *Dispatcher) All() map[string]*Subscription {
+	all := map[string]*Subscription{}
+	if index := dp.byDistrict.Load(); index != nil {
+		for _, subs := range *index {
+			for _, s := range subs {
+				all[s.Name] = s
+			}
+		}
+	}
+	return all
+}
+
+// Change lets a function change the node's subscriptions, which it gets by name.
+func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
+	dp.changing.Lock()
+	defer dp.changing.Unlock()
+	all := dp.All()
+	if change(all); maps.Equal(all, dp.All()) {
+		return
+	}
+	index := map[string][]*Subscription{}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		s := all[name]
+		if s.Districts == nil {
+			index[""] = append(index[""], s)
+		}
+		for _, district := range s.Districts {
+			index[district] = append(index[district], s)
+		}
+	}
+	dp.byDistrict.Store(&index)
+	for _, d := range dp.allDistricts() {
+		d.keepOnly(all)
+	}
+	dp.wakeup.Raise()
+}
+
+// Begin makes a new subscription of all districts skip what their logs hold so far or, unless predecessor
+// is "", what that subscription has handled. It does nothing if the store knows the name. A district without a cursor
+// is read from its beginning.
+func (dp *Dispatcher) Begin(ctx context.Context, name, predecessor string) error {
+	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
+		return err
+	}
+	ends, err := dp.districts.Logs(ctx)
+	if err != nil {
+		return err
+	}
+	if predecessor != "" {
+		for i := range ends {
+			if ends[i].Log, err = dp.Handled(ctx, predecessor, ends[i].Name); err != nil {
+				return err
+			}
+		}
+	}
+	// If it is still new, no other node has promised an entry before these ends.
+	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
+		return err
+	}
+	if err := dp.SkipTo(ctx, name, ends); err != nil {
+		return err
+	}
+	return kv.Subscribed.PutBytes(ctx, dp.store, kv.WholeStore, name, []byte{1})
+}
+
+// Handled returns the position of a log up to which no node hands entries to a subscription again, parked
+// cases aside.
+func (dp *Dispatcher) Handled(ctx context.Context, name, district string) (int64, error) {
+	return dp.store.Cursor(ctx, district, subscriptionPrefix+name)
+}
+
+// SkipTo moves the cursors of a subscription to the ends of logs, unless they have been moved before.
+func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.District) error {
+	var errs concurrent.Errors
+	concurrent.Each(len(ends), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
+		c := cursor.New(dp.store, ends[i].Name, subscriptionPrefix+name)
+		if err := c.MoveTo(ctx, ends[i].Log); err != nil {
+			errs.Add(err)
+		}
+	})
+	return errs.Join()
+}
+
+// IsCursor reports whether a cursor is the position of a subscription.
+func IsCursor(name string) bool { return strings.HasPrefix(name, subscriptionPrefix) }

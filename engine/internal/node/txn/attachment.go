@@ -1,0 +1,116 @@
+package txn
+
+import (
+	"context"
+	"encoding/hex"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+const (
+	// AttachmentLife is how long an upload waits for the command that hands it in.
+	AttachmentLife = 24 * time.Hour
+	// attachmentSweepInterval is how often unattached uploads are removed. It is also their grace
+	// period after AttachmentLife: a command decided in time is durable by then.
+	attachmentSweepInterval = time.Hour
+)
+
+// AttachmentName returns the name under which the attachment with a commitment is stored.
+func AttachmentName(commitment casefile.Commitment) string { return hex.EncodeToString(commitment[:]) }
+
+// KeepAttachments marks the attachments that an entry hands in as belonging to a case. If it is
+// interrupted, RemoveUnusedUploads attaches them later.
+func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
+	if cs.attachments == nil || e.Kind == casefile.Erased {
+		return
+	}
+	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
+	for _, file := range record.FilesOf(e.Documents) {
+		if err := cs.attachments.Attach(ctx, AttachmentName(file)); err != nil {
+			health.LogError(ctx, cs.log, "cannot store a submitted attachment", "", err)
+		}
+	}
+}
+
+// RemoveAttachments removes the attachments that an Erased entry of the case id names. It spares an
+// attachment that another case has, too, which two simultaneous commands can cause.
+func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, id uuid.UUID, e *casefile.Entry) error {
+	if from == nil {
+		return nil
+	}
+	for _, file := range record.FilesOf(e.Documents) {
+		attached, err := cs.isAttached(ctx, file, id)
+		if err != nil {
+			return err
+		}
+		if !attached {
+			if err := from.Remove(ctx, AttachmentName(file)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// isAttached reports whether an attachment was handed in to a case other than except, in any district.
+func (cs *Cases) isAttached(ctx context.Context, attachment casefile.Commitment, except uuid.UUID) (bool, error) {
+	districts, err := cs.store.Districts(ctx)
+	for _, d := range districts {
+		cases, err := cs.store.Search(ctx, d.Name, record.FileSearchText(attachment), 2)
+		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != except }) {
+			return err == nil, err
+		}
+	}
+	return false, err
+}
+
+// RemoveUnusedUploads is the job that removes uploads that no command handed in, at most once in
+// attachmentSweepInterval. It reports a failure instead of returning it: no case depends on the sweep, so
+// an unreachable attachment store must not make RunOnce fail.
+func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error) {
+	now := cs.localNow()
+	if last := cs.attachmentsSweptAt.Load(); cs.attachments == nil || last != nil && now.Sub(*last) < attachmentSweepInterval {
+		return false, nil
+	}
+	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has leapt would expire every upload
+		return false, nil
+	}
+	cs.attachmentsSweptAt.Store(&now)
+	ctx, done := cs.epochs.UntilRolledBack(ctx)
+	defer done()
+	cs.health.ReportFailure(ctx, new(health.FailureLog), "", cs.removeUnattached(ctx, now), "cannot delete attachments that were never submitted")
+	return false, nil
+}
+
+// removeUnattached removes expired uploads, but attaches those that a case turns out to have.
+func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
+	old, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-attachmentSweepInterval))
+	if err != nil {
+		return err
+	}
+	for _, name := range old {
+		commitment, err := hex.DecodeString(name)
+		if err != nil {
+			return err
+		}
+		attached, err := cs.isAttached(ctx, casefile.Commitment(commitment), uuid.Nil)
+		if err != nil {
+			return err
+		}
+		resolve := cs.attachments.Remove
+		if attached {
+			resolve = cs.attachments.Attach
+		}
+		if err := resolve(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,128 @@
+// Package txn loads one case, has a command decided, and commits the result. It is the only path on which a case
+// changes; read [Txn] first.
+//
+// The commits and row reads of concurrent callers are batched into single store calls, and the rows that the node
+// wrote last are cached. [Cases] also reads cases and journals outside a transaction, and erases personal values.
+//
+// The package checks no right and holds no rule of procedures, which are in package casefile. It does none of the
+// work that follows a commit, and only reports each one to Config.OnCommit.
+package txn
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/batch"
+	"github.com/motcua/motcua/engine/internal/node/catalogue"
+	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/node/health"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Config says what [Cases] works with.
+type Config struct {
+	Store store.Store
+	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
+	Attachments store.Attachments
+	Machines    *catalogue.Machines
+	Registers   *directory.Registers
+	Health      *health.Monitor
+	Clock       *clock.Clock
+	Epochs      *epoch.Keeper
+	Log         *slog.Logger
+	// LocalNow is this machine's clock.
+	LocalNow func() time.Time
+	// InstantDelivery makes a message between cases arrive at the instant it was sent,
+	// instead of the instant it is delivered.
+	InstantDelivery bool
+	// OnCommit is called after each commit that has won, while its case is still locked. It must not wait.
+	OnCommit func(Committed)
+}
+
+// Cases loads, decides and commits the cases of one store. It is safe for concurrent use.
+type Cases struct {
+	store           store.Store
+	attachments     store.Attachments
+	machines        *catalogue.Machines
+	registers       *directory.Registers
+	health          *health.Monitor
+	clock           *clock.Clock
+	epochs          *epoch.Keeper
+	log             *slog.Logger
+	localNow        func() time.Time
+	instantDelivery bool
+	onCommit        func(Committed)
+
+	committer          *batch.Committer
+	rows               *batch.RowLoader
+	cache              rowCache
+	locks              caseLocks
+	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
+}
+
+// New returns the cases of a store, with an empty cache.
+func New(config Config) *Cases {
+	return &Cases{
+		store:           config.Store,
+		attachments:     config.Attachments,
+		machines:        config.Machines,
+		registers:       config.Registers,
+		health:          config.Health,
+		clock:           config.Clock,
+		epochs:          config.Epochs,
+		log:             config.Log,
+		localNow:        config.LocalNow,
+		instantDelivery: config.InstantDelivery,
+		onCommit:        config.OnCommit,
+		committer:       batch.NewCommitter(config.Store, config.Health.BeginCommit),
+		rows:            batch.NewRowLoader(config.Store),
+		locks:           caseLocks{held: map[store.Key]*caseLock{}},
+	}
+}
+
+// Committed is a change of a case that this node has made durable. All that it refers to is shared, and must not be changed.
+type Committed struct {
+	store.Key
+	// First is the position of the first entry in the district's log.
+	First int64
+	// Entries are the new entries, and Records the same as they were sent to the store.
+	Entries []casefile.Entry
+	Records []store.Record
+	// After is the case with the entries applied, and Wake when its next timer falls due, or zero for never.
+	After *casefile.Case
+	Wake  time.Time
+}
+
+// Last returns the position of the last entry in the district's log.
+func (c *Committed) Last() int64 { return c.First + int64(len(c.Entries)) - 1 }
+
+// Record returns the record of entry i as the log has it.
+func (c *Committed) Record(i int) store.Record {
+	rec := c.Records[i]
+	rec.Case, rec.Position = c.Case, c.First+int64(i)
+	return rec
+}
+
+// ClearCache drops the cached rows.
+func (cs *Cases) ClearCache() { cs.cache.clear() }
+
+// Commits returns how often the node has asked the store to commit, and how long that took in all.
+func (cs *Cases) Commits() (int64, time.Duration) { return cs.committer.Totals() }
+
+// commandTimeout is how long a command may wait for a database server, including the wait behind other commands for the
+// same case. It is less than the ten seconds after which many HTTP clients give up.
+const commandTimeout = 8 * time.Second
+
+// LimitCommand returns a context that ends when a command has waited too long for a database server. Its outcome is
+// then unknown. A store in this process limits its own waits.
+func (cs *Cases) LimitCommand(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, isServer := cs.store.(store.WallClock); !isServer {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, commandTimeout)
+}

@@ -1,0 +1,236 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// LoadedCase is a case with everything that a decision about it reads.
+type LoadedCase struct {
+	Case    *casefile.Case
+	Machine *procedure.Machine
+	Number  store.Number
+	// Calendar is set only by Load and Peek, as are register, fromStore and fromCache.
+	Calendar *calendar.Calendar
+
+	head      [32]byte // hash of the last entry; zero before the opening
+	register  *register.State
+	fromStore bool // the row was read for this decision, so it is not stale
+	fromCache bool // the row is the one that this node wrote last
+}
+
+// decode returns the case that a row holds. It refolds a row of an older encoding.
+func (cs *Cases) decode(ctx context.Context, row *store.Row) (c *LoadedCase, err error) {
+	if record.IsOutdated(row) {
+		return cs.refold(ctx, row)
+	}
+	c = &LoadedCase{Number: row.Number}
+	if c.Case, c.head, err = record.DecodeCase(row); err == nil {
+		c.Machine, err = cs.machines.Of(ctx, c.Case)
+	}
+	return c, err
+}
+
+// Read returns the case that a row holds, and its procedure.
+func (cs *Cases) Read(ctx context.Context, row *store.Row) (*casefile.Case, *procedure.Machine, error) {
+	c, err := cs.decode(ctx, row)
+	if err != nil {
+		return nil, nil, err
+	}
+	return c.Case, c.Machine, nil
+}
+
+// Stored is Read with the number of the case and the hash of its last entry.
+func (cs *Cases) Stored(ctx context.Context, row *store.Row) (StoredCase, error) {
+	c, err := cs.decode(ctx, row)
+	if err != nil {
+		return StoredCase{}, err
+	}
+	return c.Stored(), nil
+}
+
+// Stored returns what a response needs of the case.
+func (c *LoadedCase) Stored() StoredCase {
+	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
+}
+
+// Rows is [store.Cases.Rows]. Unless the store mixes districts, it asks for each in a call of its own.
+func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	if cs.store.MixesDistricts() {
+		return cs.store.Rows(ctx, keys)
+	}
+	byDistrict := map[string][]store.Key{}
+	for _, k := range keys {
+		byDistrict[k.District] = append(byDistrict[k.District], k)
+	}
+	rows := make([]store.Row, len(keys))
+	read := map[string][]store.Row{}
+	for i, k := range keys {
+		if read[k.District] == nil {
+			found, err := cs.store.Rows(ctx, byDistrict[k.District])
+			if err != nil {
+				return nil, err
+			}
+			read[k.District] = found
+		}
+		rows[i] = read[k.District][0]
+		read[k.District] = read[k.District][1:]
+	}
+	return rows, nil
+}
+
+// CaseRow returns the row of a case, or store.ErrNotFound.
+func (cs *Cases) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
+	row, err := cs.rows.Load(ctx, k)
+	if err != nil {
+		return row, err
+	}
+	if row.Seq == 0 {
+		return row, fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
+	}
+	return row, nil
+}
+
+// Number returns the number of a case. A number never changes, so a cached row will do.
+func (cs *Cases) Number(ctx context.Context, k store.Key) (store.Number, error) {
+	if row, isCached := cs.cache.get(k); isCached {
+		return row.Number, nil
+	}
+	row, err := cs.CaseRow(ctx, k)
+	return row.Number, err
+}
+
+// ReadCase reads a case from the store.
+func (cs *Cases) ReadCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
+	row, err := cs.CaseRow(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	return cs.decode(ctx, &row)
+}
+
+// refold builds the case of a row from its journal.
+func (cs *Cases) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
+	c, err := cs.Fold(ctx, record.KeyOf(row), row.Seq)
+	if err != nil {
+		return c, err
+	}
+	c.Number = row.Number
+	return c, nil
+}
+
+// Fold builds a case from its journal, up to and including entry seq. The result has no
+// Number. It returns store.ErrNotFound if there is no such entry.
+func (cs *Cases) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase, err error) {
+	c = &LoadedCase{Case: record.EmptyCase(k)}
+	c.head, err = WalkJournal(ctx, cs.store, k, seq, func(e *casefile.Entry) error { return casefile.Apply(c.Case, e) })
+	if err != nil {
+		return c, err
+	}
+	if c.Case.Seq == 0 || c.Case.Seq < seq {
+		return c, fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
+	}
+	c.Machine, err = cs.machines.Of(ctx, c.Case)
+	return c, err
+}
+
+// ReadJournal returns the entries of a case, the case that they make, and the hash of the last.
+func (cs *Cases) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
+	c = record.EmptyCase(k)
+	head, err = WalkJournal(ctx, cs.store, k, math.MaxInt64, func(e *casefile.Entry) error {
+		entries = append(entries, *e)
+		return casefile.Apply(c, e)
+	})
+	if err != nil {
+		return entries, c, head, err
+	}
+	if len(entries) == 0 {
+		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.T("the case has no journal")}
+	}
+	return entries, c, head, err
+}
+
+// WalkJournal calls step for each entry of a case up to and including seq, and returns
+// the hash of the last. A *casefile.FoldError of step becomes a *store.CorruptError.
+func WalkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, step func(*casefile.Entry) error) (head [32]byte, err error) {
+	for rec, err := range s.Journal(ctx, k.District, k.Case, 0) {
+		if err != nil || rec.Seq > seq {
+			return head, err
+		}
+		e, err := record.DecodeEntry(rec)
+		if err != nil {
+			return head, err
+		}
+		err = step(&e)
+		if _, broken := errors.AsType[*casefile.FoldError](err); broken {
+			err = &store.CorruptError{District: k.District, Case: k.Case, Seq: rec.Seq, Why: journal.Unreadable(err)}
+		}
+		if err != nil {
+			return head, err
+		}
+		head = rec.Hash
+	}
+	return head, nil
+}
+
+// Predecessor fires the timers of a case up to now, and returns what the opening of a case of the
+// given procedure records about it when it follows it.
+func (cs *Cases) Predecessor(ctx context.Context, k store.Key, procedureName string, now time.Time) (casefile.Predecessor, error) {
+	if _, err := cs.FireTimers(ctx, k, now); err != nil {
+		return casefile.Predecessor{}, err
+	}
+	b := casefile.PredecessorBuilder{
+		Machine: func(identity string) (*procedure.Machine, error) { return cs.machines.Get(ctx, identity) },
+	}
+	_, err := WalkJournal(ctx, cs.store, k, math.MaxInt64, b.Step)
+	return b.Predecessor(procedureName), err
+}
+
+// ReplacementOf says whether c was voided and another case counts from its receipt. state is the
+// register of c's district. That case may be in the district that continues it.
+func (cs *Cases) ReplacementOf(ctx context.Context, state *register.State, c *casefile.Case) (finding.Replacement, error) {
+	replacement := finding.NotReplaced
+	if !c.Voided {
+		return replacement, nil
+	}
+	for _, log := range []string{c.District, state.Timeline.Latest().ContinuedBy()} {
+		if log == "" {
+			break
+		}
+		ids, err := cs.store.Followers(ctx, log, uuid.MustParse(c.ID))
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return finding.NotReplaced, err
+		}
+		for _, id := range ids {
+			follower, err := cs.ReadCase(ctx, store.Key{District: log, Case: id})
+			if err != nil {
+				return finding.NotReplaced, err
+			}
+			replacement = max(replacement, finding.ReplacementBy(follower.Case))
+		}
+	}
+	return replacement, nil
+}
+
+// StoredCase is one of our own cases, as its row has it.
+type StoredCase struct {
+	*casefile.Case
+	Machine *procedure.Machine
+	Number  string
+	Head    [32]byte // the hash of the last entry
+}

@@ -1,5 +1,0 @@
-package node
-
-import "golang.org/x/sys/unix"
-
-const sleepingClock = unix.CLOCK_MONOTONIC

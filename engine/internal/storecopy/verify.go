@@ -1,0 +1,88 @@
+package storecopy
+
+import (
+	"context"
+	"crypto/sha256"
+	"hash"
+
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// CheckDistrict is [store.Checker.CheckDistrict] for any store. In an audit copy, it also returns what that
+// check found in the original.
+func CheckDistrict(ctx context.Context, s store.Store, district string) error {
+	damage, found, err := kv.Get[store.CorruptError](ctx, s, kv.Damage, district, "")
+	if found {
+		return &damage
+	}
+	if err != nil {
+		return err
+	}
+	if checker, ok := s.(store.Checker); ok {
+		return checker.CheckDistrict(ctx, district)
+	}
+	return nil
+}
+
+// logSum is a digest of a district's register and log.
+type logSum struct{ register, log hash.Hash }
+
+func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
+
+// chain combines this sum with the sum of the preceding districts.
+func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
+	return sha256.Sum256(s.log.Sum(s.register.Sum(append(before[:], district...))))
+}
+
+// read adds the register and the log of a district, up to the ends that d gives.
+func (s logSum) read(ctx context.Context, from store.Store, d store.District) error {
+	for rec, err := range from.Register(ctx, d.Name, 0) {
+		if err != nil {
+			return err
+		}
+		if rec.Position > d.Register {
+			break
+		}
+		s.register.Write(rec.Bytes)
+	}
+	for rec, err := range from.Log(ctx, d.Name, 0) {
+		if err != nil {
+			return err
+		}
+		if rec.Position > d.Log {
+			break
+		}
+		s.log.Write(rec.Bytes)
+	}
+	return nil
+}
+
+// Verify reads the named districts of a copy back, or all of them, and returns ErrDiffers unless
+// their registers and logs are what was copied.
+func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names ...string) error {
+	districts, err := s.Districts(ctx, names...)
+	if err != nil {
+		return err
+	}
+	var sum [sha256.Size]byte
+	for _, d := range districts {
+		one := newLogSum()
+		if err := one.read(ctx, s, d); err != nil {
+			return err
+		}
+		sum = one.chain(sum, d.Name)
+	}
+	if sum != copied.Sum {
+		return ErrDiffers
+	}
+	return nil
+}
+
+// CopyInfo describes a store if it is a backup that nobody has written to since.
+func CopyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
+	if d, ok := s.(store.CopyMarker); ok {
+		return d.CopyInfo(ctx)
+	}
+	return store.Copy{}, nil
+}
