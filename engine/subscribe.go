@@ -85,7 +85,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := checkSubscription(name, h == nil); err != nil {
 		return err
 	}
-	if err := e.node.Subscriptions.Begin(ctx, name, ""); err != nil {
+	if err := e.node.Subscriptions.Begin(ctx, name); err != nil {
 		return errmap.Wrap(err)
 	}
 	return e.subscribe(&subscription.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d subscription.Delivery) error {

@@ -53,7 +53,6 @@ func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (a *appl
 	if a.told, _, err = kv.Get[informed](ctx, nf.Districts.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	a.told.upgrade(d, a.status)
 	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
 	if isFormer(a.told.Contact) || isFormer(a.told.RejectedContact) {
 		if err := nf.addPrivate(ctx, a.Case); err != nil {

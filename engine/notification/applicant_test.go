@@ -211,28 +211,6 @@ func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-// Release 0.1.0 stored only the entry that it had told of, and kept what it had not told yet as news.
-func TestTheRecordsOfTheFirstReleaseAreUnderstood(t *testing.T) {
-	ctx, c := t.Context(), cityOfApplicants(t, endsAtSigning)
-	told, untold := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
-	for _, id := range []string{told, untold} {
-		c.Act(id, "pass", "an")
-		c.Act(id, "grant", "chi")
-	}
-	c.expect(10*time.Minute, "applicant:result applicant:result")
-	at := Monday.Add(5 * time.Minute).Format(time.RFC3339)
-	Must(t, c.Store.PutItems(ctx, "ward", []store.Item{
-		{Kind: "sent", Name: told, Value: fmt.Appendf(nil, `{"Seq":3,"At":%q}`, at)},
-		{Kind: "sent", Name: untold},
-		{Kind: "news", Name: untold + "_3_result", Value: fmt.Appendf(nil, `{"Case":%q,"Seq":3,"At":%q,"Topic":"result","Position":6}`, untold, at)},
-	}))
-	c.wantOnCase(told, "was sent a notification of the result")
-	c.expect(6*time.Minute, "")
-	c.expect(time.Second, "applicant:result")
-	c.correct(told, engine.Reopen, "chi")
-	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
-}
-
 func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	file := strings.NewReplacer("an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(WardWithMail)

@@ -96,20 +96,17 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.Districts.Logs(ctx, r.districtID)
 	for _, log := range logs {
 		stored, err := kv.All[news](ctx, r.Districts.Store, kv.News, log)
-		for _, item := range stored {
-			switch n := item.Value; {
-			case !slices.Contains(view.OfficerTopics, n.Topic): // release 0.1.0 kept the applicants' news here too
-				requeued := subscription.Requeue(applicantSubscription, record.CaseKey(log, n.Case).Case, n.Seq, now)
-				err = cmp.Or(err, kv.Write(ctx, r.Districts.Store, log, requeued, kv.News.Deletion(item.Name)), r.Districts.Node.Subscriptions.RequestRetry(ctx, log, applicantSubscription))
-			case n.At.After(now):
-				r.comeBack(n.At)
-			default:
-				n.log = log
-				r.news = append(r.news, n)
-			}
-		}
 		if err != nil {
 			return errmap.Wrap(err)
+		}
+		for _, item := range stored {
+			n := item.Value
+			if n.At.After(now) {
+				r.comeBack(n.At)
+				continue
+			}
+			n.log = log
+			r.news = append(r.news, n)
 		}
 	}
 	slices.SortFunc(r.news, func(a, b news) int { return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq)) })

@@ -19,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
@@ -425,23 +424,6 @@ func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
 	c.Act(unreachable, "withdraw", "an")
 	want(id, "is not informed of the result")
 	want(unreachable, "")
-}
-
-// Release 0.1.0 had one subscription for applicants and officers, and commands may have run since its server stopped.
-func TestAnUpgradeLosesNoNewsOfOfficers(t *testing.T) {
-	ctx, c := t.Context(), &notifyingCity{Outbox: new(Outbox)}
-	c.City = CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, WithSupplement.Replace(ProcedureTexts["permit"]))
-	c.Load(WardWithMail)
-	Must(t, c.Advance(ctx, Monday))
-	Must(t, kv.Subscribed.PutBytes(ctx, c.Store, kv.WholeStore, "engine:notices", []byte{1}))
-	id := c.OpenWithContact("")
-	c.Act(id, "pass", "an")
-	c.Act(id, "back", "chi")
-	c.City = OpenCity(t, engine.Config{Store: c.Store, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox})}})
-	Must(t, c.Advance(ctx, Monday.Add(time.Minute)))
-	if told := c.Take(); !slices.ContainsFunc(told, func(n view.Notification) bool { return slices.Contains(n.Topics, view.TopicReturned) }) {
-		t.Errorf("the officers were told %+v", told)
-	}
 }
 
 // The time of a returned case is charged to its officer, so they are told of it exactly as of a case that was assigned

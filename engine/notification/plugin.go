@@ -31,14 +31,10 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	if !p.config.hasSender() {
 		return nil
 	}
-	err := nf.Districts.Node.Subscriptions.Begin(ctx, applicantSubscription, "")
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	// in release 0.1.0 that subscription served the officers too
-	err = nf.Districts.Node.Subscriptions.Begin(ctx, officerSubscription, applicantSubscription)
-	if err != nil {
-		return errmap.Wrap(err)
+	for _, name := range []string{applicantSubscription, officerSubscription} {
+		if err := nf.Districts.Node.Subscriptions.Begin(ctx, name); err != nil {
+			return errmap.Wrap(err)
+		}
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// The plugin's subscriptions. The applicants have the name that release 0.1.0 used for both, and so its position.
+	// The plugin's subscriptions.
 	applicantSubscription = subscription.BuiltInPrefix + "notices"
 	officerSubscription   = subscription.BuiltInPrefix + "officers"
 	// The destinations that can be paused.

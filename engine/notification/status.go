@@ -1,7 +1,6 @@
 package notification
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
@@ -129,29 +128,6 @@ type informed struct {
 	RejectedContact string    `json:",omitempty"`
 	// RejectedID is the id of that notification. It is "" if the address itself was rejected, and so every notification.
 	RejectedID string `json:",omitempty"`
-	// Seq is all that release 0.1.0 stored besides At: the entry that it told of.
-	Seq int64 `json:",omitempty"`
-}
-
-// upgrade fills in the status of a record that release 0.1.0 has stored.
-func (i *informed) upgrade(d *presenter.Case, now status) {
-	if i.Seq == 0 || i.Seq > int64(len(d.Entries)) {
-		return
-	}
-	switch e := &d.Entries[i.Seq-1]; {
-	case i.Seq == now.Seq && now.Part == "":
-		i.Topic, i.Status = now.Topic, now
-	case asksForPapers(e):
-		i.Topic, i.Status = view.TopicSupplement, status{Topic: view.TopicSupplement, Seq: i.Seq}
-	case e.Outcome != "" || e.Wait == procedure.WaitsForApplicant:
-		i.Topic, i.Status = view.TopicResult, status{Topic: view.TopicResult, Seq: i.Seq}
-	default:
-		i.Topic, i.Status = view.TopicNewDate, status{Topic: view.TopicStatus, Due: d.PromisedAfter(i.Seq)}
-	}
-	for _, e := range d.Entries[:i.Seq] {
-		i.Contact = cmp.Or(contactIn(e.Data), i.Contact)
-	}
-	i.Seq = 0
 }
 
 // difference is a message that an applicant is owed.

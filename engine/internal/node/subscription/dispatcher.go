@@ -135,23 +135,15 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	dp.wakeup.Raise()
 }
 
-// Begin makes a new subscription of all districts skip what their logs hold so far or, unless predecessor
-// is "", what that subscription has handled. It does nothing if the store knows the name. A district without a cursor
-// is read from its beginning.
-func (dp *Dispatcher) Begin(ctx context.Context, name, predecessor string) error {
+// Begin makes a new subscription of all districts skip what their logs hold so far. It does nothing if the store
+// knows the name. A district without a cursor is read from its beginning.
+func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
 		return err
 	}
 	ends, err := dp.districts.Logs(ctx)
 	if err != nil {
 		return err
-	}
-	if predecessor != "" {
-		for i := range ends {
-			if ends[i].Log, err = dp.Handled(ctx, predecessor, ends[i].Name); err != nil {
-				return err
-			}
-		}
 	}
 	// If it is still new, no other node has promised an entry before these ends.
 	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
