@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -139,12 +138,7 @@ func (c *call) resolveInCase(ctx context.Context, noun errs.Noun, ref, typed str
 	if noun == errs.NounMove {
 		return moveCandidates(d).Find(noun, typed)
 	}
-	id, err := findingCandidates(d).Find(noun, typed)
-	indicator, _, _ := strings.Cut(typed, ":")
-	if why := finding.Retirement(indicator); err != nil && !why.IsZero() {
-		return "", &errs.Error{Kind: ErrInvalid, Message: why}
-	}
-	return id, err
+	return findingCandidates(d).Find(noun, typed)
 }
 
 // resolve resolves a unit, officer, procedure or state in a district or, for "", in all districts that the caller may

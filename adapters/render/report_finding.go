@@ -27,9 +27,6 @@ func (p *reportPrinter) findings(d *report.DistrictReport) {
 	default:
 		p.heading("FINDINGS")
 	}
-	if d.IsTranslated {
-		p.Line("  %s", p.Say("The indicators of an earlier release were read as their present successors, with the present thresholds."))
-	}
 	shown := slices.DeleteFunc(slices.Clone(d.Findings), func(f report.CaseFinding) bool { return !f.Ready && !p.All && p.Unit == "" })
 	for rest := shown; len(rest) > 0; {
 		n := 1

@@ -19,7 +19,7 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 		}}
 	}
 	d := report.DistrictReport{
-		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), IsTranslated: true, PraisedTitles: []string{"North", "South"},
+		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), PraisedTitles: []string{"North", "South"},
 		Findings: []report.CaseFinding{idle("short", 60, true), idle("long", 120, true), idle("fresh", 180, false)},
 	}
 	for _, c := range []struct {
@@ -28,7 +28,6 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 	}{
 		{report.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
 		{report.ReportQuery{}, "1 more awaits the unit's answer"},
-		{report.ReportQuery{}, "The indicators of an earlier release"},
 		{report.ReportQuery{}, "Well done: North; South."},
 		{report.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
 		{report.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},

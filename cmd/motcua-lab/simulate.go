@@ -79,9 +79,6 @@ func (s *simulate) check() (err error) {
 	case s.runs > 1 && (!s.score || s.keep):
 		return cli.BadInput("--runs above 1 requires --score and cannot be used with --db")
 	case s.only != "" && !slices.Contains(known, s.only):
-		if why := finding.Retirement(s.only); !why.IsZero() {
-			return cli.BadInput("--only: %v", why)
-		}
 		list := strings.Join(known, ", ")
 		return cli.BadInput("unknown indicator %q; choose from: %s", s.only, list)
 	}

@@ -57,27 +57,6 @@ func indexOfEpisode(found []Finding, indicator string, cites []int64) int {
 	return indexByCites(found, cites, func(f *Finding) bool { return f.Family == FamilyOf(indicator) })
 }
 
-// indexOfQuestion returns the index of the finding that a question was about, or -1.
-func indexOfQuestion(found []Finding, q casefile.Question) int {
-	i := indexOfEpisode(found, q.Indicator, q.Cites)
-	if i >= 0 || len(q.Cites) == 0 {
-		return i
-	}
-	// An earlier release may have cited more context. The entry that proved the finding, and a unit, must be the same.
-	wasAsked := func(p Party) bool {
-		return slices.ContainsFunc(q.Parties, func(asked casefile.Holder) bool { return asked.Unit == p.Unit })
-	}
-	return indexByCites(found, q.Cites[len(q.Cites)-1:], func(f *Finding) bool {
-		return f.hasIndicator(q.Indicator) && slices.ContainsFunc(f.Parties, wasAsked)
-	})
-}
-
-// hasIndicator reports whether the finding is of an indicator or of its successor.
-func (f *Finding) hasIndicator(id string) bool {
-	successor, _ := Successor(id)
-	return f.Indicator == id || f.Indicator == successor
-}
-
 // indexByCites returns the index of the eligible finding that cites these entries and the fewest others, or -1.
 func indexByCites(found []Finding, cites []int64, isEligible func(*Finding) bool) int {
 	best := -1
@@ -125,7 +104,7 @@ func Unanswered(found []Finding, given []*casefile.Entry) (indexes []int) {
 func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
 	for _, e := range given {
 		for _, q := range e.Questions {
-			if found[i].hasIndicator(q.Indicator) && isQuestionAbout(found, i, q) {
+			if found[i].Indicator == q.Indicator && isQuestionAbout(found, i, q) {
 				return true
 			}
 		}
@@ -134,7 +113,7 @@ func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
 }
 
 func isQuestionAbout(found []Finding, i int, q casefile.Question) bool {
-	at := indexOfQuestion(found, q)
+	at := indexOfEpisode(found, q.Indicator, q.Cites)
 	return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
 }
 

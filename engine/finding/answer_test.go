@@ -92,15 +92,13 @@ func TestAnAnswerFollowsItsEpisode(t *testing.T) {
 
 	w.do("03/03/2026 11:00 c forward unit=d reason")
 	want("passed-on", []int64{3, 4}, true, true)
-	want("push-across", []int64{3, 4}, true, true)
-	want("push-across", []int64{2, 4}, true, true)
-	want("push-across", []int64{2}, false, false)
-	want("rework", []int64{3, 4}, false, false)
+	want("passed-on", []int64{2}, false, false)
+	want("unknown", []int64{3, 4}, false, false)
 	want("idle", []int64{3, 4}, false, false)
 
 	w.do("03/03/2026 14:00 d forward unit=a reason")
 	want("passed-on", []int64{3, 4}, true, false)
-	want("cycle", []int64{3, 4, 5, 6}, true, true)
+	want("ping-pong", []int64{3, 4, 5, 6}, true, true)
 	if finding.IndexByID(w.findings(), id) != 0 {
 		t.Errorf("%s no longer leads to its finding", id)
 	}

@@ -19,8 +19,6 @@ type Framework struct {
 	json    string
 	version string
 
-	isTranslated bool
-
 	cases    []configured[caseDetector]   // by Rank
 	offices  []configured[officeDetector] // by Rank
 	readings []configured[statistic]      // in the order of readingKinds
@@ -36,7 +34,6 @@ type configured[D any] struct {
 // NewFramework checks the data and builds its detectors. If there are errors, it returns no
 // framework; the errors of indicators come first, by id.
 func NewFramework(d FrameworkData) (*Framework, []Fault) {
-	d.Format = indicator.Format
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
@@ -61,7 +58,7 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	if len(c.faults) > 0 {
 		return nil, c.faults
 	}
-	f.identify(d)
+	f.identify()
 	return f, nil
 }
 
@@ -69,8 +66,9 @@ func sortByRank[D any](list []configured[D]) {
 	slices.SortStableFunc(list, func(a, b configured[D]) int { return Rank(a.indicator.Detector) - Rank(b.indicator.Detector) })
 }
 
-// identify sets the JSON and the version of the framework to those of d.
-func (f *Framework) identify(d FrameworkData) {
+// identify sets the JSON and the version of the framework from its data.
+func (f *Framework) identify() {
+	d := f.data
 	canonical, err := json.Marshal(d)
 	if err != nil {
 		panic(err) // cannot happen: d has only strings, numbers and booleans
@@ -188,10 +186,6 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 		c.fault(path+".severity", "severity must be serious, warning or note")
 	}
 	c.checkMessage(path+".says", x.Message)
-	if why := Retirement(x.Detector); !why.IsZero() {
-		c.faults = append(c.faults, indicator.Fault{Path: path + ".detector", Text: why})
-		return nil
-	}
 	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
 		i18n.T("detector"))
 }

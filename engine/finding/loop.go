@@ -10,7 +10,9 @@ import (
 
 // IsLoop reports whether an indicator of a shipped framework, named by its id, detects a loop,
 // in which a case returns to a unit. Forwarding alone, however frequent, is not a loop.
-func IsLoop(indicator string) bool { return lookUp(indicator).name == "ping-pong" }
+func IsLoop(indicator string) bool {
+	return indicator == "ping-pong" || indicator == "ping-pong-officers" || indicator == "cycle"
+}
 
 // pingPong finds a case that keeps coming back to a unit, a division or an officer:
 //

@@ -55,8 +55,6 @@ type DistrictReport struct {
 	Praised []string `json:"praised"`
 	// PraisedTitles are their names.
 	PraisedTitles []string `json:"-"`
-	// IsTranslated reports that indicators of an earlier release were read as their successors.
-	IsTranslated bool `json:"-"`
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`

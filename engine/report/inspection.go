@@ -115,11 +115,7 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 		for _, x := range d.CaseIndicators() {
 			known.Add(x.ID, false, x.Title)
 		}
-		retirement := finding.Retirement(query.Finding)
 		query.Finding, err = known.Find(errs.NounFinding, query.Finding)
-		if err != nil && !retirement.IsZero() {
-			return &errs.Error{Kind: errs.ErrInvalid, Message: retirement}
-		}
 		return errmap.AsInvalid(err)
 	case query.Finding == "" && *one != "" && *other != "":
 		for i := range query.Between {

@@ -41,7 +41,6 @@ type survey struct {
 	common *finding.Framework
 
 	recorded, applied *finding.Framework // the last that frameworkAt found in a register, and what it chose for that
-	isTranslated      bool               // frameworkAt has returned a framework of an earlier release
 }
 
 // survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
@@ -202,7 +201,7 @@ func (s *survey) member(district string) *presenter.District {
 }
 
 // frameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
-// is one of the common framework: in 0.1.0 a district could choose another, and an operator can record any.
+// is one of the common framework, because an operator can record any.
 func (s *survey) frameworkAt(state *register.State, position int64) *finding.Framework {
 	own := state.Framework(position)
 	if own != s.recorded || s.applied == nil { // this is called for every entry
@@ -210,11 +209,7 @@ func (s *survey) frameworkAt(state *register.State, position int64) *finding.Fra
 			s.applied = s.common
 		}
 	}
-	framework := cmp.Or(s.query.Indicators, s.applied)
-	if framework != nil && framework.IsTranslated() {
-		s.isTranslated = true
-	}
-	return framework
+	return cmp.Or(s.query.Indicators, s.applied)
 }
 
 // indicator returns an indicator of the framework that found something.

@@ -48,7 +48,6 @@ func (s *survey) report() (DistrictReport, DistrictRank) {
 	}
 	if framework := s.frameworkAt(s.District.Register, s.District.Register.Position); framework != nil {
 		doc.Indicators = new(framework.Version())
-		doc.IsTranslated = s.isTranslated
 		doc.Readings = mapSlice(framework.MainReadings(&s.Sum), func(r finding.Reading) Reading { return newReading(&r, s.Lang) })
 		addManifestations(&doc, s.Lang, framework.Data())
 	}

@@ -13,9 +13,6 @@ package indicator
 
 import "github.com/motcua/motcua/engine/i18n"
 
-// Format identifies the present set of detectors and their parameters.
-const Format = 2
-
 // Data is an indicator framework as written in its file.
 type Data struct {
 	Name    string    `json:"name"`    // "standard"
@@ -28,8 +25,6 @@ type Data struct {
 	// not.
 	Manifestations []Manifestation `json:"manifestations,omitempty"`
 	Indicators     []Indicator     `json:"indicators"`
-	// Format is set when a framework is built, not in its file. It is 0 in the records of 0.1.0 and 0.2.0.
-	Format int `json:"format,omitempty"`
 }
 
 // Manifestation is a kind of conduct that an authority has named.

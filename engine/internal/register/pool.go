@@ -1,16 +1,12 @@
 package register
 
 import (
-	"crypto/sha256"
 	"encoding/json"
-	"fmt"
-	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
-	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/journal"
 )
 
@@ -20,27 +16,14 @@ type Parser interface {
 	Framework(body string) (*finding.Framework, i18n.Text)
 }
 
-// releasedFrameworks has the SHA-256 of the JSON that each earlier release shipped, by the name of the framework. The first
-// change of a framework after a release must add to it.
-var releasedFrameworks = map[string][]string{
-	"standard": {
-		"8ecdb1621d98bcc355f9d5d36115bee657ddafba3470cfee082e097c04c3f5d7", // 0.1.0
-		"ee863e42b2ccf66d64bdf8699b92aab7318dba4d7369332a39b4359edd326ea3", // 0.2.0
-	},
-	"general": {
-		"33beadba6c84cafe4237eefacae295b6b048aae600128e0ecea0b59e49e182ea", // 0.1.0
-		"fe8a6a85472871c9f5c7e8452f85aec0fc93f954d1b8ffb57dbb324af909e3c0", // 0.2.0
-	},
-}
-
-// IsEditionOf reports whether a recorded framework is common, or an earlier edition of it. Anybody can record
-// indicators under any name, so the name is enough only for a program's own framework, whose editions are unknown.
+// IsEditionOf reports whether a recorded framework is an edition of common. Anybody can record indicators under any
+// name, so the name is enough only for a program's own framework, whose editions are unknown.
 func IsEditionOf(recorded, common *finding.Framework) bool {
-	released, isShipped := releasedFrameworks[common.Data().Name]
-	if !isShipped {
-		return recorded.Data().Name == common.Data().Name
+	name := common.Data().Name
+	if name == "standard" || name == "general" { // the shipped ones
+		return recorded.JSON() == common.JSON()
 	}
-	return recorded.JSON() == common.JSON() || slices.Contains(released, fmt.Sprintf("%x", sha256.Sum256([]byte(recorded.JSON()))))
+	return recorded.Data().Name == name
 }
 
 // maxPooledFrameworks is the number of different frameworks at which a Pool forgets them.
@@ -72,7 +55,7 @@ func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	if err := json.Unmarshal([]byte(body), &data); err != nil {
 		return nil, journal.Unreadable(err)
 	}
-	f, faults := buildFramework(data)
+	f, faults := finding.NewFramework(data)
 	if len(faults) > 0 {
 		return nil, i18n.T("%s: %s", faults[0].Path, faults[0].Text)
 	}
@@ -81,17 +64,4 @@ func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	}
 	p.frameworks[body] = f
 	return f, reason
-}
-
-// buildFramework builds a recorded framework. One of an earlier format is translated into the shipped indicators.
-func buildFramework(data indicator.Data) (*finding.Framework, []indicator.Fault) {
-	if data.Format != 0 {
-		return finding.NewFramework(data)
-	}
-	name := "standard"
-	if data.Name == "general" {
-		name = data.Name
-	}
-	shipped, _ := shipped.Framework(name) // embedded: cannot fail
-	return shipped.Translate(data)
 }
