@@ -150,18 +150,9 @@
 // format. JSON is only a rendering of an entry and is never hashed.
 package casefile
 
-// RulesEdition is the edition of the rules in this package. Every entry records it. A change
-// that would decide any command differently needs a new edition, and the old one must stay.
-// New entries are always decided under the latest edition, also in a case that began under an earlier one.
+// RulesEdition is the edition of the rules in this package. Every entry records it.
 //
-// Edition 1 is that of motcua 0.1.0. In edition 2 the journal of a confidential case names its readers, a
-// substitute must be one of them, and a child case takes over its exclusions. An earlier receipt may also migrate
-// a case, and a case may be reopened even if its parent or children were notified of its end. A case whose
-// requested documents have arrived returns to the officer who asked for them. An opening also records who ended
-// the case that it follows. A head confirms the correction of a document that a move issues, or that only the
-// office files, unless the requester filed it.
-//
-// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates",
-// "A case keeps its officer" and "Requests and objections" in the package's description. An opening may also record
-// a match by name; see [Predecessor].
-const RulesEdition = 3
+// Once an edition is released, a change that would decide any command differently needs a new edition, and
+// [DecideUnder] must keep the old one for audits. Lower editions than this one were written by incompatible
+// releases, and are never decided.
+const RulesEdition = 4

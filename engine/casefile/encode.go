@@ -148,7 +148,6 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.namedReader(&e.Readers[i])
 		c.end()
 	}
-	c.boolean(47, &e.IsFirstToNameReaders)
 	if (c.isReading || e.Migration != nil) && c.begin(50) {
 		c.migration(&e.Migration)
 		c.end()

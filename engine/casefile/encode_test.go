@@ -113,12 +113,8 @@ func TestAnEmptyEntryAndCaseHaveBytesToo(t *testing.T) {
 // TestGoldenJournal keeps the bytes of a journal for ever: journals written by
 // an earlier version must read, fold and decide the same.
 func TestGoldenJournal(t *testing.T) {
-	checkGoldenJournal(t, 1, "testdata/golden/story.txt")
-	checkGoldenJournal(t, 3, "testdata/golden/story-edition-3.txt") // in which the case returns to its officers
-}
-
-func checkGoldenJournal(t *testing.T, edition int, file string) {
-	w := newScenario(underEdition{t, edition})
+	const file = "testdata/golden/story.txt"
+	w := newScenario(t)
 	var got strings.Builder
 	var prev [32]byte
 	for i := range w.journal {

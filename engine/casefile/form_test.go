@@ -16,7 +16,6 @@ import (
 // fixedCalendar is the Calendars of a register that only ever had one.
 type fixedCalendar struct{ cal *calendar.Calendar }
 
-func (o fixedCalendar) ReachesFinishedWork(time.Time) bool      { return true }
 func (o fixedCalendar) CalendarAt(time.Time) *calendar.Calendar { return o.cal }
 
 func (o fixedCalendar) Calendar(string) *calendar.Calendar { return o.cal }
@@ -85,7 +84,7 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 }
 
 func TestNoAdmissionIsPossibleOnceEverybodyIsAReader(t *testing.T) {
-	w := newComplaint(t, 2)
+	w := newComplaint(t)
 	isPossible := func(when, actor, event string) bool {
 		return w.forms(t, &Command{Actor: actor, Event: event}, at(when))[0].Refusal == nil
 	}

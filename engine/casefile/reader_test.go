@@ -58,14 +58,14 @@ func (w *world) staff(tb testing.TB, when string, units ...string) {
 	w.org = org
 }
 
-// under decides a command, or sweeps for "", under an edition of the rules.
-func (w *world) under(tb testing.TB, edition int, when, line string) {
+// follow takes the case through the register, and then decides a command unless line is "".
+func (w *world) follow(tb testing.TB, when, line string) {
 	tb.Helper()
 	var cmd *Command
 	if line != "" {
 		cmd = w.cmd(line)
 	}
-	if err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, cmd, at(when), &w.buf); err != nil {
+	if err := DecideIn(w.m, correction{w.cal, w.cal}, w.org, w.c, cmd, at(when), &w.buf); err != nil {
 		tb.Fatalf("%s %s: %v", when, line, err)
 	}
 	w.applyEntries(tb)
@@ -91,22 +91,19 @@ const (
 	theLeaders = "leaders le:signer"
 )
 
-func newComplaint(t *testing.T, edition int) *world {
+func newComplaint(t *testing.T) *world {
 	w := newWorld(t, complaint)
 	w.org = nil
 	w.staff(t, "2026-03-01 08:00", theDesk, theLeaders)
-	w.under(t, edition, "2026-03-02 09:00", "duc open")
+	w.follow(t, "2026-03-02 09:00", "duc open")
 	return w
 }
 
-func TestOnlyTheSecondEditionAddsWhatWasOmitted(t *testing.T) {
-	w := newWorld(t, strings.NewReplacer("confidential: true", "data: {place: {type: string, title: Nơi | Place}}", "by: desk, to", `by: desk, needs: ["place?"], to`).Replace(complaint))
-	w.org = nil
-	w.staff(t, "2026-03-01 08:00", theDesk, theLeaders)
-	w.under(t, 1, "2026-03-02 09:00", "duc open")
-	add := &Command{Actor: "duc", Event: EventCorrect, Inputs: []Input{{Name: "place", Text: "Chợ"}, {Name: "reason", Commitment: Commitment{1}}}}
-	for edition, isAccepted := range map[int]bool{1: false, 2: true} {
-		if err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, add, at("2026-03-02 10:00"), &w.buf); (err == nil) != isAccepted {
+func TestNoOtherEditionIsDecided(t *testing.T) {
+	w := newComplaint(t)
+	for edition := range RulesEdition + 2 {
+		err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, w.cmd("duc file"), at("2026-03-02 10:00"), &w.buf)
+		if (err == nil) != (edition == RulesEdition) {
 			t.Errorf("edition %d: %v", edition, err)
 		}
 	}
@@ -122,26 +119,24 @@ func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
 		"a successor":          {[][]string{{"hall<desk duc:desk ma:desk", theLeaders}}, "duc"},
 		"an id that is reused": {[][]string{{"desk duc:desk", theLeaders}, {theDesk, theLeaders}}, "duc"},
 	} {
-		for edition := 1; edition <= 2; edition++ {
-			t.Run(name, func(t *testing.T) {
-				w := newComplaint(t, edition)
-				for i, units := range c.changes {
-					w.staff(t, []string{"2026-03-02 10:00", "2026-03-02 11:00"}[i], units...)
-				}
-				w.readersAre(t, "2026-03-03 09:00", c.readers)
-				w.under(t, 2, "2026-03-03 09:00", "")
-				w.refused(t, "2026-03-03 09:00", "ma pass for=duc", CodeNotYours)
-				w.refused(t, "2026-03-03 09:00", "ma "+EventAdmit+" officer=le reason=so", CodeNotYours)
-				w.under(t, 2, "2026-03-04 09:00", "duc file")
-				w.under(t, 2, "2026-03-04 09:01", "duc "+EventTakeBack)
-				w.readersAre(t, "2026-03-04 09:02", c.readers)
-			})
-		}
+		t.Run(name, func(t *testing.T) {
+			w := newComplaint(t)
+			for i, units := range c.changes {
+				w.staff(t, []string{"2026-03-02 10:00", "2026-03-02 11:00"}[i], units...)
+			}
+			w.readersAre(t, "2026-03-03 09:00", c.readers)
+			w.follow(t, "2026-03-03 09:00", "")
+			w.refused(t, "2026-03-03 09:00", "ma pass for=duc", CodeNotYours)
+			w.refused(t, "2026-03-03 09:00", "ma "+EventAdmit+" officer=le reason=so", CodeNotYours)
+			w.follow(t, "2026-03-04 09:00", "duc file")
+			w.follow(t, "2026-03-04 09:01", "duc "+EventTakeBack)
+			w.readersAre(t, "2026-03-04 09:02", c.readers)
+		})
 	}
 }
 
 func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
-	w := newComplaint(t, 2)
+	w := newComplaint(t)
 	w.staff(t, "2026-03-02 09:30", theDesk, "puppets ma:signer", "leaders le:other le:signer")
 	w.refused(t, "2026-03-02 09:45", "duc pass", CodeNameTheUnit) // the step is bound to an invented officer
 	w.staff(t, "2026-03-02 10:00", theDesk+" ma:desk", "board<leaders le:signer lam:signer")
@@ -168,7 +163,7 @@ func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
 }
 
 func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
-	w := newComplaint(t, 2)
+	w := newComplaint(t)
 	admit := func(by, officer string) string { return by + " " + EventAdmit + " officer=" + officer + " reason=so" }
 	w.do(t, "2026-03-02 09:01", "duc "+EventExclude+" officer=dao reason=accused")
 	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk", theLeaders+" ma:other")
@@ -180,7 +175,7 @@ func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
 	w.do(t, "2026-03-03 09:00", "ma claim for=duc")
 
 	w.staff(t, "2026-03-04 08:00", "desk dao:desk my:desk gia:auditor", theLeaders)
-	w.under(t, 2, "2026-03-04 09:00", "")
+	w.follow(t, "2026-03-04 09:00", "")
 	w.readersAre(t, "2026-03-04 09:00", "")
 	for _, line := range []string{admit("my", "le"), admit("dao", "my"), admit("gia", "my"), admit("province:huong", "my"), "em note reason=so"} {
 		w.refused(t, "2026-03-04 09:00", line, CodeNotYours)
@@ -196,7 +191,7 @@ func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
 }
 
 func TestLeaveLetsOnlyTheSameAuditorsAdmitAsADeparture(t *testing.T) {
-	w := newComplaint(t, 2)
+	w := newComplaint(t)
 	admit := " " + EventAdmit + " officer=ma reason=away"
 	w.do(t, "2026-03-02 09:01", "duc "+EventExclude+" officer=dao reason=accused")
 	w.staff(t, "2026-03-02 10:00", theDesk+" gia:auditor", theLeaders+" ma:other")
@@ -208,15 +203,4 @@ func TestLeaveLetsOnlyTheSameAuditorsAdmitAsADeparture(t *testing.T) {
 	w.do(t, "2026-03-03 09:00", "em"+admit)
 	w.refused(t, "2026-03-03 09:01", "em "+EventAdmit+" officer=le reason=so", CodeNotYours)
 	w.do(t, "2026-03-03 09:02", "ma pass for=duc")
-}
-
-func TestEditionOneStillLetsALaterOfficerAndASubstituteAct(t *testing.T) {
-	w := newComplaint(t, 1)
-	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk", theLeaders+" ma:other")
-	w.under(t, 1, "2026-03-02 11:00", "my file")
-	w.under(t, 1, "2026-03-03 09:00", "ma pass for=duc")
-	if w.c.fold.namesReaders || len(w.c.fold.grants) > 0 {
-		t.Error("the row differs from the one that 0.1.0 stored")
-	}
-	w.readersAre(t, "2026-03-04 09:00", "dao duc le my")
 }

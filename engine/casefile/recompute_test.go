@@ -11,7 +11,6 @@ import (
 // correction is the Calendars of a district that has just replaced its calendar.
 type correction struct{ old, corrected *calendar.Calendar }
 
-func (c correction) ReachesFinishedWork(time.Time) bool      { return true }
 func (c correction) CalendarAt(time.Time) *calendar.Calendar { return c.corrected }
 func (c correction) Calendar(string) *calendar.Calendar      { return c.old }
 

@@ -201,10 +201,7 @@ func TestAFormSaysThatAMoveMustWait(t *testing.T) {
 	}
 }
 
-func TestAWaitEndsEarlyInOldJournalsAndImportedLogs(t *testing.T) {
-	for edition := 1; edition <= 2; edition++ {
-		newPosting(t).under(t, edition, "2026-03-02 10:01", "duc posted")
-	}
+func TestAWaitEndsEarlyInImportedLogs(t *testing.T) {
 	for _, waive := range []Waiver{WaiveBy, WaiveTimed} {
 		w := newPosting(t)
 		if err := DecideObserved(w.m, w.cal, w.org, w.c, w.cmd("duc posted"), at("2026-03-02 10:01"), waive, &w.buf); err != nil {

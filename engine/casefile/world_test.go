@@ -203,19 +203,9 @@ func (w *world) cmd(line string) *Command {
 // decoding them.
 func (w *world) send(tb testing.TB, cmd *Command, now time.Time) error {
 	tb.Helper()
-	edition := RulesEdition
-	if old, ok := tb.(underEdition); ok {
-		edition = old.edition
-	}
-	err := decide(edition, w.m, w.cal, nil, w.org, w.c, cmd, now, 0, &w.buf)
+	err := Decide(w.m, w.cal, w.org, w.c, cmd, now, &w.buf)
 	w.applyEntries(tb)
 	return err
-}
-
-// underEdition is a test in which every world decides under one edition of the rules.
-type underEdition struct {
-	testing.TB
-	edition int
 }
 
 // applyEntries encodes, decodes and applies the buffer's entries.

@@ -187,9 +187,6 @@ func (o ForeignSystem) Calendar(string) *calendar.Calendar { return o.Hours }
 // CalendarAt implements [Register].
 func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
 
-// ReachesFinishedWork returns false, because the calendar is never corrected.
-func (o ForeignSystem) ReachesFinishedWork(time.Time) bool { return false }
-
 // CalendarAuthor returns nothing, because the calendar was never recorded.
 func (o ForeignSystem) CalendarAuthor(time.Time) (string, time.Time) { return "", time.Time{} }
 

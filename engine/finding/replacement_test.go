@@ -162,7 +162,7 @@ func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
 	}
 }
 
-// An opening of an earlier rules edition records no stints.
+// A replacement has no stints if another district voided the case.
 func TestAReplacementWithoutStintsBlamesNoBystander(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("25/05/2026 09:00", "appraiser")

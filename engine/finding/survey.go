@@ -102,7 +102,7 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 		return err
 	}
 	if e.At.After(s.To) {
-		if s.open[id] != nil && isCalendarCorrection(e) && s.Register.ReachesFinishedWork(e.At) {
+		if s.open[id] != nil && isCalendarCorrection(e) {
 			s.later[id] = append(s.later[id], e)
 		}
 		return nil

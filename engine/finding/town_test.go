@@ -46,7 +46,6 @@ func (w *town) Calendar(version string) *calendar.Calendar {
 	return w.calendar
 }
 func (w *town) CalendarAuthor(at time.Time) (string, time.Time) { return "", at }
-func (w *town) ReachesFinishedWork(time.Time) bool              { return true }
 func (w *town) CalendarAt(time.Time) *calendar.Calendar         { return w.calendar }
 func (w *town) Framework(int64) *finding.Framework              { return w.framework }
 func (w *town) Organisation() *organisation.Timeline            { return w.org }

@@ -42,7 +42,6 @@ type world struct {
 
 func (w *world) Calendar(version string) *calendar.Calendar      { return w.calendars[version] }
 func (w *world) CalendarAuthor(at time.Time) (string, time.Time) { return "", at }
-func (w *world) ReachesFinishedWork(time.Time) bool              { return true }
 func (w *world) CalendarAt(time.Time) *calendar.Calendar         { return w.calendar }
 func (w *world) Framework(int64) *finding.Framework              { return w.framework }
 

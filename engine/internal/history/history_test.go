@@ -28,7 +28,6 @@ type district struct {
 }
 
 func (d *district) Calendar(string) *calendar.Calendar      { return d.calendar }
-func (d *district) ReachesFinishedWork(time.Time) bool      { return true }
 func (d *district) CalendarAt(time.Time) *calendar.Calendar { return d.calendar }
 func (d *district) Organisation() *organisation.Timeline    { return d.org }
 

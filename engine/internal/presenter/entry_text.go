@@ -193,8 +193,6 @@ func (c *Case) action(e *casefile.Entry) string {
 			return c.say("the parent case has ended, or no longer needs this answer")
 		case casefile.EventParentReopened:
 			return c.say("parent case reopened")
-		case casefile.EventRequestReplaced:
-			return c.say("no longer waits for a request that was replaced: %s", childLabel)
 		}
 		return c.say("child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
 	case casefile.NotTaken:

@@ -47,14 +47,10 @@ type Record struct {
 	Body string
 	// Virtual is set in the first record of a district whose database has a virtual clock.
 	Virtual bool
-	// ReachesFinishedWork is set in a calendar record that also applies to work which was finished late. Every
-	// correction of a calendar has it, unless release 0.2.0 or an earlier one recorded it.
-	ReachesFinishedWork bool
-	// Overlay is set in a calendar record, unless release 0.2.0 or an earlier one recorded it. It says in JSON which
-	// part of the calendar is the district's own, so that the district's file can be rebuilt.
+	// Overlay is set in a calendar record. It says in JSON which part of the calendar is the district's own, so that
+	// the district's file can be rebuilt.
 	Overlay string
-	// Title is the district's first title in JSON. It is set in the first record, unless release 0.2.0 or an earlier
-	// one recorded it. Later titles have records of TitleKind.
+	// Title is set in the first record, to the district's first title in JSON. Later titles have records of TitleKind.
 	Title string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
@@ -76,7 +72,6 @@ const (
 	tagBody
 	tagBy
 	tagVirtual
-	tagReachesFinishedWork
 	tagOverlay
 	tagTitle
 )
@@ -99,7 +94,6 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagBody, r.Body)
 	w.Text(tagBy, r.By)
 	w.Bool(tagVirtual, r.Virtual)
-	w.Bool(tagReachesFinishedWork, r.ReachesFinishedWork)
 	w.Text(tagOverlay, r.Overlay)
 	w.Text(tagTitle, r.Title)
 	return w.Bytes()
@@ -119,12 +113,11 @@ func Decode(b []byte) (Record, error) {
 		Body:     r.Text(tagBody),
 		By:       r.Text(tagBy),
 		Virtual:  r.Bool(tagVirtual),
+		Overlay:  r.Text(tagOverlay),
+		Title:    r.Text(tagTitle),
 		Bytes:    b,
 		Hash:     journal.Hash(b),
 	}
-	rec.ReachesFinishedWork = r.Bool(tagReachesFinishedWork)
-	rec.Overlay = r.Text(tagOverlay)
-	rec.Title = r.Text(tagTitle)
 	return rec, r.Done()
 }
 

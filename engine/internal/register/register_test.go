@@ -122,15 +122,12 @@ func TestACalendarHoldsFromAfterItsRecord(t *testing.T) {
 	}
 }
 
-func TestACorrectionReachesFinishedWork(t *testing.T) {
+func TestFirstCorrectedDay(t *testing.T) {
 	may4, may5 := calendar.DateOf(2026, 5, 4), calendar.DateOf(2026, 5, 5)
 	ahead, afterwards := plain(t, "2", may5), plain(t, "3", may4, may5)
 	first, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	second, _ := load(t, first, file(1, 1), ahead, start.Add(time.Hour))
 	third, _ := load(t, second, file(1, 1), afterwards, ahead.Midnight(may5))
-	if third.ReachesFinishedWork(start.Add(time.Hour)) || !third.ReachesFinishedWork(start.Add(time.Hour+1)) {
-		t.Error("only a calendar that corrects another reaches finished work")
-	}
 	if day := second.FirstCorrectedDay(0); !day.IsZero() {
 		t.Errorf("a closure that is announced in advance corrects %v", day)
 	}

@@ -69,8 +69,7 @@ type calendarRecord struct {
 	position int64
 	calendar *calendar.Calendar
 
-	reachesFinishedWork bool
-	hasOverlay          bool
+	hasOverlay bool
 }
 
 type frameworkRecord struct {
@@ -231,7 +230,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 		return journal.Differs("key", r.Key, c.Version())
 	}
 	s.calendars = append(slices.Clip(s.calendars), calendarRecord{
-		at: r.At, by: r.By, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork, hasOverlay: r.Overlay != "",
+		at: r.At, by: r.By, position: r.Position, calendar: c, hasOverlay: r.Overlay != "",
 	})
 	s.overlay = r.Overlay
 	return reason
@@ -295,17 +294,6 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 	return nil
 }
 
-// ReachesFinishedWork reports whether the calendar in force at an instant also applies to work that was finished
-// late before it was recorded.
-func (s *State) ReachesFinishedWork(instant time.Time) bool {
-	for _, r := range slices.Backward(s.calendars) {
-		if r.at.Before(instant) {
-			return r.reachesFinishedWork
-		}
-	}
-	return false
-}
-
 // CalendarAuthor returns the officer who recorded the calendar that is in force at an instant, and when. The officer is
 // "" if the file was loaded without naming one.
 func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time) {
@@ -326,7 +314,7 @@ func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time
 func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
 	for i := 1; i < len(s.calendars); i++ {
 		r := &s.calendars[i]
-		if r.position <= after || !r.reachesFinishedWork {
+		if r.position <= after {
 			continue
 		}
 		days := calendar.ChangedDays(s.calendars[i-1].calendar, r.calendar)
@@ -460,7 +448,7 @@ func (s *State) calendarChange(cal *calendar.Calendar) []Record {
 	if old != nil && old.Version() == cal.Version() {
 		return nil
 	}
-	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), ReachesFinishedWork: old != nil, calendar: cal}}
+	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
 }
 
 // RecordsForGap is like RecordsForFile for the confirmation of a gap.

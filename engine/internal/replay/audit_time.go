@@ -22,9 +22,6 @@ type timeline struct {
 	epoch  time.Time   // the latest restore that it has passed
 	broken []*heldSeal // the seals whose end a restore has lost, in the order of their receipt
 
-	rules      int       // the latest rules edition so far
-	rulesSince time.Time // the value of latest when it first appeared
-
 	outOfOrder int64 // commands on a virtual clock, which allows that
 	first      error // the first command that breaks a rule; reported if no root disagrees
 }
@@ -66,21 +63,12 @@ func (t *timeline) passFences(position int64) {
 	}
 }
 
-// upgradeTolerance is how long nodes of two rules editions may write to one district. After that, an entry
-// of the earlier edition is taken for a forger's, who chose the edition that allows it.
-const upgradeTolerance = 24 * time.Hour
-
-// noteTime checks the date of the next entry of the log, and the rules edition of that date.
+// noteTime checks the date of the next entry of the log.
 func (a *audit) noteTime(l *record.Leaf) error {
 	e := casefile.DecodeHead(l.Bytes) // its case has been audited
 	t := &a.times
 	t.passFences(l.Position)
 	t.latest = calendar.Later(t.latest, e.At)
-	if e.Rules > t.rules {
-		t.rules, t.rulesSince = e.Rules, t.latest
-	} else if e.Rules < t.rules && e.At.Sub(t.rulesSince) > upgradeTolerance {
-		return a.entryDiscrepancy(l, i18n.T("it was decided under rules edition %d, although the district has followed edition %d since %s", e.Rules, t.rules, a.minute(t.rulesSince)))
-	}
 	isBefore := func(at time.Time) bool { return at.Sub(e.At) > ClockTolerance }
 	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant && e.Actor != casefile.Program {
 		return nil

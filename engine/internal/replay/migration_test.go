@@ -184,14 +184,13 @@ func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 }
 
 func TestAForgedOpeningIsCaught(t *testing.T) {
-	underOlderRules := func(_ *ward, e *casefile.Entry) { e.Rules = 1 }
 	for name, x := range map[string]struct {
 		at    time.Time
 		alter func(w *ward, e *casefile.Entry)
 		want  string
 	}{
-		"during an upgrade": {monday.Add(time.Hour), underOlderRules, ""},
-		"under older rules": {monday.Add(2 * day), underOlderRules, "has followed edition 3"},
+		"as it is":          {monday.Add(time.Hour), func(*ward, *casefile.Entry) {}, ""},
+		"under older rules": {monday.Add(time.Hour), func(_ *ward, e *casefile.Entry) { e.Rules-- }, "which this version of motcua does not know"},
 		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)
