@@ -229,7 +229,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
 		`"calendar_title":{"vi":"Lịch làm việc công chức Việt Nam 2020-2030","en":"Working calendar of Viet Nam 2020-2030"},` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
-		`"runs":[{"n":"permit","v":1}],"seals_withdrawals":true,"logins":"84S/eZQ5kPk="}`
+		`"runs":[{"n":"permit","v":1}],"logins":"84S/eZQ5kPk="}`
 	if string(value) != stored {
 		t.Errorf("the outline is %s", value)
 	}

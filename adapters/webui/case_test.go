@@ -167,7 +167,7 @@ func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	base := p.base(number)
-	got := p.post("an", "/cases/"+number, url.Values{"do": {"note"}, "seq": {"1"}, "value.reason": {"Đã gọi điện"}})
+	got := p.post("an", "/cases/"+number, url.Values{"do": {"note"}, "value.reason": {"Đã gọi điện"}})
 	p.expect(got, http.StatusConflict, "Trang đã cũ", "Đã gọi điện", `name="base" value="`+base+`"`)
 	p.expect(p.post("an", "/many", url.Values{"do": {"claim"}, "case": {number + " 1"}}), http.StatusConflict, "trang đã cũ")
 }

@@ -28,7 +28,7 @@ var (
 	waitingEpoch = view.Alert{
 		What: "delivery", Left: time.Hour,
 		Cause:  i18n.T("Another program has not accepted the event that reports a restore or failover, so all case events are waiting."),
-		Remedy: i18n.T("Find the error on the webhooks page or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
+		Remedy: i18n.T("Find the error on the webhooks page or in the server log. A program that rejects the type district.epoch must be changed to accept it."),
 	}
 	waitingNotices = view.Alert{
 		What: "notifications", Left: 24 * time.Hour, Remedy: readTheLog,

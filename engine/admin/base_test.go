@@ -209,16 +209,3 @@ func TestAFileThatIsLoadedAgainIsToldWhatStays(t *testing.T) {
 		t.Errorf("without the officer: %s", got)
 	}
 }
-
-func TestAnExportOfTheFirstReleaseIsRefusedOnceItIsStale(t *testing.T) {
-	for _, comment := range []string{"# From the register up to record %d.\n", "\ufeff# Theo sổ đăng ký đến mục %d.\r\n"} {
-		c := wardWithHistory(t)
-		text := content(c)
-		old := fmt.Sprintf(comment, c.Load(text).Position) + text
-		c.Load(old)
-		c.Load(editedFile(c, leaving("binh")))
-		if _, err := c.TryLoad(old, admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
-			t.Errorf("%q: %v", comment, err)
-		}
-	}
-}

@@ -246,7 +246,7 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 	}
 	isSame := t.To == t.From
 	if r.Calendar != nil {
-		isSame, err = r.checkCalendar(ctx, t)
+		isSame, err = r.checkCalendar(t)
 	} else if t.To != 0 && !isSame {
 		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
 		r.checkCode(t)
@@ -371,7 +371,7 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 
 // checkCalendar adds to t the reasons why a district cannot take the calendar, and reports whether the district already
 // has it.
-func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, err error) {
+func (r *rollout) checkCalendar(t *target) (isSame bool, err error) {
 	old := t.state.LatestCalendar()
 	if on := max(t.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
 		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))}
@@ -379,7 +379,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
-	cal, _, err := r.call.Districts.RebasedCalendar(ctx, t.state, t.Calendar)
+	cal, _, err := districts.RebasedCalendar(t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
 		return false, nil

@@ -11,14 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestPlantedTitlesAreNotShown(t *testing.T) {
+func TestTitlesComeFromTheRegister(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
 	c.Load(editedFile(c, func(f *organisation.File) { f.Title = i18n.Verbatim("Honest") }))
-	forged := i18n.Verbatim("Forged")
-	for _, district := range []string{"ward", "phantom"} {
-		Must(t, kv.Write(ctx, c.Store, district, kv.Name.JSON("", forged), kv.Lineage.JSON("", forged)))
-	}
 	Must(t, kv.Outline.Delete(ctx, c.Store, "ward", ""))
 	for name, city := range map[string]*City{
 		"the same node": c,
@@ -28,7 +24,7 @@ func TestPlantedTitlesAreNotShown(t *testing.T) {
 	} {
 		titles, err := city.Engine.DistrictTitles(ctx)
 		Must(t, err)
-		if titles["ward"].VI != "Honest" || !titles["phantom"].IsZero() {
+		if titles["ward"].VI != "Honest" {
 			t.Errorf("%s offers %v", name, titles)
 		}
 	}

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -98,15 +97,18 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
-		names, err := kv.Name.Items(ctx, c.Districts.Store, name)
-		if err != nil {
+		if err := scratch.Append(ctx, name, 0, records); err != nil {
 			return nil, err
 		}
 		if name != district {
 			others = append(others, name)
-			names = slices.DeleteFunc(names, func(item store.Item) bool { return item.Name != "" }) // only its title is copied
+			continue
 		}
-		if err := errors.Join(scratch.Append(ctx, name, 0, records), kv.Write(ctx, scratch, name, names...)); err != nil {
+		names, err := kv.Name.Items(ctx, c.Districts.Store, name)
+		if err != nil {
+			return nil, err
+		}
+		if err := kv.Write(ctx, scratch, name, names...); err != nil {
 			return nil, err
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -17,9 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/procedures"
 )
 
 func exportedFile(c *City) string { return editedFile(c, func(*organisation.File) {}) }
@@ -167,45 +164,4 @@ func TestAForgedNameDoesNotReachTheDistrictFile(t *testing.T) {
 	if file := exportedFile(c); !strings.Contains(file, "binh@ward") {
 		t.Errorf("the load has not repaired the login:\n%s", file)
 	}
-}
-
-func TestAPlantedClosureDoesNotReachTheDistrictFile(t *testing.T) {
-	for _, isOld := range []bool{false, true} {
-		c := VirtualCity(t)
-		file := editedFile(c, func(f *organisation.File) {
-			openUntil(12)(f)
-			closing(20)(f)
-		})
-		if isOld {
-			recordWithoutOverlay(c, file)
-		} else {
-			c.Load(file)
-		}
-		cal, err := c.Calendar(t.Context(), "")
-		Must(t, err)
-		forged := source.District("", []byte(file)).File
-		closing(6)(forged)
-		description := map[string]any{"version": cal.Version(), "name": "vietnam", "overlay": forged.Overlay()}
-		Must(t, kv.Overlay.Put(t.Context(), c.Store, "ward", "", description))
-
-		c.Load(exportedFile(c))
-		after, err := c.Calendar(t.Context(), "")
-		Must(t, err)
-		if after.Version() != cal.Version() || after.Hours(inMarch(6)) == nil || after.Hours(inMarch(20)) != nil {
-			t.Errorf("recorded by an old release: %t; the calendar has changed:\n%s", isOld, exportedFile(c))
-		}
-		wantCounterHours(c, "[08:00-12:00]")
-	}
-}
-
-// recordWithoutOverlay puts the calendar of a file in force without its description, as release 0.2.0 did.
-func recordWithoutOverlay(c *City, file string) {
-	base, err := procedures.Calendar("vietnam")
-	Must(c.T, err)
-	cal, err := base.Overlay(source.District("", []byte(file)).Overlay())
-	Must(c.T, err)
-	_, err = feature.HostOf(c.Engine).Districts.AppendToRegister(c.T.Context(), "ward", func(s *register.State, now time.Time) ([]register.Record, error) {
-		return s.RecordsForCalendar(cal, nil, register.CommandLine, now)
-	})
-	Must(c.T, err)
 }

@@ -166,8 +166,7 @@ func (s *storeSource) ReplacementOf(state *register.State, c *casefile.Case) (fi
 }
 
 func (s *storeSource) Names(district string) ([]store.Item, error) {
-	items, err := kv.Name.Items(s.ctx, s.store, district)
-	return slices.DeleteFunc(items, func(item store.Item) bool { return item.Name == "" }), err // without the district's title
+	return kv.Name.Items(s.ctx, s.store, district)
 }
 
 func (s *storeSource) Plans(district string) ([]store.Item, error) {

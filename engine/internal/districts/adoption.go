@@ -92,7 +92,7 @@ func (svc *Service) RecordAdoptions(ctx context.Context, district string, list [
 		kept keptOverlay
 	)
 	if a := list[0]; a.Calendar != nil {
-		if cal, kept, err = svc.RebasedCalendar(ctx, state, a.Calendar); err != nil {
+		if cal, kept, err = RebasedCalendar(state, a.Calendar); err != nil {
 			return nil, err
 		}
 	}

@@ -67,7 +67,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 		own, _ := file.Beside(f.Calendar) // loadRules reports a calendar that is missing
 		f.warnings = append(f.warnings, source.CalendarWarnings(f.Calendar+".yaml", own)...)
 	}
-	if f.calendar, f.overlay, f.framework, err = svc.loadRules(ctx, f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
+	if f.calendar, f.overlay, f.framework, err = svc.loadRules(f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
 		return nil, err
 	}
 	f.warnings = append(f.warnings, counterWarnings(f.DistrictFile, f.calendar)...)
@@ -191,14 +191,14 @@ func (svc *Service) holdBackEarly(
 // loadRules returns the calendar and the indicator framework of a district file. If keeps is set and the district
 // exists, it returns the calendar in force and a nil framework.
 func (svc *Service) loadRules(
-	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
+	f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
 ) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
 	state := svc.Node.Registers.Cached(f.District)
 	if keeps && state != nil {
-		kept, err = svc.overlayOf(ctx, state)
+		kept, err = overlayOf(state)
 		return state.LatestCalendar(), kept, nil, err
 	}
-	if cal, kept, err = svc.loadCalendar(ctx, f, local, adopted); err != nil {
+	if cal, kept, err = svc.loadCalendar(f, local, adopted); err != nil {
 		return cal, kept, framework, err
 	}
 	framework, err = svc.Indicators(state, cal)

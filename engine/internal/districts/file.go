@@ -1,7 +1,6 @@
 package districts
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -30,7 +29,7 @@ func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisa
 	if err != nil {
 		return nil, 0, err
 	}
-	kept, err := svc.overlayOf(ctx, state)
+	kept, err := overlayOf(state)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -41,9 +40,8 @@ func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisa
 	if err := svc.checkNamesAreRecorded(ctx, state, f.People()); err != nil {
 		return nil, 0, err
 	}
-	title := cmp.Or(state.Title, names.District) // the latter may come from an outline, which is not sealed
-	if title.String() != district {
-		f.Title = title
+	if state.Title.String() != district {
+		f.Title = state.Title
 	}
 	f.Base = fileBase(state, f.Title)
 	return f, state.Position, nil

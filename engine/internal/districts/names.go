@@ -44,17 +44,12 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	n := &cachedNames{presenter.Names{District: cmp.Or(title, i18n.Verbatim(district)), Officers: map[string]organisation.Person{}}, now}
 	n.Histories = map[string]register.NameHistory{}
 	for _, item := range items {
-		if item.Name != "" {
-			var name register.Name
-			name, err = kv.Decode[register.Name](item)
-			n.Officers[item.Name] = name.Person
-			n.Histories[item.Name] = name.History()
-		} else if title.IsZero() {
-			n.District, err = kv.Decode[i18n.Text](item)
-		}
+		name, err := kv.Decode[register.Name](item)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
+		n.Officers[item.Name] = name.Person
+		n.Histories[item.Name] = name.History()
 	}
 	svc.names.Put(district, n)
 	return &n.Names, nil

@@ -92,13 +92,13 @@ func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*org
 		return nil, err
 	}
 	p.Base = source.FormatDistrict(base)
-	return base, svc.forgetUnchangedCalendar(ctx, p, p.District)
+	return base, svc.forgetUnchangedCalendar(p, p.District)
 }
 
 // forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
-func (svc *Service) forgetUnchangedCalendar(ctx context.Context, p *Plan, district string) error {
-	kept, err := svc.overlayOf(ctx, svc.Node.Registers.Cached(district))
+func (svc *Service) forgetUnchangedCalendar(p *Plan, district string) error {
+	kept, err := overlayOf(svc.Node.Registers.Cached(district))
 	if err != nil || kept.Base == nil {
 		return err
 	}

@@ -27,19 +27,16 @@ func decodePlan(item store.Item) (Plan, error) {
 func (p *Plan) key() string { return register.PlanKey(p.District, p.ID) }
 
 // planRegister returns the register that commits to a plan, which is that of the plan's district. Until that district
-// exists, it is the register that the plan names. A forger could name one that accepts any plan, so such a register
-// yields to any other that has the plan in its schedule.
+// exists, it is the register that the plan names. A forger could name an empty one, which accepts any plan, so that
+// one yields to any register that has the plan in its schedule.
 func (svc *Service) planRegister(ctx context.Context, p *Plan) (*register.State, error) {
 	own, err := svc.registerToChange(ctx, p.District)
 	if err != nil || own.Position > 0 {
 		return own, err
 	}
 	named, err := svc.namedRegister(ctx, p, own)
-	if err != nil {
-		return nil, err
-	}
-	if _, isMentioned := named.Schedule()[p.key()]; isMentioned || !named.MayLackPlans() {
-		return named, nil
+	if err != nil || named.Position > 0 {
+		return named, err
 	}
 	scheduling, err := svc.schedulingRegister(ctx, p)
 	return cmp.Or(scheduling, named), err
@@ -111,11 +108,11 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 		return nil, err
 	}
 	for i, p := range plans {
-		recorded, isMentioned := states[i].Schedule()[p.key()]
+		recorded := states[i].Schedule()[p.key()]
 		switch {
 		case recorded.Digest == p.digest:
 			p.By = recorded.By
-		case !isMentioned && states[i].MayLackPlans():
+		case states[i].Position == 0:
 			p.By = register.CommandLine
 		default:
 			continue

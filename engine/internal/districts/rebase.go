@@ -1,15 +1,12 @@
 package districts
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/errs"
@@ -21,8 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// fileBase returns the base of a district's file: the last change in its register, and a digest of its title, which
-// no record holds.
+// fileBase returns the base of a district's file: the last change in its register, and a digest of its title.
 func fileBase(s *register.State, title i18n.Text) string {
 	return record.NewBase(s.Changed, s.ChangedHash).String() + "." + titleDigest(title)
 }
@@ -32,21 +28,14 @@ func titleDigest(title i18n.Text) string {
 	return fmt.Sprintf("%x", sum[:4])
 }
 
-// oldExport finds the position of the register in the comment that heads a file which version 0.1.0 exported.
-//
-//i18n:keep vocabulary
-var oldExport = regexp.MustCompile(`^\x{FEFF}?# (?:From the register up to record|Theo sổ đăng ký đến mục) (\d+)\.`)
-
 // rebase brings a file that names its base up to date: the result is the district's current file with the changes
 // that lead from the base to the given file. It also sets opts.Position, so that the load notices a concurrent
 // change. A file without a base, with errors, or of a new district stays as it is.
 //
-// It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change. An
-// export of version 0.1.0 has no hash to prove its base, so every later change conflicts with it.
+// It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change.
 func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (warnings source.Faults, err error) {
 	edited := source.District(file.Name, file.Text)
-	comment := oldExport.FindSubmatch(file.Text)
-	if edited.Base == "" && comment == nil || edited.Faults().Err() != nil {
+	if edited.Base == "" || edited.Faults().Err() != nil {
 		return nil, nil
 	}
 	current, position, err := svc.CurrentFile(ctx, edited.District)
@@ -55,14 +44,6 @@ func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOpt
 	}
 	if opts.Position = position; err != nil || current.Base == edited.Base {
 		return nil, err
-	}
-	if edited.Base == "" {
-		exportedAt, _ := strconv.ParseInt(string(comment[1]), 10, 64) // an absurd one is a conflict
-		if checkPosition(exportedAt, svc.Node.Registers.Cached(edited.District).Changed, position) == nil {
-			return nil, nil
-		}
-		return nil, errs.New(errs.ErrConflict, "the district has changed since this file was exported").
-			WithHint("export it again and repeat your edits; if this file is to replace everything, delete its first line")
 	}
 	base, err := svc.fileAtBase(ctx, edited.File, current)
 	if err != nil {
@@ -145,16 +126,9 @@ func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisatio
 			people[id] = person
 		}
 	}
-	described := then
-	if then.LatestOverlay() == "" {
-		described = now
-	}
-	kept, err := svc.overlayOf(ctx, described)
+	kept, err := overlayOf(then)
 	if err != nil {
 		return nil, err
-	}
-	if cal := then.LatestCalendar(); cal != nil && cal.Version() != kept.Version {
-		kept = svc.deriveOverlay(edited.District, cal, cmp.Or(adoptedBase(then), kept.Base), current.Sessions, edited.Sessions)
 	}
 	base, err = svc.fileOf(ctx, then, people, kept)
 	switch title {

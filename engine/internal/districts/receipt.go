@@ -16,10 +16,7 @@ import (
 // If that version was withdrawn as faulty, or the district ran none, it is the next one. If that one applies only
 // from a later date, any other that the district has run is preferred, an earlier one first.
 func (svc *Service) VersionAt(ctx context.Context, state *register.State, name string, receipt time.Time) (*procedure.Machine, error) {
-	barred, err := svc.foldWithdrawals(ctx, state.Withdrawals(), state.SealsWithdrawals)
-	if err != nil {
-		return nil, err
-	}
+	barred := foldWithdrawals(state.Withdrawals())
 	versions := state.Timeline.Versions(name)
 	isFaulty := func(version int) bool { // a district that drops a procedure finds no fault with it
 		last := len(versions) - 1

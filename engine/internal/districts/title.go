@@ -1,13 +1,13 @@
 package districts
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
@@ -32,16 +32,8 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 		return nil, err
 	}
 	titles := make(map[string]i18n.Text, len(outlines))
-	unrecorded := map[string]bool{}
 	for _, o := range outlines {
-		titles[o.District] = o.Title
-		if o.Title.IsZero() {
-			titles[o.District] = i18n.Verbatim(o.District)
-			unrecorded[o.District] = true
-		}
-	}
-	if err := svc.addOldTitles(ctx, titles, unrecorded); err != nil {
-		return nil, errmap.Wrap(err)
+		titles[o.District] = cmp.Or(o.Title, i18n.Verbatim(o.District))
 	}
 	svc.lastTitles.remember(titles)
 	svc.titles.Put(struct{}{}, cachedTitles{titles, now})
@@ -70,27 +62,6 @@ func (svc *Service) LastTitle(district string) i18n.Text {
 		return cached.District
 	}
 	return svc.lastTitles.recall(district)
-}
-
-// addOldTitles adds to titles those that a release before 0.3.0 stored for some districts.
-func (svc *Service) addOldTitles(ctx context.Context, titles map[string]i18n.Text, districts map[string]bool) error {
-	if len(districts) == 0 {
-		return nil
-	}
-	items, err := svc.Items(ctx, kv.Lineage, "")
-	if _, err := directory.Missing(err); err != nil {
-		return err
-	}
-	for _, item := range items {
-		if !districts[item.District] {
-			continue
-		}
-		titles[item.District], err = kv.Decode[i18n.Text](item)
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // recordedTitle returns the latest title in a district's register, or zero if there is none.

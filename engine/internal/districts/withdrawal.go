@@ -45,27 +45,16 @@ func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 		return nil, err
 	}
 	var recorded []register.Withdrawal
-	isComplete := true
 	for _, o := range outlines {
 		recorded = append(recorded, o.Withdrawals...)
-		isComplete = isComplete && o.SealsWithdrawals
 	}
 	slices.SortStableFunc(recorded, func(a, b register.Withdrawal) int { return a.At.Compare(b.At) })
-	return svc.foldWithdrawals(ctx, recorded, isComplete)
+	return foldWithdrawals(recorded), nil
 }
 
-// foldWithdrawals applies records, the earliest first. If they are not complete, it starts from the items, which are
-// all that releases before 0.3.0 stored.
-func (svc *Service) foldWithdrawals(ctx context.Context, recorded []register.Withdrawal, isComplete bool) (Withdrawals, error) {
-	var items []store.Item
-	var err error
-	if !isComplete {
-		items, err = svc.withdrawalItems(ctx)
-	}
+// foldWithdrawals applies records, the earliest first.
+func foldWithdrawals(recorded []register.Withdrawal) Withdrawals {
 	all := Withdrawals{}
-	for _, item := range items {
-		all[item.Name] = true
-	}
 	for _, w := range recorded {
 		name := WithdrawalName(w.Procedure, w.Version)
 		if w.IsLifted {
@@ -74,7 +63,7 @@ func (svc *Service) foldWithdrawals(ctx context.Context, recorded []register.Wit
 			all[name] = true
 		}
 	}
-	return all, err
+	return all
 }
 
 func (svc *Service) withdrawalItems(ctx context.Context) ([]store.Item, error) {

@@ -18,8 +18,6 @@ const (
 	ToBackup
 	// ToAudit puts the items into a backup and into an audit copy.
 	ToAudit
-	// UnnamedToAudit is ToAudit for the item with the empty name, and ToBackup for all others.
-	UnnamedToAudit
 	// RedactedToAudit puts the items into a backup, and into an audit copy without their personal part.
 	// Only the table's owner knows that part, so it copies the items itself, and a [Snapshot] omits them.
 	RedactedToAudit
@@ -39,8 +37,6 @@ func isCopied(item store.Item, forAudit bool) bool {
 		return !forAudit
 	case ToAudit:
 		return true
-	case UnnamedToAudit:
-		return !forAudit || item.Name == ""
 	}
 	return false
 }

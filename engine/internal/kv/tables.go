@@ -5,18 +5,11 @@ package kv
 // The tables that describe a district.
 var (
 	// Name holds each officer's display name and login under the officer's id. The register commits to each
-	// name, so the engine erases a name only after the register has recorded the erasure. Releases before 0.3.0
-	// stored the district's title under the empty name. It is read only while the register has no title.
-	Name = declare("name", UnnamedToAudit, ErasedByOwner)
-	// Lineage holds the title of a district that no other district continues, under the empty name. Only releases
-	// before 0.3.0 wrote it, and it is read only while the register has no title.
-	Lineage = declare("ward", ToBackup, Nobody)
+	// name, so the engine erases a name only after the register has recorded the erasure.
+	Name = declare("name", ToBackup, ErasedByOwner)
 	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
 	// name. An audit compares it with the register, so an outline with other content needs a new table.
 	Outline = declare("outline", ToBackup, DerivedFromNames)
-	// Overlay holds how a district's file described its calendar, under the empty name. Only releases
-	// before 0.3.0 wrote it. The description is now in the register.
-	Overlay = declare("overlay", ToBackup, Nobody)
 	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
 	// The register has the digest of each.
 	Plan = declare("plan", ToBackup, OfficerInValue)
@@ -116,7 +109,7 @@ var (
 	// To test the machine of one district, the item is kept under that district.
 	Probe = declare("probe", Never, Nobody)
 	// Withdrawal has an item NAME@VERSION for each procedure version that has been withdrawn from all districts. It
-	// tells a load whether to consult the registers, which decide. Releases before 0.3.0 stored only the item.
+	// tells a load whether to consult the registers, which decide.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
 	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
 	Pause = declare("pause", Never, Nobody)

@@ -30,8 +30,7 @@ type Epoch struct {
 	// LastNumber is the last case number that survived, or "" if none was issued lately. It is never that of a
 	// confidential case.
 	LastNumber string `json:"last_number,omitempty"`
-	// NeedsApproval makes the district silent until a record of [ApprovalKind] follows. The epochs of release 0.1.0
-	// lack it.
+	// NeedsApproval makes the district silent until a record of [ApprovalKind] follows.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 	// Occasion identifies what caused the epoch, so that several nodes that detect it begin only one.
 	Occasion string `json:"occasion,omitempty"`
@@ -109,18 +108,10 @@ func (s *State) IsApproved(e Epoch) bool { return !e.NeedsApproval || e.Record <
 func (s *State) AwaitsApproval() bool { return !s.IsApproved(s.LastSignOut()) }
 
 // KeepsTokens reports whether the tokens that were issued in an epoch, or before the first for "", are valid once the
-// district is approved. Those that an epoch of release 0.1.0 has suspended are not, because an administrator may have
-// left them suspended on purpose.
+// district is approved.
 func (s *State) KeepsTokens(epoch string) bool {
-	for _, e := range slices.Backward(s.epochs) {
-		if e.ID == epoch {
-			return !s.HasLeft()
-		}
-		if !e.NeedsApproval && e.Cause != Promoted && e.Cause != Left {
-			return false
-		}
-	}
-	return epoch == "" && !s.HasLeft()
+	isKnown := epoch == "" || slices.ContainsFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
+	return isKnown && !s.HasLeft()
 }
 
 // EndOfLog is a position after every entry.

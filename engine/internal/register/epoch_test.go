@@ -51,12 +51,3 @@ func TestADistrictThatHasLeftTakesOnlyAnEpoch(t *testing.T) {
 	}
 	load(t, s, file(2, 1), plain(t, "1"), s.At)
 }
-
-// Release 0.1.0 suspended tokens one by one, and knew no approval of the database.
-func TestAnEpochOfTheFirstReleaseAwaitsNothingAndRevivesNoToken(t *testing.T) {
-	s, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
-	s = begin(t, begin(t, s, "old", register.Restored, start), "new", register.Promoted, start)
-	if s.AwaitsApproval() || s.LastRestore().ID != "" || s.KeepsTokens("") || !s.KeepsTokens("old") {
-		t.Errorf("awaits approval: %v; keeps earlier tokens: %v, and later ones: %v", s.AwaitsApproval(), s.KeepsTokens(""), s.KeepsTokens("old"))
-	}
-}

@@ -68,8 +68,8 @@ func commitsTo(records []naming, commitment string) bool {
 // NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. It
 // returns "" if that name was erased or is unknown.
 //
-// An officer may have acted before they were given a name, and releases up to 0.2.0 kept only the latest name. The
-// oldest stored name therefore also applies to the time before it, unless the id may have changed hands in between.
+// An officer may have acted before they were given a name. The oldest stored name therefore also applies to the time
+// before it, unless the id may have changed hands in between.
 func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string {
 	records := s.namings[officer]
 	n, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })

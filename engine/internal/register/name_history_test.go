@@ -36,9 +36,6 @@ func (c *career) step(what string) {
 		records, err = c.state.WithNames(nil, Names{"binh": ""}, CommandLine, at)
 	default:
 		c.stored = Name{Person: organisation.Person{Name: what}, Earlier: c.state.EarlierNames("binh", c.stored)}
-		if what == "Overwritten" { // as release 0.2.0 did
-			c.stored.Earlier = nil
-		}
 		records, err = c.state.WithNames(nil, Names{"binh": c.stored.Commitment()}, CommandLine, at)
 	}
 	if err != nil {
@@ -56,8 +53,7 @@ func TestNameAt(t *testing.T) {
 		{[]string{"join", "A", "leave", "join", "B"}, []string{"A", "A", "A", "A", "B"}},
 		{[]string{"join", "A", "B", "erase", "C"}, []string{"", "", "", "C", "C"}},
 		{[]string{"join", "A", "tamper", "B"}, []string{"", "", "", "B"}},
-		{[]string{"join", "A", "Overwritten", "B"}, []string{"Overwritten", "Overwritten", "Overwritten", "B"}},
-		{[]string{"join", "A", "leave", "join", "Overwritten"}, []string{"", "", "", "", "Overwritten"}},
+		{[]string{"join", "leave", "join", "A"}, []string{"", "A", "A", "A"}},
 	} {
 		c := career{t: t, state: &State{District: "ward"}}
 		for _, step := range test.steps {

@@ -49,9 +49,8 @@ type Outline struct {
 	Bound []string `json:"bound,omitempty"`
 	// Runs are the procedures that it has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
-	// Withdrawals and SealsWithdrawals are those of [State].
-	Withdrawals      []Withdrawal `json:"withdrawals,omitempty"`
-	SealsWithdrawals bool         `json:"seals_withdrawals,omitempty"`
+	// Withdrawals are those of [State].
+	Withdrawals []Withdrawal `json:"withdrawals,omitempty"`
 	// Logins is nil if they are not known. The register has none; see [Outline.SetLogins].
 	Logins []byte `json:"logins,omitempty"`
 }
@@ -78,7 +77,7 @@ func (s *State) Outline() *Outline {
 		District: s.District, Title: s.Title, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
 		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Province: org.Province(), OnlyOversees: org.OnlyOversees(),
 		HasLeft: s.HasLeft(), HasLists: s.evidence != nil, Overseers: Overseers(org), Bound: boundDistricts(t.Facts()),
-		Withdrawals: s.withdrawals, SealsWithdrawals: s.SealsWithdrawals,
+		Withdrawals: s.withdrawals,
 	}
 	if cal := s.LatestCalendar(); cal != nil {
 		data := cal.Data()

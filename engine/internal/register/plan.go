@@ -41,10 +41,6 @@ func PlanDigest(value []byte) string {
 // Schedule returns the latest commitment to each plan that the register has mentioned. It must not be changed.
 func (s *State) Schedule() Schedule { return s.schedule }
 
-// MayLackPlans reports whether a plan can be genuine although the register does not mention it. That is so if the
-// register is empty, or was begun by a release before 0.3.0. Those releases recorded neither plans nor overlays.
-func (s *State) MayLackPlans() bool { return len(s.calendars) == 0 || !s.calendars[0].hasOverlay }
-
 // DamagedPlans returns the sorted ids of the district's plans that are missing, were altered, or were never recorded.
 // stored has the values of the items, by id. An item whose plan is no longer scheduled does not count, because it is
 // never used, and an interruption can leave it behind.
@@ -57,7 +53,7 @@ func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(stored)) {
-		if _, ok := s.schedule[PlanKey(s.District, id)]; !ok && !s.MayLackPlans() {
+		if _, ok := s.schedule[PlanKey(s.District, id)]; !ok && s.Position > 0 {
 			ids = append(ids, id)
 		}
 	}

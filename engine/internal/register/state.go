@@ -34,17 +34,13 @@ type State struct {
 	ChangedHash [32]byte
 	// Revision is the highest that a file of the district has had, or 0.
 	Revision int
-	// Title is the district's latest title, or its id if its file gives none. It is zero if the file was last loaded by
-	// release 0.2.0 or an earlier one.
+	// Title is the district's latest title, or its id if its file gives none.
 	Title i18n.Text
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
 	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
 	// and the first record will say so.
 	Virtual bool
-	// SealsWithdrawals reports that every [Withdrawal] since the district began has a record. It is false for a
-	// district that release 0.2.0 or an earlier one created.
-	SealsWithdrawals bool
 	// Parser, if set, reads the calendars and frameworks of this state and of those that follow it.
 	Parser Parser
 
@@ -68,8 +64,6 @@ type calendarRecord struct {
 	by       string
 	position int64
 	calendar *calendar.Calendar
-
-	hasOverlay bool
 }
 
 type frameworkRecord struct {
@@ -167,7 +161,6 @@ func (s *State) fold(records []Record) error {
 		}
 		if r.Position == 1 {
 			s.Virtual = r.Virtual
-			s.SealsWithdrawals = r.Title != "" // both began with release 0.3.0
 		}
 		s.Position = r.Position
 		s.At = r.At
@@ -229,9 +222,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.calendars = append(slices.Clip(s.calendars), calendarRecord{
-		at: r.At, by: r.By, position: r.Position, calendar: c, hasOverlay: r.Overlay != "",
-	})
+	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: c})
 	s.overlay = r.Overlay
 	return reason
 }

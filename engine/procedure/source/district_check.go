@@ -117,19 +117,10 @@ type districtCheck struct {
 	unbound         []string // the roles that were reported as not bound
 }
 
-// What motcua 0.1.0 shipped and this release does not. A database that was upgraded still has it.
-var (
-	retiredProcedures = []string{"health-insurance-card", "identity-card", "residence-registration", "residence-removal", "survivor-benefit"}
-	// retiredRoles are the roles that each body has replaced. Each had another that ended in _head.
-	retiredRoles = map[string][]string{"kinh_te": {"economy", "appraiser", "land"}, "van_hoa_xa_hoi": {"social"}, "van_phong_dang_ky": {"land_registry"}}
-)
-
 // reportUnknown reports a procedure that was not found, as an undeclared name.
 func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	switch path := pathOf(p); {
 	case c.hasFault(path, path):
-	case slices.Contains(retiredProcedures, p.Name):
-		c.report(path, "«%s» is no longer shipped; list record-answer instead, and remove the roles police, police_head and insurer", p.Name).Code = "C03"
 	case p.Version == 0:
 		c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
 	default:
@@ -156,10 +147,7 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 		}
 		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
 			c.unbound = append(c.unbound, name)
-			f := c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
-			if old := retiredRoles[name]; slices.ContainsFunc(c.file.Roles, func(b organisation.Binding) bool { return slices.Contains(old, b.Role) }) {
-				f.Message = i18n.T("%v in place of %s; change that role of each person to officer, or to head if it ends in _head", f.Message, strings.Join(old, ", "))
-			}
+			c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
 		}
 		c.checkLocal(at, m, role.Name, units)
 	}
