@@ -231,7 +231,7 @@ var acts = []attack{
 			o.Errorf("no warning: %v\n%s", err, text)
 		}
 		o.open(march(9, 9), "prompt")
-		o.configure = func(c *engine.Config) { // as 0.1.0 would have obeyed, or as an operator's own program does
+		o.configure = func(c *engine.Config) { // as an operator's own program can
 			c.Indicators = func() (*finding.Framework, error) { return shipped.Framework("lists") }
 		}
 		o.start(o.store)
