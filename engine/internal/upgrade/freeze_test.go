@@ -14,6 +14,9 @@ var releaseToFreeze = flag.String("freeze", "", "keep fresh fixtures in testdata
 
 // TestFreeze writes the fixtures of a release. Without -freeze, it writes them to a temporary folder.
 func TestFreeze(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short freezes no fixtures")
+	}
 	dir := filepath.Join(t.TempDir(), "release")
 	if *releaseToFreeze != "" {
 		dir = filepath.Join("testdata", *releaseToFreeze)
