@@ -1,5 +1,6 @@
 // Package concurrent has the small tools with which a node does many things at once: a bounded parallel loop, a
-// semaphore that a hung holder cannot block, a wake-up signal, and a list of errors. It knows nothing of stores or cases.
+// semaphore that a hung holder cannot block, a wake-up signal, and a list of errors. It knows nothing of stores
+// or cases.
 package concurrent
 
 import (

@@ -31,7 +31,7 @@ type Cursor struct {
 	store          store.Store
 	district, name string
 
-	loaded  bool  // false until load, and after a move has failed
+	loaded  bool  // false until Load, and after a move has failed
 	value   int64 // as last read or written
 	savedAt time.Time
 }
@@ -80,7 +80,7 @@ func (c *Cursor) MoveTo(ctx context.Context, to int64) error {
 }
 
 // Moved records the result of a store call that moves the cursor. A conflict is no error:
-// another node has moved the cursor, and the next load continues from there.
+// another node has moved the cursor, and the next Load continues from there.
 func (c *Cursor) Moved(to int64, err error) error {
 	if c.loaded = c.loaded && err == nil; err == nil {
 		c.value, c.savedAt = to, time.Now()

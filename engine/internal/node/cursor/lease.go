@@ -21,7 +21,7 @@ const (
 	leasePolls    = 5
 )
 
-// Lease is the lease of one subscription, or other named work, in one district. The district's own lease
+// Lease gives one subscription, or other named work, in one district to one node. The district's own lease
 // will not do: the node that holds it need not have the subscription, and would keep out the one that has.
 //
 // It is a counter, moved by compare-and-set, that is odd while it is held. The holder keeps raising

@@ -132,7 +132,7 @@ func (k *Keeper) IsSilent(ctx context.Context, district string) (bool, error) {
 // ErrRolledBack is the cause with which a context of [Keeper.UntilRolledBack] ends.
 var ErrRolledBack = fmt.Errorf("%w: the store may have been rolled back", store.ErrUnavailable)
 
-// UntilRolledBack returns a context for background work. It ends when the node forgets its caches,
+// UntilRolledBack returns a context for background work. It ends when the node clears its caches,
 // because work that was read from a lost history must not be written into the new one.
 func (k *Keeper) UntilRolledBack(ctx context.Context) (context.Context, func()) {
 	ctx, stop := context.WithCancelCause(ctx)

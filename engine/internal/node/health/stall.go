@@ -119,7 +119,8 @@ func (m *Monitor) endCommitting(district string) {
 	}
 }
 
-// isOver reports whether nobody has repeated the work for stallMemory. Only [Monitor.ProbeSpace] ends a stall of [Growing].
+// isOver reports whether nobody has repeated the work for stallMemory. Only [Monitor.ProbeSpace] ends a stall
+// of [Growing].
 func (s Stall) isOver(now time.Time) bool { return s.Work != Growing && now.Sub(s.Last) > stallMemory }
 
 var errUnfinished = errors.New("a commit has not returned")
@@ -145,8 +146,8 @@ func (m *Monitor) Stalls() []Stall {
 // answerTimeout is how long a machine must have failed to answer before its districts are refused without asking it.
 const answerTimeout = 5 * time.Second
 
-// CheckAnswering returns a *directory.MissingError if a district is on a machine of its own that has stopped answering the
-// running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
+// CheckAnswering returns a *directory.MissingError if a district is on a machine of its own that has stopped
+// answering the running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
 func (m *Monitor) CheckAnswering(district string) error {
 	m.mu.Lock()
 	s, ok := m.current[stallKey{work: Reading, district: district}]

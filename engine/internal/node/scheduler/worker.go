@@ -21,7 +21,8 @@ import (
 // districtWorker is the state of one district's background work on this node.
 type districtWorker struct {
 	district    string
-	subscribers *subscription.District
+	subscribers *subscription.District // told of commits, and of where the log ends
+
 	// isBusy is set while the loop works here or waits for a turn. isSpent is set when it starts to,
 	// and stays until a round that is no follow-up.
 	isBusy, isSpent atomic.Bool

@@ -85,7 +85,8 @@ func New(config Config) *Cases {
 	}
 }
 
-// Committed is a change of a case that this node has made durable. All that it refers to is shared, and must not be changed.
+// Committed is a change of a case that this node has made durable. All that it refers to is shared, and must not
+// be changed.
 type Committed struct {
 	store.Key
 	// First is the position of the first entry in the district's log.
