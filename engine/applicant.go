@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -32,47 +32,9 @@ const (
 	maxLatestEntries = 100
 )
 
-// recognise stores a handle of Opening.Applicant with the opening. Unless the caller named a case
-// to follow, it makes the new case follow the applicant's latest case of this procedure that was
-// recently withdrawn or refused, or their case of any procedure that was recently voided.
-// It may be a new matter all the same, which only people can tell. A withdrawn or refused case that
-// matches by name alone is not followed, but only recorded for the finding refiled.
-func (c *call) recognise(ctx context.Context, r *request) error {
-	f := r.newCase
-	if r.opening.Applicant != "" {
-		handle, err := c.handle(ctx, r, f.District)
-		if errors.Is(err, store.ErrNotFound) {
-			return nil // no such district, which the opening will report
-		}
-		if err != nil {
-			return err
-		}
-		r.private = append(r.private, store.PrivateValue{Name: store.HandleName, Value: handle})
-	}
-	if f.Follows != "" {
-		return nil
-	}
-	byHandle, err := c.casesByHandle(ctx, r)
-	if err != nil {
-		return err
-	}
-	who := c.applicantOfOpening(ctx, r)
-	similar, err := c.similarCases(ctx, r, who, byHandle)
-	if err != nil {
-		return err
-	}
-	candidates, err := c.earlierCases(ctx, r, who, similar, byHandle)
-	if err != nil {
-		return err
-	}
-	for _, earlier := range candidates {
-		isLinked, err := c.inferPredecessor(ctx, r, earlier, similar)
-		if err != nil || isLinked {
-			return err
-		}
-	}
-	return nil
-}
+// applicantMatcher is a call that recognises an applicant in other cases: in those that an opening may resubmit, and
+// in those that it may duplicate.
+type applicantMatcher struct{ *core.Call }
 
 // earlierCase is a case that an opening may resubmit.
 type earlierCase struct {
@@ -82,21 +44,21 @@ type earlierCase struct {
 
 // earlierCases selects from rows the cases of an opening's applicant that may have ended recently, and that the caller
 // may know of. Those of namesakes come last.
-func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows []store.Row, byHandle []store.Key) ([]earlierCase, error) {
+func (m applicantMatcher) earlierCases(ctx context.Context, r *request, who applicant, rows []store.Row, byHandle []store.Key) ([]earlierCase, error) {
 	var own, namesakes []earlierCase
 	for i := range rows {
 		row := &rows[i]
 		if !mayHaveEndedRecently(row, r.now) {
 			continue
 		}
-		earlier, err := c.decodeRow(ctx, row)
+		earlier, err := m.DecodeRow(ctx, row)
 		if err != nil {
 			return nil, err
 		}
 		if !earlier.Voided && earlier.Procedure != r.opening.Procedure {
 			continue
 		}
-		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
+		theirs, err := m.applicantOf(ctx, earlier, earlier.Seq)
 		if err != nil {
 			return nil, err
 		}
@@ -111,7 +73,7 @@ func (c *call) earlierCases(ctx context.Context, r *request, who applicant, rows
 		if how == sameName && earlier.Voided && r.cmd.Actor == Applicant {
 			continue // it may be a stranger's, and no officer is there to notice
 		}
-		isHidden, err := c.Hides(ctx, k)
+		isHidden, err := m.Rights.Hides(ctx, k)
 		if err != nil {
 			return nil, err
 		}
@@ -139,20 +101,20 @@ func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
 }
 
 // casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening.
-func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key, err error) {
+func (m applicantMatcher) casesByHandle(ctx context.Context, r *request) (keys []store.Key, err error) {
 	if r.opening.Applicant == "" {
 		return nil, nil
 	}
-	logs, err := c.districts.Logs(ctx, r.key.District)
+	logs, err := m.Districts.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range logs {
-		handle, err := c.handle(ctx, r, name) // each district has its own secret
+		handle, err := m.handle(ctx, r, name) // each district has its own secret
 		if err != nil {
 			return nil, err
 		}
-		ids, err := c.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
+		ids, err := m.Store.CasesByHandle(ctx, name, handle, maxApplicantCases)
 		if err != nil {
 			return nil, err
 		}
@@ -165,15 +127,15 @@ func (c *call) casesByHandle(ctx context.Context, r *request) (keys []store.Key,
 
 // similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their handle
 // has found, those that a search finds, and those that were recently voided. The last changed comes first.
-func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHandle []store.Key) ([]store.Row, error) {
+func (m applicantMatcher) similarCases(ctx context.Context, r *request, who applicant, byHandle []store.Key) ([]store.Row, error) {
 	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
-	logs, err := c.districts.Logs(ctx, r.key.District)
+	logs, err := m.Districts.Logs(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
-	voided, err := c.recentlyVoided(ctx, r.key.District)
+	voided, err := m.recentlyVoided(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +144,7 @@ func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHa
 		found[k] = true
 	}
 	for _, log := range logs {
-		ids, err := c.searchApplicant(ctx, r, log, who)
+		ids, err := m.searchApplicant(ctx, r, log, who)
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +155,7 @@ func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHa
 	if len(found) == 0 {
 		return nil, nil
 	}
-	rows, err := c.node.Cases.Rows(ctx, slices.Collect(maps.Keys(found)))
+	rows, err := m.Node.Cases.Rows(ctx, slices.Collect(maps.Keys(found)))
 	slices.SortFunc(rows, func(a, b store.Row) int {
 		return cmp.Or(b.At.Compare(a.At), cmp.Compare(b.Number.Count, a.Number.Count), bytes.Compare(b.Case[:], a.Case[:]))
 	})
@@ -201,8 +163,8 @@ func (c *call) similarCases(ctx context.Context, r *request, who applicant, byHa
 }
 
 // searchApplicant returns the cases of a log that a search finds for the applicant of an opening.
-func (c *call) searchApplicant(ctx context.Context, r *request, log string, who applicant) ([]uuid.UUID, error) {
-	ids, err := c.searchEach(ctx, log, who.ids, maxApplicantCases) // the handle finds the latest
+func (m applicantMatcher) searchApplicant(ctx context.Context, r *request, log string, who applicant) ([]uuid.UUID, error) {
+	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases) // the handle finds the latest
 	if err != nil {
 		return nil, err
 	}
@@ -210,9 +172,9 @@ func (c *call) searchApplicant(ctx context.Context, r *request, log string, who 
 		if slices.Contains(who.ids, text) {
 			continue
 		}
-		found, err := c.store.Search(ctx, log, text, maxApplicantCases)
+		found, err := m.Store.Search(ctx, log, text, maxApplicantCases)
 		if err == nil && len(found) == maxApplicantCases { // there may be more, and the latest are not first
-			found, err = c.searchRecent(ctx, r, log, text)
+			found, err = m.searchRecent(ctx, r, log, text)
 		}
 		if err != nil {
 			return nil, err
@@ -224,12 +186,12 @@ func (c *call) searchApplicant(ctx context.Context, r *request, log string, who 
 
 // searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an opening
 // cannot resubmit them, so a common name does not cost more rows with every year.
-func (c *call) searchRecent(ctx context.Context, r *request, log, text string) ([]uuid.UUID, error) {
-	ids, err := c.latestResubmissions(ctx, log) // first, or a case that is summarised meanwhile would be missed
+func (m applicantMatcher) searchRecent(ctx context.Context, r *request, log, text string) ([]uuid.UUID, error) {
+	ids, err := m.latestResubmissions(ctx, log) // first, or a case that is summarised meanwhile would be missed
 	if err != nil {
 		return nil, err
 	}
-	recent, err := c.store.Summaries(ctx, store.SummaryQuery{
+	recent, err := m.Store.Summaries(ctx, store.SummaryQuery{
 		District: log, Procedure: r.opening.Procedure, Search: store.SearchTerms{Prefixes: [2]string{text}},
 		Changed: store.Span{From: r.now.Add(-resubmissionWindow)}, Order: store.ByChange, Descending: true, Limit: maxNamesakes,
 	})
@@ -244,13 +206,13 @@ func (c *call) searchRecent(ctx context.Context, r *request, log, text string) (
 
 // latestResubmissions returns the cases that the last entries of a log withdraw, refuse or resubmit, whoever their
 // applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
-func (c *call) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
-	progress, err := c.node.Scheduler.Progress(ctx, log)
+func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
+	progress, err := m.Node.Scheduler.Progress(ctx, log)
 	if err != nil || len(progress) == 0 {
 		return nil, err
 	}
 	var ids []uuid.UUID
-	for rec, err := range c.store.Log(ctx, log, max(progress[0].Summarised, progress[0].End-maxLatestEntries)) {
+	for rec, err := range m.Store.Log(ctx, log, max(progress[0].Summarised, progress[0].End-maxLatestEntries)) {
 		if err != nil {
 			return nil, err
 		}
@@ -267,11 +229,11 @@ func (c *call) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID
 
 // searchEach returns the distinct cases of a log that have a search value which begins with one of the texts, at most
 // perText for each.
-func (c *call) searchEach(ctx context.Context, log string, texts []string, perText int) ([]uuid.UUID, error) {
+func (m applicantMatcher) searchEach(ctx context.Context, log string, texts []string, perText int) ([]uuid.UUID, error) {
 	var ids []uuid.UUID
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
-		found, err := c.searchPastHidden(ctx, log, perText, func(limit int) ([]uuid.UUID, error) {
-			return c.store.Search(ctx, log, text, limit)
+		found, err := m.Rights.SearchPastHidden(ctx, log, perText, func(limit int) ([]uuid.UUID, error) {
+			return m.Store.Search(ctx, log, text, limit)
 		})
 		if err != nil {
 			return nil, err
@@ -282,8 +244,8 @@ func (c *call) searchEach(ctx context.Context, log string, texts []string, perTe
 }
 
 // rememberVoided stores an item for a voided case, and removes the items that are too old to matter.
-func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
-	items, err := kv.Voided.Items(ctx, c.store, k.District)
+func (m applicantMatcher) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
+	items, err := kv.Voided.Items(ctx, m.Store, k.District)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -293,12 +255,12 @@ func (c *call) rememberVoided(ctx context.Context, k store.Key, at time.Time) er
 			changes = append(changes, kv.Voided.Deletion(item.Name))
 		}
 	}
-	return errmap.Wrap(kv.Write(ctx, c.store, k.District, changes...))
+	return errmap.Wrap(kv.Write(ctx, m.Store, k.District, changes...))
 }
 
 // recentlyVoided returns the cases that rememberVoided has stored.
-func (c *call) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
-	items, err := kv.Voided.Items(ctx, c.store, district)
+func (m applicantMatcher) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
+	items, err := kv.Voided.Items(ctx, m.Store, district)
 	for _, item := range items {
 		keys = append(keys, record.CaseKey(district, item.Name))
 	}
@@ -363,19 +325,19 @@ func (a applicant) compare(b applicant) likeness {
 func (a applicant) is(b applicant) bool { return a.compare(b) != different }
 
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
-func (c *call) applicantOf(ctx context.Context, l txn.StoredCase, seq int64) (applicant, error) {
+func (m applicantMatcher) applicantOf(ctx context.Context, l txn.StoredCase, seq int64) (applicant, error) {
 	k := record.CaseKey(l.District, l.ID)
-	private, err := c.store.Private(ctx, k.District, k.Case)
+	private, err := m.Store.Private(ctx, k.District, k.Case)
 	if err != nil {
 		return applicant{}, errmap.Wrap(err)
 	}
-	return c.applicantIn(ctx, l, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq > seq }))
+	return m.applicantIn(ctx, l, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq > seq }))
 }
 
 // applicantIn returns the applicant that private values of a case name.
-func (c *call) applicantIn(ctx context.Context, l txn.StoredCase, private []store.PrivateValue) (a applicant, err error) {
+func (m applicantMatcher) applicantIn(ctx context.Context, l txn.StoredCase, private []store.PrivateValue) (a applicant, err error) {
 	d := &presenter.Case{File: l.Case, Machine: l.Machine}
-	if err := c.addProcedure(ctx, d); err != nil {
+	if err := m.Read.AddProcedure(ctx, d); err != nil {
 		return a, err
 	}
 	for _, p := range private {
@@ -391,17 +353,17 @@ func (c *call) applicantIn(ctx context.Context, l txn.StoredCase, private []stor
 
 // applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they
 // are unknown, and the opening will say why.
-func (c *call) applicantOfOpening(ctx context.Context, r *request) (a applicant) {
+func (m applicantMatcher) applicantOfOpening(ctx context.Context, r *request) (a applicant) {
 	if r.opening.Applicant == "" && len(r.cmd.Values) == 0 {
 		return a
 	}
-	tx, err := c.node.Cases.Load(ctx, r.target())
+	tx, err := m.Node.Cases.Load(ctx, r.target())
 	if err != nil {
 		return a
 	}
 	d := &presenter.Case{File: r.newCase, Machine: tx.Loaded.Machine}
 	tx.Close()
-	if c.addProcedure(ctx, d) != nil {
+	if m.Read.AddProcedure(ctx, d) != nil {
 		return a
 	}
 	return r.applicant(d)
@@ -416,54 +378,9 @@ func (r *request) applicant(d *presenter.Case) (a applicant) {
 	return a
 }
 
-// handle returns the value by which the cases of this applicant and procedure are found in
-// a district.
-func (e *Engine) handle(ctx context.Context, r *request, district string) ([]byte, error) {
-	secret, err := e.secret(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
-}
-
-// inferPredecessor makes an earlier case the predecessor of an opening, if the opening resubmits it, and reports
-// whether it did. similar is the result of similarCases.
-func (c *call) inferPredecessor(ctx context.Context, r *request, earlier earlierCase, similar []store.Row) (bool, error) {
-	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return false, err
-	}
-	if isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier.StoredCase); err != nil || !isKnown {
-		return false, err
-	}
-	p, err := c.node.Cases.Predecessor(ctx, record.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
-	if err != nil {
-		return false, err
-	}
-	state, err := c.node.Registers.Get(ctx, r.newCase.District)
-	if err != nil {
-		return false, err
-	}
-	ago := r.now.Sub(p.Ended)
-	isRecent := mayResubmit(p.Outcome) && ago <= resubmissionWindow || p.TakesOver(state.LatestCalendar(), r.now)
-	if ago < 0 || !isRecent {
-		return false, nil
-	}
-	if isTaken, err := c.isResubmitted(ctx, earlier, similar); err != nil || isTaken {
-		return false, err
-	}
-	if earlier.isNamesake {
-		r.newCase.Predecessor = p.OfNamesake(earlier.ID)
-		return true, nil
-	}
-	p.Inferred = true
-	r.newCase.Follows = earlier.ID
-	r.newCase.Predecessor = p
-	return true, nil
-}
-
 // isResubmitted reports whether an earlier case is the predecessor of another already. A match by name does not keep
 // the applicant's own next case from following it.
-func (c *call) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
+func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
 	k := record.CaseKey(earlier.District, earlier.ID)
 	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == k.Case }) {
 		return true, nil
@@ -472,7 +389,7 @@ func (c *call) isResubmitted(ctx context.Context, earlier earlierCase, similar [
 		if !earlier.isNamesake || similar[i].At.Before(earlier.Opened) {
 			break
 		}
-		other, err := c.decodeRow(ctx, &similar[i])
+		other, err := m.DecodeRow(ctx, &similar[i])
 		if err != nil {
 			return false, err
 		}
@@ -480,8 +397,18 @@ func (c *call) isResubmitted(ctx context.Context, earlier earlierCase, similar [
 			return true, nil
 		}
 	}
-	return c.isFollowed(ctx, k)
+	return m.IsFollowed(ctx, k)
 }
 
 // mayResubmit reports whether an outcome lets the applicant hand the case in again.
 func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
+
+// handle returns the value by which the cases of this applicant and procedure are found in
+// a district.
+func (m applicantMatcher) handle(ctx context.Context, r *request, district string) ([]byte, error) {
+	secret, err := m.Secret(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
+}

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -104,21 +105,21 @@ type AttachmentFile struct {
 // uses within a day is removed. A client for another time ([Client.At]) stores nothing, and the ID that it
 // returns is valid only for [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
-	ctx, q, err := c.admitOutsiders().begin(ctx)
+	ctx, q, err := c.admitOutsiders().begin(ctx, core.Present)
 	if err != nil {
 		return Attachment{}, err
 	}
-	if err := q.Check(ctx, auth.OpCaseDo, c.who.District, ""); err != nil {
+	if err := q.Rights.Check(ctx, auth.OpCaseDo, q.Who.District, ""); err != nil {
 		return Attachment{}, err
 	}
-	attachments := c.engine.config.Attachments
-	if c.isRewound() {
+	attachments := c.engine.core.Config.Attachments
+	if q.IsRewound() {
 		attachments = nil
 	}
-	if attachments != nil && !c.isOperator {
-		return q.receiveWithinQuota(ctx, c.who.District+"/"+c.who.key(), q.config.UploadQuota, r, c.who.person())
+	if attachments != nil && !q.IsOperator {
+		return c.engine.receiveWithinQuota(ctx, q.Who.District+"/"+q.Who.Key(), c.engine.uploadQuota, r, q.Who.Person())
 	}
-	return receive(ctx, r, attachments, c.engine.config.Random, anyUploader)
+	return receive(ctx, r, attachments, c.engine.core.Config.Random, anyUploader)
 }
 
 // receive writes an upload to attachments, or discards its content if attachments is nil. Only the uploader may hand
@@ -231,28 +232,28 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 // It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.FindOwnCase(ctx, ref, auth.OpCasePersonal)
+	k, err := q.Find.OwnCase(ctx, ref, auth.OpCasePersonal)
 	if err != nil {
 		return nil, err
 	}
-	current, err := q.loadCase(ctx, k)
+	current, err := q.LoadCase(ctx, k)
 	if err != nil {
 		return nil, err
 	}
-	d, err := q.describe(ctx, current)
+	d, err := q.Read.Describe(ctx, current)
 	if err != nil {
 		return nil, err
 	}
-	if err := q.requirePrivate(ctx, d); err != nil {
+	if err := q.Read.RequirePrivate(ctx, d); err != nil {
 		return nil, err
 	}
 	name, entry, isOfEntry := strings.Cut(name, "@")
-	if isOfEntry || c.who.isApplicant() {
-		if err := q.AddJournal(ctx, d); err != nil {
+	if isOfEntry || q.Who.IsApplicant() {
+		if err := q.Read.AddJournal(ctx, d); err != nil {
 			return nil, err
 		}
 	}
@@ -260,7 +261,7 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	documents := q.readableDocuments(d)
 	if isOfEntry {
 		documents = nil
-		if seq, _ := strconv.Atoi(entry); seq >= 1 && seq <= len(d.Entries) && !c.who.isOutsider() {
+		if seq, _ := strconv.Atoi(entry); seq >= 1 && seq <= len(d.Entries) && !q.Who.IsOutsider() {
 			documents = d.Entries[seq-1].Documents
 		}
 	}
@@ -301,8 +302,8 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 }
 
 // readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
-func (c *call) readableDocuments(d *presenter.Case) []casefile.Document {
-	if c.client.who.isApplicant() {
+func (c call) readableDocuments(d *presenter.Case) []casefile.Document {
+	if c.Who.IsApplicant() {
 		return d.ApplicantsDocuments()
 	}
 	return d.File.Documents
@@ -310,15 +311,15 @@ func (c *call) readableDocuments(d *presenter.Case) []casefile.Document {
 
 // documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
 // files are not, nor is the fact that a document was erased.
-func (c *call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDocument, error) {
-	info, err := c.backupInfo(ctx)
+func (c call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDocument, error) {
+	info, err := c.BackupInfo(ctx)
 	private := d.Private
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	if !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
 		k := record.CaseKey(d.File.District, d.File.ID)
-		private, err = c.store.Private(ctx, k.District, k.Case)
+		private, err = c.Store.Private(ctx, k.District, k.Case)
 	}
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -357,11 +358,11 @@ func (c *call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDoc
 }
 
 // openAttachmentFile opens the file with a commitment and a name. It returns nil if the file is not here.
-func (e *Engine) openAttachmentFile(ctx context.Context, commitment casefile.Commitment, name string) (*AttachmentFile, error) {
-	if e.config.Attachments == nil {
+func (c call) openAttachmentFile(ctx context.Context, commitment casefile.Commitment, name string) (*AttachmentFile, error) {
+	if c.Config.Attachments == nil {
 		return nil, nil
 	}
-	p, err := e.config.Attachments.Open(ctx, txn.AttachmentName(commitment))
+	p, err := c.Config.Attachments.Open(ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
@@ -376,9 +377,9 @@ func (e *Engine) openAttachmentFile(ctx context.Context, commitment casefile.Com
 	if err != nil {
 		return nil, errors.Join(attachment.Wrap(err), p.Close())
 	}
-	c := &AttachmentFile{Attachment: Attachment{Size: p.Size}, ReadSeekCloser: p}
-	c.Type, c.Inline = h.contentType()
-	c.Attachment = c.Named(name)
-	c.ID = "" // it has been handed in
-	return c, nil
+	file := &AttachmentFile{Attachment: Attachment{Size: p.Size}, ReadSeekCloser: p}
+	file.Type, file.Inline = h.contentType()
+	file.Attachment = file.Named(name)
+	file.ID = "" // it has been handed in
+	return file, nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -13,8 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/match"
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -30,18 +35,18 @@ import (
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
 // refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.findCase(ctx, ref, auth.OpCaseShow)
+	found, err := q.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return doc, err
 	}
-	if found.externalCase != nil {
-		doc = found.externalCase.Detail(q.now)
-		if doc.IsReadable, err = q.addExternalApplicant(ctx, &doc.Case, found.externalCase); err == nil {
-			doc.Next, err = q.externalOptions(ctx, found.externalCase)
+	if found.External != nil {
+		doc = found.External.Detail(q.At)
+		if doc.IsReadable, err = q.Read.AddExternalApplicant(ctx, &doc.Case, found.External); err == nil {
+			doc.Next, err = q.externalOptions(ctx, found.External)
 		}
 	} else {
 		doc, err = q.caseDetail(ctx, found.Key)
@@ -49,23 +54,23 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
-	doc.AsOf, err = q.AsOf(ctx, found.District)
+	doc.AsOf, err = q.Read.AsOf(ctx, found.District)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
 	return doc, nil
 }
 
-func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail, err error) {
-	d, err := c.ReadCase(ctx, k)
+func (c call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail, err error) {
+	d, err := c.Read.Case(ctx, k)
 	if err != nil {
 		return doc, err
 	}
-	if err := c.AddPrivate(ctx, d); err != nil {
+	if err := c.Read.AddPrivate(ctx, d); err != nil {
 		return doc, err
 	}
-	isApplicant := c.client.who.isApplicant()
-	addParts := c.AddParts
+	isApplicant := c.Who.IsApplicant()
+	addParts := c.Read.AddParts
 	if isApplicant {
 		addParts = c.addPartsWithWords
 	}
@@ -77,7 +82,7 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	} else if doc, err = d.Detail(); err != nil {
 		return doc, errs.Invalid(err)
 	}
-	if doc.Next, err = c.nextMoves(ctx, d); err != nil {
+	if doc.Next, err = c.commands().nextMoves(ctx, d); err != nil {
 		return doc, err
 	}
 	if doc.Documents, err = c.documents(ctx, d); err != nil {
@@ -90,13 +95,13 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
-		cycles, err := c.districts.FindCycles(ctx, d.Organisation(), d.Machine)
+		cycles, err := c.Districts.FindCycles(ctx, d.Organisation(), d.Machine)
 		if err != nil {
 			return doc, err
 		}
 		doc.Cycles = d.Lacking(cycles)
 	}
-	if doc.ApplicantNotification, err = c.hooks.Told(ctx, d); err != nil {
+	if doc.ApplicantNotification, err = c.Hooks.Told(ctx, d); err != nil {
 		return doc, err
 	}
 	if doc.EventRejected, err = c.rejectedSince(ctx, k); err != nil {
@@ -113,14 +118,14 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 
 // nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case takes
 // those that it lacks from a parent in the same district, if the caller may read both cases.
-func (c *call) nameAndContact(ctx context.Context, d *presenter.Case) (name, contact string, err error) {
+func (c call) nameAndContact(ctx context.Context, d *presenter.Case) (name, contact string, err error) {
 	name, contact = d.Applicant(), d.Values()[procedure.Phone]
 	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
-		p, err := c.ReadCase(ctx, record.CaseKey(parent.District, parent.Case))
+		p, err := c.Read.Case(ctx, record.CaseKey(parent.District, parent.Case))
 		if err != nil {
 			return "", "", err
 		}
-		if err := c.AddPrivate(ctx, p); err != nil {
+		if err := c.Read.AddPrivate(ctx, p); err != nil {
 			return "", "", err
 		}
 		if d.ApplicantField() == "" {
@@ -135,17 +140,17 @@ func (c *call) nameAndContact(ctx context.Context, d *presenter.Case) (name, con
 
 // askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is in
 // another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
-func (c *call) askingOffice(ctx context.Context, d *presenter.Case) (string, error) {
+func (c call) askingOffice(ctx context.Context, d *presenter.Case) (string, error) {
 	parent := d.File.Parent
 	switch {
 	case parent.Case == "":
 		return "", nil
-	case !c.answers(ctx, parent.District):
-		return c.districts.LastTitle(parent.District).In(d.Lang), nil
+	case !c.Answers(ctx, parent.District):
+		return c.Districts.LastTitle(parent.District).In(d.Lang), nil
 	case parent.District != d.File.District:
-		return c.districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
+		return c.Districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
 	}
-	entries, _, _, err := c.node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
+	entries, _, _, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
 	}
@@ -161,12 +166,12 @@ func (c *call) askingOffice(ctx context.Context, d *presenter.Case) (string, err
 
 // earlierObjection returns [view.CaseDetail.EarlierObjection]. It reveals nothing of the parent but the office's own answer,
 // and is "" if either cannot be read.
-func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string, error) {
+func (c call) earlierObjection(ctx context.Context, d *presenter.Case) (string, error) {
 	ref := d.File.Parent
-	if ref.Case == "" || d.File.Ended() || !c.answers(ctx, ref.District) {
+	if ref.Case == "" || d.File.Ended() || !c.Answers(ctx, ref.District) {
 		return "", nil
 	}
-	parent, err := c.loadCase(ctx, record.CaseKey(ref.District, ref.Case))
+	parent, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return "", nil
 	}
@@ -177,7 +182,7 @@ func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string,
 	if objection == nil {
 		return "", nil
 	}
-	earlier, err := c.loadCase(ctx, record.CaseKey(objection.District, objection.ID))
+	earlier, err := c.LoadCase(ctx, record.CaseKey(objection.District, objection.ID))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return "", nil
 	}
@@ -189,7 +194,7 @@ func (c *call) earlierObjection(ctx context.Context, d *presenter.Case) (string,
 }
 
 // addChildren adds the child cases, and says which relatives the caller may see.
-func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *presenter.Case) (err error) {
+func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, d *presenter.Case) (err error) {
 	doc.AskingOffice, err = c.askingOffice(ctx, d)
 	if err != nil {
 		return err
@@ -198,7 +203,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 	if err != nil {
 		return err
 	}
-	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
+	if parent := d.File.Parent; parent.Case != "" && c.Answers(ctx, parent.District) {
 		if doc.IsParentVisible, err = c.isVisible(ctx, d, record.CaseKey(parent.District, parent.Case)); err != nil {
 			return err
 		}
@@ -206,12 +211,12 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 	for i := range d.File.Children {
 		child := d.Child(i)
 		child.AwaitsApplicant = slices.ContainsFunc(d.Parts, func(p presenter.Part) bool { return p.Child == child.ID })
-		if !c.answers(ctx, child.District) {
-			child.DistrictTitle = c.districts.LastTitle(child.District).In(d.Lang)
+		if !c.Answers(ctx, child.District) {
+			child.DistrictTitle = c.Districts.LastTitle(child.District).In(d.Lang)
 			doc.Children = append(doc.Children, child)
 			continue
 		}
-		child.DistrictTitle = c.districts.DistrictTitle(ctx, child.District).In(d.Lang)
+		child.DistrictTitle = c.Districts.DistrictTitle(ctx, child.District).In(d.Lang)
 		k := record.CaseKey(child.District, child.ID)
 		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
 			err = c.addVacancy(ctx, &child, k)
@@ -228,19 +233,19 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *present
 }
 
 // isVisible reports whether the caller may see the relative k of a case. Either both are confidential, or neither is.
-func (c *call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (bool, error) {
-	reach, err := c.Reach(ctx, auth.OpCaseShow, k.District)
+func (c call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (bool, error) {
+	reach, err := c.Rights.Reach(ctx, auth.OpCaseShow, k.District)
 	if err != nil || reach == auth.ReachNothing || !d.Machine.Confidential {
 		return reach > auth.ReachNothing, err
 	}
-	isHidden, err := c.Hides(ctx, k)
+	isHidden, err := c.Rights.Hides(ctx, k)
 	return !isHidden, err
 }
 
 // addStoredNumber gives a child case the number under which it was opened. The parent's journal does not show it if
 // a restore came between the request and the opening.
-func (c *call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
-	rows, err := c.node.Cases.Rows(ctx, []store.Key{k})
+func (c call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
+	rows, err := c.Node.Cases.Rows(ctx, []store.Key{k})
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -251,8 +256,8 @@ func (c *call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key
 }
 
 // addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
-func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) error {
-	child, err := c.loadCase(ctx, k)
+func (c call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) error {
+	child, err := c.LoadCase(ctx, k)
 	if errors.Is(err, ErrNotFound) {
 		doc.Vacant = true
 		doc.IsDeferred = true
@@ -261,7 +266,7 @@ func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) err
 	if err != nil || child.Ended() {
 		return err
 	}
-	reg, err := c.districts.Register(ctx, k.District)
+	reg, err := c.Districts.Register(ctx, k.District)
 	if err != nil {
 		return err
 	}
@@ -271,18 +276,18 @@ func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) err
 
 // addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.
 // They may be in any log of the lineage.
-func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
-	logs, err := c.districts.LineageLogs(ctx, k.District)
+func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
+	logs, err := c.Districts.LineageLogs(ctx, k.District)
 	if err != nil {
 		return err
 	}
 	var keys []store.Key
 	for _, log := range logs {
-		ids, err := c.store.Followers(ctx, log, k.Case)
+		ids, err := c.Store.Followers(ctx, log, k.Case)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
+		ids, err = authz.WithoutHidden(ctx, &c.Rights, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -294,10 +299,10 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 			keys = append(keys, record.CaseKey(log, *doc.Follows))
 		}
 	}
-	if keys, err = withoutHidden(ctx, c, keys, func(k *store.Key) store.Key { return *k }); err != nil {
+	if keys, err = authz.WithoutHidden(ctx, &c.Rights, keys, func(k *store.Key) store.Key { return *k }); err != nil {
 		return err
 	}
-	doc.Numbers, err = c.numbers(ctx, keys)
+	doc.Numbers, err = c.Numbers(ctx, keys)
 	return err
 }
 
@@ -305,11 +310,11 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 // limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
 // ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
-	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
+	ctx, q, err := c.admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.findAndRead(ctx, ref, auth.OpCaseShow)
+	d, err := q.FindAndRead(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return doc, err
 	}
@@ -330,7 +335,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 	if clock != "" && len(doc.Dues) == 0 {
 		return doc, errs.New(ErrNotFound, "clock «%s» has never run in this case", clock).About(errs.NounClock)
 	}
-	doc.AsOf, err = q.AsOf(ctx, doc.District)
+	doc.AsOf, err = q.Read.AsOf(ctx, doc.District)
 	return doc, err
 }
 
@@ -339,20 +344,63 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 // in for another district cannot read them, because an entry may name another case.
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
-		ctx, q, err := c.beginCaseQuery(ctx)
+		ctx, q, err := c.begin(ctx, core.CaseQuery)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		k, err := q.FindOwnCase(ctx, ref, auth.OpCaseShow)
+		k, err := q.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		if err := q.project(ctx, k); err != nil {
+		if err := q.ProjectCase(ctx, k); err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		q.journal(ctx, k, after)(yield)
+		q.Journal(ctx, k, after)(yield)
 	}
+}
+
+// rejectedSince returns since when a subscription or a webhook has a dead letter about a case, or nil.
+func (c call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time, err error) {
+	subscriptions, err := kv.Rejecter.Items(ctx, c.Store, k.District)
+	for _, s := range subscriptions {
+		wanted := subscription.DeadLetter{Subscription: s.Name, Case: k.Case}
+		l, found, err := kv.Get[subscription.DeadLetter](ctx, c.Store, kv.DeadLetter, k.District, wanted.Name())
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		if age := c.At.Sub(l.Since); found && 0 <= age && age < subscription.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
+			since = &l.Since
+		}
+	}
+	return since, errmap.Wrap(err)
+}
+
+// addPartsWithWords is AddParts for the applicant, who is also told what the officers have written for them. It
+// reads as the operator, because the applicant has no right to a descendant itself.
+func (c call) addPartsWithWords(ctx context.Context, d *presenter.Case) (err error) {
+	if len(d.File.Children) == 0 {
+		return nil
+	}
+	q := c.Call
+	if !c.IsOperator {
+		ctx, q, err = core.Begin(ctx, c.Operator().In(c.Lang), core.CaseQuery)
+		if err != nil {
+			return err
+		}
+	}
+	if err := q.Read.AddParts(ctx, d); err != nil || d.Machine.Confidential {
+		return err
+	}
+	for _, part := range d.Parts {
+		if !part.HasWordsForApplicant() {
+			continue
+		}
+		if err := q.Read.AddPrivate(ctx, part.Case); err != nil {
+			return err
+		}
+	}
+	return nil
 }

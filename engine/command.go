@@ -3,17 +3,10 @@ package engine
 import (
 	"context"
 	"database/sql"
-	"io"
 	"time"
 
-	"github.com/google/uuid"
-
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // Applicant, as Command.Actor or Command.For, is the applicant or their representative.
@@ -240,33 +233,4 @@ type Result struct {
 	machine    *procedure.Machine
 	opening    *request // set if it opened the case
 	isExternal bool     // it erased the applicant of an external case, whose code is Case
-}
-
-// request is a caller's command with everything that the engine adds to it before the
-// decision.
-type request struct {
-	cmd      Command
-	channel  Channel
-	service  *auth.Service // that sends it, or nil
-	disabled []string      // the built-in events that are switched off
-	lang     i18n.Lang     // in which typed values are read
-	id       uuid.UUID     // of the command
-	base     record.Base   // of the command; zero if it names none
-	now      time.Time
-	key      store.Key // the case, and the district in whose log it is
-	random   io.Reader // for salts
-	// private are the values to store with the command's entry, outside the hash chain.
-	private []store.PrivateValue
-
-	opening   *Opening                   // only for OpenCase and Options
-	newCase   *casefile.Case             // the empty case to open; nil for an existing case
-	version   int                        // of the case to open; 0 for the one in force
-	erase     []casefile.Document        // the values to erase; non-nil only for Erase
-	questions []casefile.Question        // the findings to answer; only for AnswerFinding
-	twin      string                     // the number of the case that the value Twin names; only for Void
-	migration *casefile.MigrationRequest // only for Migrate
-
-	// These are only looked up if they may matter; see [call.lookAround].
-	isFollowed, isTwinVoided bool
-	versions                 casefile.ReceiptVersions
 }

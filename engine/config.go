@@ -16,6 +16,10 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/node/epoch"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -160,8 +164,31 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// shared returns the part of a configuration that the core and the features need.
+func (c Config) shared() snapshot.Config {
+	return snapshot.Config{
+		Store: c.Store, Attachments: c.Attachments,
+		Procedures: c.Procedures, Calendars: c.Calendars, Indicators: c.Indicators, Language: c.Language,
+		DisabledBuiltins: c.disabledBuiltins(), OperatorChannel: c.OperatorChannel,
+		Now: c.Now, Skew: c.Skew, Lease: c.Lease, HandlerTimeout: c.HandlerTimeout, Random: c.Random,
+		Log: c.Log, AccessLog: c.AccessLog,
+	}
+}
+
+// guard returns what the node calls when the store has gone back in time.
+func (c Config) guard() epoch.Guard {
+	return epoch.Guard{Begun: func(state *register.State) {
+		epoch := presenter.LastEpoch(state)
+		c.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
+			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position, "awaits_approval", epoch.AwaitsApproval)
+		if c.OnEpoch != nil {
+			c.OnEpoch(epoch)
+		}
+	}}
+}
+
 // disabledBuiltins returns the built-in events that Builtins switches off.
-func (c *Config) disabledBuiltins() (disabled []string) {
+func (c Config) disabledBuiltins() (disabled []string) {
 	if c.Builtins == nil {
 		return nil
 	}

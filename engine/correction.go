@@ -11,35 +11,34 @@ import (
 
 // findTwin sets r.twin if the request to void a case names the case that it duplicates. Only the later of two is
 // voided, so that the earlier receipt and its due date stay.
-func (c *call) findTwin(ctx context.Context, r *request) error {
+func (x executor) findTwin(ctx context.Context, r *request) error {
 	ref := strings.TrimSpace(r.cmd.Values[Twin])
 	if ref == "" {
 		return nil
 	}
-	inDistrict := *c
-	inDistrict.client = c.client.Within(r.key.District)
-	k, err := inDistrict.FindOwnCase(ctx, ref, auth.OpCaseShow)
+	inDistrict := x.With(x.ConfinedTo(r.key.District))
+	k, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
-	twin, err := c.loadCase(ctx, k)
+	twin, err := x.LoadCase(ctx, k)
 	if err != nil {
 		return err
 	}
-	own, err := c.loadCase(ctx, r.key)
+	own, err := x.LoadCase(ctx, r.key)
 	if err != nil {
 		return err
 	}
 	// The case's own applicant is taken as first entered, so that a correction cannot turn the case into a duplicate.
-	later, err := c.applicantOf(ctx, own, 1)
+	later, err := x.applicants().applicantOf(ctx, own, 1)
 	if err != nil {
 		return err
 	}
-	earlier, err := c.applicantOf(ctx, twin, twin.Seq)
+	earlier, err := x.applicants().applicantOf(ctx, twin, twin.Seq)
 	if err != nil {
 		return err
 	}
-	described, err := c.ReadCase(ctx, k)
+	described, err := x.Read.Case(ctx, k)
 	if err != nil {
 		return err
 	}
@@ -57,28 +56,27 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 		r.twin = number
 		return nil
 	}
-	return c.refusalError(ctx, r, own.Machine, &casefile.Refusal{
+	return x.refusalError(ctx, r, own.Machine, &casefile.Refusal{
 		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{Twin}, Reason: why,
 	})
 }
 
 // lookAround finds out what other cases and versions mean for a correction of a case, or for the answer to its request.
-func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (err error) {
+func (x executor) lookAround(ctx context.Context, r *request, f *casefile.Case) (err error) {
 	if f.Ended() {
-		r.isFollowed, err = c.isFollowed(ctx, r.key)
+		r.isFollowed, err = x.IsFollowed(ctx, r.key)
 		return err
 	}
 	if f.Pending == nil || f.Pending.Twin == "" {
-		return c.findReceiptVersions(ctx, r, f)
+		return x.findReceiptVersions(ctx, r, f)
 	}
-	anybody := *c // the request names the duplicate to every reader already
-	anybody.client = c.client.engine.Operator().Within(r.key.District)
-	anybody.actor = ""
-	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, auth.OpCaseShow)
+	anybody := x.With(x.Operator().ConfinedTo(r.key.District)) // the request names the duplicate to every reader already
+	anybody.Rights.ActAs("")
+	k, err := anybody.Find.OwnCase(ctx, f.Pending.Twin, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
-	twin, err := c.loadCase(ctx, k)
+	twin, err := x.LoadCase(ctx, k)
 	r.isTwinVoided = err == nil && twin.Voided
 	return err
 }

@@ -1,257 +1,151 @@
 package engine
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"slices"
+	"strings"
 
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// A desk receives applications for the other districts of its province. Its officers get no post in those districts,
-// so Check and Reach refuse them everything there. The exception has three conditions, which must all hold:
-//
-//   - the method has called admitDesks, which no feature can do;
-//   - the operation is among opsForReceivingDesks;
-//   - isAtDeskOf accepts the officer for that very case, by today's registers.
-//
-// Within such a method, every other case of the district is hidden, as a confidential case is from a stranger.
-
-// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
-var opsForReceivingDesks = []auth.Operation{auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}
 
 // admitDesks returns the client for a method that knows what to show to a receiving desk. A service never receives
 // for another district.
 func (c *Client) admitDesks() *Client {
-	if c.who.Service != nil {
+	if c.request().Who.Service != nil {
 		return c
 	}
-	next := *c
-	next.admitsDesks = true
-	return &next
+	request := c.request()
+	request.AdmitsDesks = true
+	return c.engine.newClient(request)
 }
 
-// lineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
-// province, or has left the database.
-func (e *Engine) lineageInProvince(ctx context.Context, district string) (*register.State, error) {
-	lineage, org, err := e.districts.LineageOf(ctx, district)
-	if errors.Is(err, ErrNotFound) {
-		return nil, nil
+// qualifyActor names the actor of a request "district:id" if they belong to another lineage than the case. Their
+// plain id may be somebody else's there.
+func (x executor) qualifyActor(ctx context.Context, r *request, district string) (err error) {
+	if x.AdmitsDesks && !x.IsOperator {
+		r.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
 	}
-	if err != nil || org.Province() == "" {
-		return nil, err
-	}
-	state, err := e.districts.Register(ctx, lineage)
-	if err != nil || state.HasLeft() {
-		return nil, err
-	}
-	return state, nil
+	return err
 }
 
-// receiverFor returns the register of home's lineage if its desk receives for a district, and otherwise nil.
-func (e *Engine) receiverFor(ctx context.Context, home, district string) (*register.State, error) {
-	ours, err := e.lineageInProvince(ctx, home)
-	if ours == nil {
-		return nil, err
-	}
-	theirs, err := e.lineageInProvince(ctx, district)
-	if theirs == nil {
-		return nil, err
-	}
-	if ours.District == theirs.District || ours.Timeline.Latest().Province() != theirs.Timeline.Latest().Province() {
-		return nil, nil
-	}
-	return ours, nil
+// isFromOtherDesk reports whether a request claims to come from the desk of another district. The only other command
+// of another district's officer is an auditor's [Admit].
+func (r *request) isFromOtherDesk() bool {
+	return strings.Contains(r.cmd.Actor, ":") && r.cmd.Event != Admit
 }
 
-// isAtDeskOf reports whether an officer of home is at the desk that took a case in or, if the case is not opened yet,
-// at a desk that may take it in.
-func (e *Engine) isAtDeskOf(ctx context.Context, home, officer string, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	receiver, _ := f.TakenInBy()
-	if m.Confidential || !f.Started() && !m.IsReceivedAnywhere() || f.Started() && receiver == "" {
-		return false, nil
+// actAsOtherDesk makes a request that of a receiving desk. It returns denial unless the caller belongs to another
+// district, which names a province.
+func (x executor) actAsOtherDesk(ctx context.Context, r *request, district string, denial error) error {
+	home, err := x.Rights.LineageInProvince(ctx, x.Who.District)
+	if home == nil {
+		return cmp.Or(err, denial)
 	}
-	ours, err := e.receiverFor(ctx, home, f.District)
-	if ours == nil {
-		return false, err
-	}
-	org := ours.Timeline.Latest()
-	if f.Started() && receiver != ours.District && !slices.Contains(org.Continues(), receiver) {
-		return false, nil
-	}
-	return opens(org, m, officer), nil
-}
-
-// tookIn reports whether the caller is at the desk that took a case in, and the method admits such a desk.
-func (c *call) tookIn(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	if !c.client.admitsDesks || c.client.isOperator || !f.Started() {
-		return false, nil
-	}
-	return c.client.engine.isAtDeskOf(ctx, c.client.who.District, c.client.who.Officer, m, f)
-}
-
-// isOnlyDeskIn reports whether the caller can see nothing of a district's cases, except as a receiving desk.
-func (c *call) isOnlyDeskIn(ctx context.Context, district string) (bool, error) {
-	if !c.client.admitsDesks {
-		return false, nil
-	}
-	reach, err := c.Reach(ctx, auth.OpCaseShow, district)
-	return reach == auth.ReachNothing, err
-}
-
-// checkCase is Check for one case, which also passes if the caller's desk took that case in.
-func (c *call) checkCase(ctx context.Context, op auth.Operation, k store.Key) error {
-	denial := c.Check(ctx, op, k.District, "")
-	if !errors.Is(denial, ErrDenied) || !c.client.admitsDesks || !slices.Contains(opsForReceivingDesks, op) {
-		return denial
-	}
-	today := c.client.engine
-	rows, err := today.node.Cases.Rows(ctx, []store.Key{k})
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	if rows[0].Seq == 0 {
-		return denial
-	}
-	stored, err := today.decodeRow(ctx, &rows[0])
-	if err != nil { // the caller must not learn that a damaged case exists
-		return denial
-	}
-	tookIn, err := c.tookIn(ctx, stored.Machine, stored.Case)
-	if err != nil || tookIn {
+	if err := x.qualifyActor(ctx, r, district); err != nil || r.isFromOtherDesk() {
 		return err
 	}
 	return denial
 }
 
-// othersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
-// district unless home names a province.
-func (c *call) othersInProvince(ctx context.Context, home string) ([]*register.Outline, error) {
-	if others, isKnown := c.provinces[home]; isKnown {
-		return others, nil
-	}
-	today := c.client.engine
-	ours, err := today.lineageInProvince(ctx, home)
-	if ours == nil {
-		return nil, err
-	}
-	all, err := today.districts.AnsweringOutlines(ctx)
-	if err != nil {
-		return nil, err
-	}
-	province := ours.Timeline.Latest().Province()
-	others := slices.DeleteFunc(all, func(o *register.Outline) bool {
-		return o.Province != province || o.District == ours.District || o.HasLeft
-	})
-	c.provinces[home] = others
-	return others, nil
-}
+// The reasons for which a request from another district's desk is refused.
+var (
+	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
+	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
+	notAnApplication   = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
+	noEarlierTime      = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
+	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
+)
 
-// logsInProvince returns the logs of othersInProvince.
-func (c *call) logsInProvince(ctx context.Context, home string) (logs []string, err error) {
-	others, err := c.othersInProvince(ctx, home)
-	for _, o := range others {
-		logs = append(logs, o.District)
-		logs = append(logs, o.Continues...)
+// checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
+// for no more than a move of the procedure. It comes before anything that the request names is looked up. Package
+// casefile decides which moves are a desk's.
+func (x executor) checkOtherDesk(ctx context.Context, r *request, m *procedure.Machine, f *casefile.Case) error {
+	if !r.isFromOtherDesk() {
+		return nil
 	}
-	return logs, err
-}
-
-// casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
-// a desk may perform op on them.
-func (c *call) casesTakenIn(ctx context.Context, ref string, op auth.Operation) (own []foundCase, err error) {
-	if !c.client.admitsDesks || c.client.isOperator {
-		return nil, nil
-	}
-	logs, err := c.logsInProvince(ctx, c.client.who.District)
-	if err != nil || len(logs) == 0 {
-		return nil, err
-	}
-	if c.client.isConfined {
-		within, err := c.today().districts.Logs(ctx, c.client.district)
-		if err != nil {
-			return nil, err
-		}
-		logs = slices.DeleteFunc(logs, func(log string) bool { return !slices.Contains(within, log) })
-	}
-	if n, _ := store.ParseNumber(ref); isChildNumber(n) { // no desk takes a child in, and looking it up would read its parent
-		return nil, nil
-	}
-	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, ref, func() ([]string, error) { return logs, nil })
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range found {
-		isOnlyDesk, err := c.isOnlyDeskIn(ctx, f.District)
-		if err != nil {
-			return nil, err
-		}
-		if !isOnlyDesk { // an auditor there, from whom the ordinary search has hidden the case
-			continue
-		}
-		switch err := c.checkCase(ctx, op, f.Key); {
-		case err == nil:
-			own = append(own, f)
-		case !errors.Is(err, ErrDenied):
-			return nil, err
-		}
-	}
-	return own, nil
-}
-
-func isChildNumber(n store.Number) bool {
-	_, _, isChild := n.Parent()
-	return isChild
-}
-
-// districtOfCase is District for a case. If another district took the case in and answers, it adds that district.
-func (c *call) districtOfCase(ctx context.Context, f *casefile.Case) (*presenter.District, error) {
-	d, err := c.District(ctx, f.District)
-	home, _ := f.TakenInBy()
-	if err != nil || home == "" || !c.answers(ctx, home) {
-		return d, err
-	}
-	key := f.District + ":" + home // no district has such a name
-	if known := c.described[key]; known != nil {
-		return known, nil
-	}
-	lineage, _, err := c.districts.LineageOf(ctx, home)
-	if err != nil { // it may be in another database by now, and the case must be readable without it
-		return d, nil
-	}
-	receiver, err := c.District(ctx, lineage)
-	if err != nil {
-		return d, nil
-	}
-	c.described[key] = d.WithReceiver(receiver)
-	return c.described[key], nil
-}
-
-// hideTwins removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a duplicate.
-func (c *call) hideTwins(ctx context.Context, d *presenter.Case) error {
-	if isOnlyDesk, err := c.isOnlyDeskIn(ctx, d.File.District); err != nil || !isOnlyDesk {
+	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
+	isAtDesk, err := x.Rights.IsAtDeskOf(ctx, home, officer, m, f)
+	cmd := &r.cmd
+	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
+	namesOfficer := cmd.Officer != "" || cmd.For != "" && cmd.For != Applicant
+	statesTime := r.opening != nil && r.opening.Received != ""
+	switch {
+	case err != nil:
 		return err
-	}
-	d.Entries = slices.Clone(d.Entries)
-	for i := range d.Entries {
-		if e := &d.Entries[i]; e.Correction != nil && e.Correction.Twin != "" {
-			e.Correction = new(*e.Correction)
-			e.Correction.Twin = "…"
-		}
+	case m.Confidential && !f.Started():
+		return x.refuseOtherDesk(r, notConfidential)
+	case !m.IsReceivedAnywhere() && !f.Started():
+		return x.refuseOtherDesk(r, notAnApplication)
+	case !isAtDesk:
+		return x.refuseOtherDesk(r, onlyDeskOfProvince)
+	case !isMove || namesOfficer:
+		return x.refuseOtherDesk(r, onlyDesksMoves)
+	case statesTime:
+		return x.refuseOtherDesk(r, noEarlierTime)
+	case r.opening != nil && r.opening.Key != "": // anybody could tell that a key is taken
+		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
+			WithHint("leave out the key; a command id makes a retry safe")
 	}
 	return nil
 }
 
+func (x executor) refuseOtherDesk(r *request, reason i18n.Text) error {
+	return x.Refused(r.key.District, r.key.Case.String(), &casefile.Refusal{
+		Code: casefile.CodeNotYours, Event: r.cmd.Event, Reason: reason, Args: map[string]string{"by": "", "officer": ""},
+	})
+}
+
+// mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
+// those that it took in, and the dates that a new case takes over would tell it of any other.
+func (x executor) mayBeFollowedFrom(ctx context.Context, r *request, earlier txn.StoredCase) (bool, error) {
+	if !r.isFromOtherDesk() {
+		return true, nil
+	}
+	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
+	return x.Rights.IsAtDeskOf(ctx, home, officer, earlier.Machine, earlier.Case)
+}
+
+// otherDesksOptions is options for the desk of another district. It leaves out what is not the desk's to do, because
+// those forms name the officers and units of the case's district.
+func (x executor) otherDesksOptions(ctx context.Context, r *request, d *presenter.Case) ([]view.Option, error) {
+	if r.cmd.Event == Admit {
+		return nil, x.refuseOtherDesk(r, onlyDesksMoves)
+	}
+	if err := x.checkOtherDesk(ctx, r, d.Machine, d.File); err != nil {
+		return nil, err
+	}
+	options, err := r.forms(d)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	var offered []casefile.Option
+	for _, o := range options {
+		if o.Move == nil || o.Refusal != nil && o.Refusal.Code == casefile.CodeNotYours {
+			if r.cmd.Event != "" || !d.File.Started() {
+				return nil, x.refuseOtherDesk(r, onlyDesksMoves)
+			}
+			continue
+		}
+		if o.Refusal != nil {
+			x.useDisplayNames(ctx, r, o.Refusal)
+		}
+		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool { return f.Kind == casefile.OfficerField })
+		offered = append(offered, o)
+	}
+	return d.Options(offered), nil
+}
+
 // hideStaffing removes, for a receiving desk, what a case says of officers who have had no part in it.
-func (c *call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
-	if isOnlyDesk, err := c.isOnlyDeskIn(ctx, doc.District); err != nil || !isOnlyDesk {
+func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
+	if isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District); err != nil || !isOnlyDesk {
 		return err
 	}
 	doc.Pending = nil

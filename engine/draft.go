@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -37,29 +38,29 @@ type draft struct {
 // The error is ErrInvalid for an event that is not among the case's next ones or a form of more
 // than 64 KiB, and ErrQuota if the caller has 50 other drafts.
 func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
-	ctx, q, err := c.beginUnheld(ctx)
+	ctx, q, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return err
 	}
-	k, err := q.FindOwnCase(ctx, ref, auth.OpCaseDo)
+	k, err := q.Find.OwnCase(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return err
 	}
-	q.now, err = q.Now(ctx)
+	q.At, err = q.Now(ctx)
 	if err != nil {
 		return err
 	}
-	name := txn.DraftName(k.Case, c.who.Officer, event)
+	name := txn.DraftName(k.Case, q.Who.Officer, event)
 	if form == nil {
 		if old, err := q.readDraft(ctx, k, event); old == nil {
 			return err
 		}
-		return errmap.Wrap(kv.Draft.Delete(ctx, q.store, k.District, name))
+		return errmap.Wrap(kv.Draft.Delete(ctx, q.Store, k.District, name))
 	}
 	if err := c.checkIsNext(ctx, k, event); err != nil {
 		return err
 	}
-	item := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
+	item := kv.Draft.JSON(name, draft{q.At, q.Who.Officer, form})
 	if len(item.Value) > maxDraftBytes {
 		return errs.New(ErrInvalid, "the draft is longer than 64 KB").
 			WithHint("shorten it, or upload the long text as a file")
@@ -68,20 +69,20 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	if err != nil {
 		return err
 	}
-	return errmap.Wrap(kv.Write(ctx, q.store, k.District, append(expired, item)...))
+	return errmap.Wrap(kv.Write(ctx, q.Store, k.District, append(expired, item)...))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
 func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) error {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.begin(ctx, core.CaseQuery)
 	if err != nil {
 		return err
 	}
-	d, err := q.ReadCase(ctx, k)
+	d, err := q.Read.Case(ctx, k)
 	if err != nil {
 		return err
 	}
-	next, err := q.nextMoves(ctx, d)
+	next, err := q.commands().nextMoves(ctx, d)
 	if err == nil && !slices.ContainsFunc(next, func(o view.Option) bool { return o.Event == event }) {
 		return errs.New(ErrInvalid, "the case has no such move now, so no draft can be kept for it")
 	}
@@ -90,15 +91,15 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 
 // makeRoomForDraft checks that the caller may keep a draft under a name. It returns the items that delete the
 // district's expired drafts.
-func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
-	all, err := kv.Draft.Items(ctx, c.store, district)
+func (c call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
+	all, err := kv.Draft.Items(ctx, c.Store, district)
 	own := 0
 	for _, n := range all {
 		switch old, unreadable := kv.Decode[draft](n); {
 		case n.Name == name: // it is being replaced
-		case unreadable != nil || c.now.Sub(old.At) > draftLife:
+		case unreadable != nil || c.At.Sub(old.At) > draftLife:
 			expired = append(expired, kv.Draft.Deletion(n.Name))
-		case old.Officer == c.client.who.Officer:
+		case old.Officer == c.Who.Officer:
 			own++
 		}
 	}
@@ -113,34 +114,38 @@ func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (exp
 
 // Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
 func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]string, error) {
-	ctx, q, err := c.begin(ctx)
+	ctx, q, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.findCaseToChange(ctx, ref) // most forms have no draft, and then their case is not read
+	k, err := q.commands().findCaseToChange(ctx, ref) // most forms have no draft, and then their case is not read
 	if err != nil {
 		return nil, err
 	}
-	q.now, err = q.Now(ctx)
+	q.At, err = q.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if p, err := q.post(ctx, k.District); err != nil || p.Organisation == nil && !c.isOperator { // in another district their id is somebody else's
+	belongs, err := q.Rights.BelongsTo(ctx, k.District)
+	if err != nil {
 		return nil, err
+	}
+	if !belongs && !q.IsOperator { // in another district their id is somebody else's
+		return nil, nil
 	}
 	d, err := q.readDraft(ctx, k, event)
-	if d == nil || q.now.Sub(d.At) > draftLife {
+	if d == nil || q.At.Sub(d.At) > draftLife {
 		return nil, err
 	}
-	if isHidden, err := q.Hides(ctx, k); err != nil || isHidden {
+	if isHidden, err := q.Rights.Hides(ctx, k); err != nil || isHidden {
 		return nil, err
 	}
 	return d.Form, nil
 }
 
 // readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
-func (c *call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
-	value, err := kv.Draft.Bytes(ctx, c.store, k.District, txn.DraftName(k.Case, c.client.who.Officer, event))
+func (c call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
+	value, err := kv.Draft.Bytes(ctx, c.Store, k.District, txn.DraftName(k.Case, c.Who.Officer, event))
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

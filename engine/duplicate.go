@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -21,36 +23,36 @@ import (
 // out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
-	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
+	ctx, x, err := c.admitDesks().beginCommand(ctx, core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	r, err := q.newRequest(ctx, o.Command)
+	r, err := x.newRequest(ctx, o.Command)
 	if err != nil {
 		return nil, err
 	}
 	self := r.id
 	r.id = [16]byte{} // the empty case is described, even if the id has opened one
-	d, err := q.caseToOpen(ctx, r, &o)
+	d, err := x.caseToOpen(ctx, r, &o)
 	if err != nil {
 		return nil, err
 	}
 	if o.Key != "" {
-		self = keyedID(d.File.District, o.Key)
+		self = lookup.KeyedID(d.File.District, o.Key)
 	}
-	return q.duplicates(ctx, d, q.openingID(r, self).String(), r)
+	return x.applicants().duplicates(ctx, d, x.openingID(r, self).String(), r)
 }
 
 // duplicates returns the numbers of the open cases, other than self, that have the procedure of d
 // and something in common with an opening.
-func (c *call) duplicates(ctx context.Context, d *presenter.Case, self string, r *request) (numbers []string, err error) {
+func (m applicantMatcher) duplicates(ctx context.Context, d *presenter.Case, self string, r *request) (numbers []string, err error) {
 	who := r.applicant(d)
 	scans := r.scans()
 	texts := who.searchTexts()
 	for _, scan := range scans {
 		texts = append(texts, string(scan.Value))
 	}
-	ids, err := c.searchEach(ctx, d.File.District, texts, maxNamesakes)
+	ids, err := m.searchEach(ctx, d.File.District, texts, maxNamesakes)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +60,7 @@ func (c *call) duplicates(ctx context.Context, d *presenter.Case, self string, r
 		if id.String() == self {
 			continue
 		}
-		other, err := c.loadCase(ctx, store.Key{District: d.File.District, Case: id})
+		other, err := m.LoadCase(ctx, store.Key{District: d.File.District, Case: id})
 		if errors.Is(err, ErrNotFound) { // it was opened after the client's time, and the error names it
 			continue
 		}
@@ -68,15 +70,15 @@ func (c *call) duplicates(ctx context.Context, d *presenter.Case, self string, r
 		if other.Outcome != "" || other.Procedure != d.Machine.Name {
 			continue
 		}
-		may, err := c.MayRead(ctx, other.Machine, other.Case)
+		may, err := m.Rights.MayRead(ctx, other.Machine, other.Case)
 		if err != nil {
 			return nil, err
 		}
-		private, err := c.store.Private(ctx, d.File.District, id)
+		private, err := m.Store.Private(ctx, d.File.District, id)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		theirs, err := c.applicantIn(ctx, other, private)
+		theirs, err := m.applicantIn(ctx, other, private)
 		if err != nil {
 			return nil, err
 		}
@@ -102,12 +104,12 @@ func (r *request) scans() (wanted []store.PrivateValue) {
 
 // duplicateNotice adds the likely duplicates of a new case to the Notice of its response. The case is durable by now,
 // so a failure to look for them is not reported.
-func (c *call) duplicateNotice(ctx context.Context, d *presenter.Case, opening *request, notice *string) *string {
-	numbers, err := c.duplicates(ctx, d, d.File.ID, opening)
+func (m applicantMatcher) duplicateNotice(ctx context.Context, d *presenter.Case, opening *request, notice *string) *string {
+	numbers, err := m.duplicates(ctx, d, d.File.ID, opening)
 	if err != nil || len(numbers) == 0 {
 		return notice
 	}
-	text := i18n.T("Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file", strings.Join(numbers, ", ")).In(c.client.lang)
+	text := i18n.T("Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file", strings.Join(numbers, ", ")).In(m.Lang)
 	if notice != nil {
 		text = *notice + ". " + text
 	}

@@ -4,48 +4,80 @@ import (
 	"context"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/cache"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/node/projection"
-	"github.com/motcua/motcua/engine/internal/plugin"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // Engine runs the cases of every district in one store. It keeps the clock and does the background work; commands and
 // queries go through a [Client]. It is safe for concurrent use, and any number of engines in any number of processes
 // may share a store.
 type Engine struct {
-	config Config
-	// districts reads and changes them. store and node are its own, repeated here because nearly every method needs them.
-	districts *districts.Service
-	store     store.Store
-	node      *node.Node
-	hooks     plugin.List
-	*caches
-	uploads *uploadLedger
-	scans   scanSchedule
-	// projector is set in the engine that serves one query.
-	projector *projection.Projector
-	// present is set in an engine that shows the past: the engine it was derived from.
-	present *Engine
+	engineHandle
+	core *core.Engine // what the handle holds
+
+	poll        time.Duration     // Config.Poll
+	observe     func(Observation) // Config.Observe
+	uploadQuota int64             // Config.UploadQuota
+	uploads     uploadLedger
 }
 
-// caches are shared by an engine and those that serve its queries. A new epoch clears them all.
-type caches struct {
-	secrets       *cache.Cache[string, []byte] // by district
-	labels        *cache.Cache[*procedure.Machine, *presenter.Labels]
-	districtCache *cache.Cache[districtKey, *cachedDistrict]
+// engineHandle lets the features reach the core. It is an alias so that the embedded field is not exported.
+type engineHandle = core.Handle[*core.Engine]
+
+// Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
+// runs or when [Engine.RunOnce] is called. It writes only what Config.Files, Config.Definitions and Config.Plugins
+// add, unless the store has been rolled back, in which case it begins an epoch; see package backup. Open reports all
+// errors of the configuration together, in one ErrInvalid. The error for an invalid file carries a *source.Error,
+// which lists the problems.
+func Open(ctx context.Context, config Config) (*Engine, error) {
+	own, filesErr := readOwnFiles(&config)
+	config = config.withDefaults()
+	if err := config.validate(filesErr); err != nil {
+		return nil, err
+	}
+	own.offer(&config)
+
+	impl, err := core.Open(ctx, config.shared())
+	if err != nil {
+		return nil, err
+	}
+	e := &Engine{
+		engineHandle: core.NewHandle(impl), core: impl,
+		poll: config.Poll, observe: config.Observe, uploadQuota: config.UploadQuota,
+	}
+	impl.OnDelivery = e.observeDelivery
+	if err := impl.Node.Epochs.Guard(ctx, config.guard()); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	for _, plugin := range config.Plugins {
+		if err := plugin.Attach(ctx, e); err != nil {
+			return nil, err
+		}
+	}
+	if err := e.loadOwnFiles(ctx, own); err != nil {
+		return nil, err
+	}
+	return e, nil
 }
+
+// Language returns Config.Language, or its default.
+func (e *Engine) Language() i18n.Lang { return e.core.Config.Language }
 
 // Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
 // wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
 // returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
 // hold it returns the last trusted time; see Hold of package admin.
-func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.districts.Now(ctx) }
+func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.core.Now(ctx) }
+
+// Zone returns the time zone of a district. For "" it returns the zone of the first district
+// by id, or UTC if the store has none. An unknown district is an ErrNotFound.
+func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
+	return e.core.Zone(ctx, district)
+}
 
 // NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it
 // for retries.
@@ -54,19 +86,6 @@ func (e *Engine) NewID(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	id, err := record.NewID(now, e.config.Random)
+	id, err := record.NewID(now, e.core.Config.Random)
 	return id.String(), err
-}
-
-// secret returns a district's secret. It never changes, so it is cached.
-func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
-	if s, ok := e.secrets.Get(district); ok {
-		return s, nil
-	}
-	s, err := e.store.Secret(ctx, district)
-	if err != nil {
-		return s, err
-	}
-	e.secrets.Put(district, s)
-	return s, nil
 }

@@ -22,42 +22,42 @@ import (
 )
 
 // erase executes a command that erases a personal value.
-func (c *call) erase(ctx context.Context, r *request) (Result, error) {
-	current, err := c.loadCase(ctx, r.key)
+func (x executor) erase(ctx context.Context, r *request) (Result, error) {
+	current, err := x.LoadCase(ctx, r.key)
 	if err != nil {
 		return Result{}, err
 	}
-	d, err := c.describeFully(ctx, current)
+	d, err := x.Read.DescribeFully(ctx, current)
 	if err != nil {
 		return Result{}, err
 	}
-	erasable, err := c.selectErased(ctx, r, d)
+	erasable, err := x.selectErased(ctx, r, d)
 	if err != nil {
 		return Result{}, err
 	}
-	result, err := c.execute(ctx, r)
+	result, err := x.execute(ctx, r)
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
 		refused.Refusal.Reason = i18n.T("%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
-		refused.Detail.Reason = refused.Refusal.Reason.In(c.client.lang)
+		refused.Detail.Reason = refused.Refusal.Reason.In(x.Lang)
 	}
 	if err != nil {
 		return result, err
 	}
 	// If this is interrupted, the delivery of the entry completes it.
-	return result, errmap.Wrap(c.node.Cases.Erase(ctx, r.key, &result.Entry))
+	return result, errmap.Wrap(x.Node.Cases.Erase(ctx, r.key, &result.Entry))
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
 // that are loaded later. An external case has no journal, so the register records the erasure. Whoever may read the
 // values may erase them.
-func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
-	found, err := c.findCase(ctx, ref, auth.OpCaseDo)
+func (x executor) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
+	found, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
-	d, erasable := found.externalCase, match.Candidates{}
-	if may, err := c.mayReadExternalCase(ctx, d); err != nil || !may {
-		return Result{}, cmp.Or(err, c.Denied(auth.OpCasePersonal))
+	d, erasable := found.External, match.Candidates{}
+	if may, err := x.Rights.MayReadExternalCase(ctx, d); err != nil || !may {
+		return Result{}, cmp.Or(err, x.Rights.Denied(auth.OpCasePersonal))
 	}
 	erasable.Add(Applicant, false, i18n.T("Applicant"))
 	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
@@ -67,13 +67,13 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
 	}
-	by, err := c.AuthorIn(ctx, found.District)
+	by, err := x.Rights.AuthorIn(ctx, found.District)
 	if err != nil {
 		return Result{}, err
 	}
 	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
 	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
-	err = c.districts.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
+	err = x.Districts.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
 		if _, erased := s.Lists(); erased[d.Code()] {
 			result.Replayed = true
 			return nil, nil
@@ -83,14 +83,14 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	if err != nil {
 		return result, err
 	}
-	err = c.districts.PruneApplicants(ctx, found.District)
+	err = x.Districts.PruneApplicants(ctx, found.District)
 	return result, err
 }
 
 // selectErased sets r.erase to the values of the command's field. It returns everything that
 // could be erased.
-func (c *call) selectErased(ctx context.Context, r *request, d *presenter.Case) (match.Candidates, error) {
-	private, err := c.store.Private(ctx, r.key.District, r.key.Case)
+func (x executor) selectErased(ctx context.Context, r *request, d *presenter.Case) (match.Candidates, error) {
+	private, err := x.Store.Private(ctx, r.key.District, r.key.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

@@ -9,9 +9,11 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,18 +26,18 @@ import (
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
-	ctx, q, err := c.beginRegisterQuery(ctx) // what is only projected has no position yet
+	ctx, q, err := c.begin(ctx, core.RegisterQuery) // what is only projected has no position yet
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.DistrictFor(ctx, auth.OpFeed)
+	district, err := q.Rights.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return nil, err
 	}
 	if limit < 1 {
 		return nil, errs.New(ErrInvalid, "the limit must be at least 1")
 	}
-	state, err := q.districts.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
+	state, err := q.Districts.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +45,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, err
 	}
 	cases := map[uuid.UUID]*presenter.Case{} // nil for a hidden case
-	for rec, err := range q.store.Log(ctx, district, after.Position) {
+	for rec, err := range q.Store.Log(ctx, district, after.Position) {
 		if err != nil {
 			return events, errmap.Wrap(err)
 		}
@@ -53,16 +55,16 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		}
 		d, isKnown := cases[rec.Case]
 		if !isKnown {
-			l, err := q.loadCase(ctx, store.Key{District: district, Case: rec.Case})
+			l, err := q.LoadCase(ctx, store.Key{District: district, Case: rec.Case})
 			if err != nil {
 				return events, err
 			}
-			isHidden, err := q.isHidden(ctx, l.Machine, l.Case)
+			isHidden, err := q.Rights.IsHidden(ctx, l.Machine, l.Case)
 			if err != nil {
 				return events, err
 			}
 			if !isHidden {
-				if d, err = q.describeFully(ctx, l); err != nil {
+				if d, err = q.Read.DescribeFully(ctx, l); err != nil {
 					return events, err
 				}
 			}
@@ -72,7 +74,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 			continue
 		}
 		event := d.Event(&entry, rec.Position)
-		if event.ParentKey, err = q.parentKey(ctx, d.File); err != nil {
+		if event.ParentKey, err = q.ParentKey(ctx, d.File); err != nil {
 			return events, err
 		}
 		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
@@ -87,19 +89,19 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 // the given position, in the current epoch. For nil it returns the end of the log. A position that
 // the log has lost, or has never had, is an ErrGone.
 func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
-	ctx, q, err := c.begin(ctx)
+	ctx, q, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	district, err := q.DistrictFor(ctx, auth.OpFeed)
+	district, err := q.Rights.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	state, err := q.districts.Register(ctx, district)
+	state, err := q.Districts.Register(ctx, district)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	ends, err := q.store.Districts(ctx, district)
+	ends, err := q.Store.Districts(ctx, district)
 	if err != nil || len(ends) == 0 {
 		return view.FeedID{}, cmp.Or[error](errmap.Wrap(err), errmap.NoDistrict(district))
 	}
@@ -107,4 +109,26 @@ func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID
 		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil
 	}
 	return view.FeedID{Epoch: state.Epoch().ID, Position: after.Position}, checkFeedID(state, ends[0].Log, *after)
+}
+
+// LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
+type LostError struct {
+	// Shared is the last position at which the lost log and the current log are known to agree.
+	// The follower must discard later entries and resume from there.
+	Shared view.FeedID
+}
+
+// Error names the shared position.
+func (e *LostError) Error() string { return "lost history after " + e.Shared.String() }
+
+// checkFeedID returns an ErrGone unless a position lies in a log that ends at end.
+func checkFeedID(state *register.State, end int64, id view.FeedID) error {
+	shared := state.SharedUpTo(id.Epoch, end)
+	if id.Position <= shared {
+		return nil
+	}
+	lost := &LostError{Shared: view.FeedID{Epoch: state.Epoch().ID, Position: shared}}
+	return errs.New(ErrGone, "the database was rolled back, and this position was lost").
+		WithHint("discard what you have read after %s, and resume from there", lost.Shared.String()).
+		WithCause(lost)
 }

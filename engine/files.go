@@ -30,6 +30,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
+// File is a procedure file or a district file, with a way to find the files that it refers to.
+type File = source.File
+
 // LookupIn returns a function for Config.Procedures that finds the procedures among files. NAME is the first file that
 // declares it. The files are read once, on first use, because a folder may hold those of a
 // whole province.
@@ -146,7 +149,6 @@ func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
 
 // offer makes a configuration find the calendars and the framework among the files before any other.
 func (own *ownFiles) offer(config *Config) {
-	config.Files, config.Definitions = nil, nil // an engine that is derived from this one loads nothing
 	calendars := config.Calendars
 	if len(own.calendars) > 0 {
 		config.Calendars = func(name string) (*calendar.Calendar, error) {
@@ -168,7 +170,7 @@ func (own *ownFiles) offer(config *Config) {
 func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 	var published []catalogue.Published
 	if len(own.procedures) > 0 {
-		if published, err = e.districts.Publish(ctx, own.procedures); err != nil {
+		if published, err = e.core.Districts.Publish(ctx, own.procedures); err != nil {
 			return err
 		}
 	}
@@ -210,11 +212,11 @@ type ownDistrict struct {
 // newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
 // the district should now run, because its file names none. unused has any other that is newer.
 func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []catalogue.Published, err error) {
-	state, err := e.districts.Register(ctx, d.parsed.District)
+	state, err := e.core.Districts.Register(ctx, d.parsed.District)
 	if err != nil {
 		return nil, nil, err
 	}
-	now, err := e.node.Clock.Trusted(ctx)
+	now, err := e.core.Node.Clock.Trusted(ctx)
 	org, follow := state.Timeline.Latest(), map[string]int{}
 	if err != nil || org.ContinuedBy() != "" || state.HasLeft() || max(d.parsed.Revision, 1) < state.Revision {
 		return nil, nil, errmap.Wrap(err)
@@ -243,7 +245,7 @@ func setVersions(f *organisation.File, versions map[string]int) {
 // followOwnVersions has a district run the newer versions that it should follow, and changes nothing else. It warns of
 // those that stay unused.
 func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog.Logger) error {
-	current, position, err := e.districts.CurrentFile(ctx, d.parsed.District)
+	current, position, err := e.core.Districts.CurrentFile(ctx, d.parsed.District)
 	if err != nil {
 		return err
 	}
@@ -255,11 +257,11 @@ func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog
 	if err != nil || len(follow) == 0 {
 		return err
 	}
-	if err := e.districts.CheckClock(ctx); err != nil {
+	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
 	setVersions(current, follow)
-	_, err = e.districts.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, districts.LoadOptions{
+	_, err = e.core.Districts.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, districts.LoadOptions{
 		By: register.CommandLine, Position: position, IgnoresBase: true, KeepsRules: true,
 		Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 	})
@@ -275,12 +277,12 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(d.Text, base), []byte("\r\n"), []byte("\n")))
 	digest := hex.EncodeToString(sum[:])
 	name := strconv.Itoa(revision)
-	state, err := e.node.Registers.Refresh(ctx, district)
+	state, err := e.core.Node.Registers.Refresh(ctx, district)
 	isNew := errors.Is(err, directory.ErrNoDistrict)
 	if err != nil && !isNew {
 		return errmap.Wrap(err)
 	}
-	stored, err := kv.Revision.Bytes(ctx, e.store, district, name)
+	stored, err := kv.Revision.Bytes(ctx, e.core.Store, district, name)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -294,7 +296,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 		return nil
 	}
 	putRevision := func(value string) error {
-		return errmap.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
+		return errmap.Wrap(kv.Revision.PutBytes(ctx, e.core.Store, district, name, []byte(value)))
 	}
 	options, err := e.ownOptions(ctx, d, isNew)
 	if options.Alongside = alongside; err == nil {
@@ -303,10 +305,10 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil {
 		return err
 	}
-	if err := e.districts.CheckClock(ctx); err != nil {
+	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
-	result, err := e.districts.Load(ctx, d.File, options)
+	result, err := e.core.Districts.Load(ctx, d.File, options)
 	if err != nil {
 		return err
 	}
@@ -326,7 +328,7 @@ func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o d
 	current := new(organisation.File)
 	var follow map[string]int
 	if !isNew {
-		if current, o.Position, err = e.districts.CurrentFile(ctx, d.parsed.District); err != nil {
+		if current, o.Position, err = e.core.Districts.CurrentFile(ctx, d.parsed.District); err != nil {
 			return o, err
 		}
 		follow, _, err = e.newerVersions(ctx, d, current)
@@ -341,9 +343,6 @@ func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o d
 	}
 	return o, err
 }
-
-// File is a procedure file or a district file, with a way to find the files that it refers to.
-type File = source.File
 
 // keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
 // heads and leave, and the units and bindings that the file does not mention.

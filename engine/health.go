@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -43,25 +45,48 @@ type Health struct {
 // Health returns the state of the store. It fails only if the whole store is unavailable, not if
 // some districts are.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
-	status := e.node.Health.Status()
-	h = Health{IsVirtual: e.districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
-	h.Commits, h.CommitTime = e.node.Cases.Commits()
+	status := e.core.Node.Health.Status()
+	h = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
+	h.Commits, h.CommitTime = e.core.Node.Cases.Commits()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
-	if h.Hold, err = e.districts.Hold(ctx); err != nil {
+	if h.Hold, err = e.core.Districts.Hold(ctx); err != nil {
 		return h, err
 	}
-	if h.Backup, err = storecopy.CopyInfo(ctx, e.store); err != nil {
+	if h.Backup, err = storecopy.CopyInfo(ctx, e.core.Store); err != nil {
 		return h, errmap.Wrap(err)
 	}
 	if h.Parked, h.DeadLetters, err = e.undelivered(ctx); err != nil {
 		return h, err
 	}
-	if e.districts.IsVirtual {
-		h.Planned, err = e.districts.PlannedDates(ctx, "")
+	if e.core.Districts.IsVirtual {
+		h.Planned, err = e.core.Districts.PlannedDates(ctx, "")
 		return h, err
 	}
-	_, err = e.node.Directory.Names(ctx) // the clock may have been read a while ago
+	_, err = e.core.Node.Directory.Names(ctx) // the clock may have been read a while ago
 	return h, errmap.Wrap(err)
+}
+
+// undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that
+// answer.
+func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parked, err error) {
+	all, err := e.ownParked(ctx)
+	subs := e.core.Node.Subscriptions.All()
+	if err != nil || len(subs) == 0 {
+		return nil, nil, err
+	}
+	for _, p := range all {
+		if p.HasFailed() {
+			parked = append(parked, districts.DescribeParked(p, e.core.Config.Language))
+		}
+	}
+	letters, err := e.core.Districts.DeadLetters(ctx, "")
+	for _, l := range letters {
+		if subs[l.Subscription] != nil {
+			rejected = append(rejected, districts.DescribeDeadLetter(l, e.core.Config.Language))
+		}
+	}
+	_, err = directory.Missing(err)
+	return parked, rejected, errmap.Wrap(err)
 }

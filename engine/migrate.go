@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -52,23 +53,23 @@ type Migration struct {
 //
 // An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
-	begin := c.begin
-	if m.Apply || c.isRewound() {
-		begin = c.beginChange
+	mode := core.Present
+	if m.Apply || c.request().IsRewound() {
+		mode = core.Change
 	}
-	ctx, q, err := begin(ctx)
+	ctx, q, err := c.beginCommand(ctx, mode)
 	if err != nil {
 		return view.Migration{}, err
 	}
-	districts, err := q.DistrictsFor(ctx, auth.OpCaseMigrate)
+	districts, err := q.Rights.DistrictsFor(ctx, auth.OpCaseMigrate)
 	if err != nil {
 		return view.Migration{}, err
 	}
-	x := &migrator{call: q, Migration: m}
+	x := &migrator{executor: q, Migration: m}
 	if err := x.prepare(ctx); err != nil {
 		return view.Migration{}, err
 	}
-	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
+	if q.IsOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
 		return view.Migration{}, &Error{
 			Kind: ErrInvalid, Message: i18n.T("it is not clear which district «%s» belongs to", m.By),
 			Hint: i18n.T("put their own district before the name, as in tinh:%s", m.By),
@@ -95,7 +96,7 @@ const maxReasonBytes = 4096
 
 // migrator is one call of Migrate.
 type migrator struct {
-	*call
+	executor
 	Migration
 	to  *procedure.Machine
 	doc view.Migration
@@ -112,11 +113,11 @@ func (x *migrator) prepare(ctx context.Context) error {
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
 		return errs.New(ErrInvalid, "the reason is longer than 4 KB, or is not UTF-8")
 	}
-	from, err := x.districts.Procedure(ctx, x.Procedure, x.From)
+	from, err := x.Districts.Procedure(ctx, x.Procedure, x.From)
 	if err != nil {
 		return err
 	}
-	to, err := x.districts.Procedure(ctx, x.Procedure, x.To)
+	to, err := x.Districts.Procedure(ctx, x.Procedure, x.To)
 	if err != nil {
 		return err
 	}
@@ -124,19 +125,18 @@ func (x *migrator) prepare(ctx context.Context) error {
 		return &Error{Kind: ErrInvalid, Message: why}
 	}
 	x.to = to.Machine
-	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
 
 // author returns the administrator whom the entries in a district name as their author.
 func (x *migrator) author(ctx context.Context, district string) (_ string, err error) {
-	client := x.client
 	switch {
-	case !client.isOperator && x.By != "" && x.By != client.who.Officer:
+	case !x.IsOperator && x.By != "" && x.By != x.Who.Officer:
 		return "", errmap.ImpersonationError()
-	case !client.isOperator:
-		return x.AuthorIn(ctx, district)
+	case !x.IsOperator:
+		return x.Rights.AuthorIn(ctx, district)
 	case x.By == "":
 		return "", nil
 	}
@@ -144,35 +144,35 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 	if home, officer, ok := strings.Cut(x.By, ":"); ok {
 		who = Identity{District: home, Officer: officer}
 	}
-	if who.Officer, err = x.resolve(ctx, errs.NounOfficer, who.District, "", who.Officer); err != nil {
+	if who.Officer, err = x.Find.Resolve(ctx, errs.NounOfficer, who.District, "", who.Officer); err != nil {
 		return "", err
 	}
-	_, named, err := client.engine.As(who).begin(ctx)
+	_, named, err := core.Begin(ctx, x.As(who), core.Present)
 	if err != nil {
 		return "", err
 	}
-	if err := named.Check(ctx, auth.OpCaseMigrate, district, ""); err != nil {
+	if err := named.Rights.Check(ctx, auth.OpCaseMigrate, district, ""); err != nil {
 		return "", err
 	}
-	return named.AuthorIn(ctx, district)
+	return named.Rights.AuthorIn(ctx, district)
 }
 
 // migrateDistrict migrates the open cases in the logs of a district's lineage one by one.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
-	logs, err := x.districts.Logs(ctx, district)
+	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
-	reach, err := x.Reach(ctx, auth.OpCaseList, district)
+	reach, err := x.Rights.Reach(ctx, auth.OpCaseList, district)
 	if err != nil {
 		return err
 	}
 	for _, log := range logs {
-		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
+		for row, err := range store.All(ctx, x.Store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
 				return errmap.Wrap(err)
 			}
-			l, err := x.decodeRow(ctx, &row)
+			l, err := x.DecodeRow(ctx, &row)
 			if err != nil {
 				return err
 			}
@@ -209,14 +209,14 @@ func (x *migrator) migrateCase(ctx context.Context, l txn.StoredCase, by string,
 	if err != nil {
 		return err
 	}
-	x.ActAs(by)
-	if isHidden, err := x.isHidden(ctx, l.Machine, before); err != nil || isHidden {
+	x.Rights.ActAs(by)
+	if isHidden, err := x.Rights.IsHidden(ctx, l.Machine, before); err != nil || isHidden {
 		return err
 	}
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
 		return nil // it has ended or migrated meanwhile
 	}
-	d, err := x.describe(ctx, txn.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
+	d, err := x.Read.Describe(ctx, txn.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
 	if err != nil {
 		return err
 	}
@@ -232,13 +232,13 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 	if err != nil {
 		return nil, err
 	}
-	x.now, err = x.commandTime(ctx, r.cmd.At)
+	x.At, err = x.commandTime(ctx, r.cmd.At)
 	if err != nil {
 		return nil, err
 	}
 	r.cmd.Actor = casefile.Engine
 	r.key = k
-	r.now = x.now
+	r.now = x.At
 	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
 	r.id, err = record.NewID(r.now, r.random)
 	return r, err
@@ -246,13 +246,13 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 
 // try decides a request without storing anything. before is the case with what has fallen due.
 func (x *migrator) try(ctx context.Context, l txn.StoredCase, r request) (before *casefile.Case, result presenter.MigrationResult, err error) {
-	state, err := x.districts.Register(ctx, l.District)
+	state, err := x.Districts.Register(ctx, l.District)
 	if err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(l.Calendar) == nil {
 		// another node has seen more of the register
-		if state, err = x.node.Registers.Refresh(ctx, l.District); err != nil {
+		if state, err = x.Node.Registers.Refresh(ctx, l.District); err != nil {
 			return nil, result, errmap.Wrap(err)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/motcua/motcua/engine/internal/node/subscription"
 )
 
 // Observation is a command or a delivery that has ended, for metrics and traces; see Config.Observe.
@@ -38,7 +40,7 @@ const (
 
 // observeCommand runs a command, and reports it to Config.Observe.
 func (e *Engine) observeCommand(ctx context.Context, event string, run func() (Result, error)) (Result, error) {
-	if e.config.Observe == nil {
+	if e.observe == nil {
 		return run()
 	}
 	start := time.Now()
@@ -50,6 +52,17 @@ func (e *Engine) observeCommand(ctx context.Context, event string, run func() (R
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		o.District, o.Case = refused.District, refused.Case
 	}
-	e.config.Observe(o)
+	e.observe(o)
 	return r, err
+}
+
+// observeDelivery reports the call of a handler to Config.Observe.
+func (e *Engine) observeDelivery(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error) {
+	if e.observe == nil {
+		return
+	}
+	e.observe(Observation{
+		Context: ctx, Kind: ObservedDelivery, Name: name, District: d.District, Case: d.Case.String(), Seq: d.Seq,
+		Attempt: d.Attempt, Start: start, Duration: time.Since(start), Err: err,
+	})
 }

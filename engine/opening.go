@@ -1,10 +1,8 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -13,6 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -44,28 +45,28 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 }
 
 func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().beginChange(ctx)
+	ctx, x, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
 	}
-	if err := q.nameApplicant(&o); err != nil {
+	if err := x.nameApplicant(&o); err != nil {
 		return Result{}, err
 	}
 	if o.Event != "" {
 		return Result{}, errs.New(ErrInvalid, "a command that opens a case must not name an event")
 	}
 	o.Event = casefile.EventOpen
-	r, err := q.newRequest(ctx, o.Command)
+	r, err := x.newRequest(ctx, o.Command)
 	if err != nil {
 		return Result{}, err
 	}
-	district, err := q.beginOpening(ctx, r, &o)
+	district, err := x.beginOpening(ctx, r, &o)
 	if err != nil {
 		return Result{}, err
 	}
-	r.id = q.openingID(r, r.id)
+	r.id = x.openingID(r, r.id)
 	r.open(district, &o)
-	if err := q.link(ctx, r); err != nil {
+	if err := x.link(ctx, r); err != nil {
 		return Result{}, err
 	}
 	if o.Applicant != "" {
@@ -73,20 +74,20 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 			return Result{}, err
 		}
 	}
-	if err := q.recognise(ctx, r); err != nil {
+	if err := x.recognise(ctx, r); err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
-	if err := q.chooseVersion(ctx, r); err != nil {
+	if err := x.chooseVersion(ctx, r); err != nil {
 		return Result{}, err
 	}
 	if r.newCase.Key != "" {
-		if err := q.rememberKeys(ctx, district); err != nil {
+		if err := x.Find.RememberKeys(ctx, district); err != nil {
 			return Result{}, err
 		}
 	}
-	execute := q.execute
+	execute := x.execute
 	if o.Received != "" {
-		execute = q.openReceivedEarlier
+		execute = x.openReceivedEarlier
 	}
 	result, err := execute(ctx, r)
 	if err != nil {
@@ -98,10 +99,10 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 
 // beginOpening checks the right to open a case in the client's district, makes the request that of an opening there,
 // and returns the district.
-func (c *call) beginOpening(ctx context.Context, r *request, o *Opening) (district string, err error) {
-	district, err = c.DistrictFor(ctx, auth.OpCaseOpen)
-	if errors.Is(err, ErrDenied) && c.client.admitsDesks {
-		err = c.actAsOtherDesk(ctx, r, district, err)
+func (x executor) beginOpening(ctx context.Context, r *request, o *Opening) (district string, err error) {
+	district, err = x.Rights.DistrictFor(ctx, auth.OpCaseOpen)
+	if errors.Is(err, ErrDenied) && x.AdmitsDesks {
+		err = x.actAsOtherDesk(ctx, r, district, err)
 	}
 	if err != nil {
 		return "", err
@@ -111,152 +112,63 @@ func (c *call) beginOpening(ctx context.Context, r *request, o *Opening) (distri
 		return district, nil
 	}
 	home, _, _ := strings.Cut(r.cmd.Actor, ":")
-	receiver, err := c.client.engine.receiverFor(ctx, home, district)
+	receiver, err := x.Rights.ReceiverFor(ctx, home, district)
 	if err != nil {
 		return "", err
 	}
 	if receiver == nil {
-		return "", c.refuseOtherDesk(r, onlyDeskOfProvince)
+		return "", x.refuseOtherDesk(r, onlyDeskOfProvince)
 	}
-	empty, err := c.node.Cases.Peek(ctx, r.target())
+	empty, err := x.Node.Cases.Peek(ctx, r.target())
 	if err != nil {
-		return "", c.requestError(ctx, r, err)
+		return "", x.requestError(ctx, r, err)
 	}
-	return district, c.checkOtherDesk(ctx, r, empty.Machine, empty.Case)
-}
-
-// actAsOtherDesk makes a request that of a receiving desk. It returns denial unless the caller belongs to another
-// district, which names a province.
-func (c *call) actAsOtherDesk(ctx context.Context, r *request, district string, denial error) error {
-	home, err := c.client.engine.lineageInProvince(ctx, c.client.who.District)
-	if home == nil {
-		return cmp.Or(err, denial)
-	}
-	if err := c.qualifyActor(ctx, r, district); err != nil || r.isFromOtherDesk() {
-		return err
-	}
-	return denial
+	return district, x.checkOtherDesk(ctx, r, empty.Machine, empty.Case)
 }
 
 // openingID returns the id of the case that an opening with a command id opens. An officer who uses one command id
 // in several districts must not get cases with the same id.
-func (c *call) openingID(r *request, id uuid.UUID) uuid.UUID {
-	if c.client.isOperator || r.cmd.ID == "" || !r.isFromOtherDesk() {
+func (x executor) openingID(r *request, id uuid.UUID) uuid.UUID {
+	if x.IsOperator || r.cmd.ID == "" || !r.isFromOtherDesk() {
 		return id
 	}
 	return record.ParseID(id.String() + "/" + r.key.District)
 }
 
-// mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
-// those that it took in, and the dates that a new case takes over would tell it of any other.
-func (c *call) mayBeFollowedFrom(ctx context.Context, r *request, earlier txn.StoredCase) (bool, error) {
-	if !r.isFromOtherDesk() {
-		return true, nil
-	}
-	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
-	return c.client.engine.isAtDeskOf(ctx, home, officer, earlier.Machine, earlier.Case)
-}
-
 // link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
-func (c *call) link(ctx context.Context, r *request) (err error) {
+func (x executor) link(ctx context.Context, r *request) (err error) {
 	var earlier txn.StoredCase
 	if r.opening.Follows != "" {
-		if earlier, err = c.findFollowed(ctx, r); err != nil {
+		if earlier, err = x.findFollowed(ctx, r); err != nil {
 			return err
 		}
 	}
 	switch key := norm.NFC.String(r.opening.Key); {
 	case earlier.Case != nil && earlier.Voided && earlier.Key != "" && (key == "" || key == earlier.Key):
-		err = c.openAsReplacement(ctx, r, earlier.Case)
+		err = x.openAsReplacement(ctx, r, earlier.Case)
 	case key != "":
-		err = c.openByKey(ctx, r)
+		err = x.openByKey(ctx, r)
 	}
 	if err != nil || earlier.Case == nil {
 		return err
 	}
-	return c.follow(ctx, r, earlier)
-}
-
-// findFollowed returns the case that an opening names, which must be in the same lineage.
-func (c *call) findFollowed(ctx context.Context, r *request) (earlier txn.StoredCase, err error) {
-	inDistrict := *c
-	inDistrict.client = c.client.Within(r.key.District)
-	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, auth.OpCaseShow)
-	if err != nil {
-		return earlier, err
-	}
-	if logs, err := c.districts.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
-	}
-	if earlier, err = c.loadCase(ctx, k); err != nil {
-		return earlier, err
-	}
-	if may, err := c.mayBeFollowedFrom(ctx, r, earlier); err != nil || !may {
-		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
-	}
-	if isRetry, err := c.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
-		return earlier, err
-	}
-	r.opening.Follows = earlier.Follows // where the key led the first time
-	return c.findFollowed(ctx, r)
-}
-
-// follow makes a new case follow an earlier one.
-func (c *call) follow(ctx context.Context, r *request, earlier txn.StoredCase) (err error) {
-	k := record.CaseKey(earlier.District, earlier.ID)
-	r.opening.Follows = earlier.ID
-	r.newCase.Follows = earlier.ID
-	if r.newCase.Predecessor, err = c.node.Cases.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
-		return errmap.Wrap(err)
-	}
-	if err := c.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
-		return err
-	}
-	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return cmp.Or(err, c.unlessRetry(ctx, r, errMayNotFollow()))
-	}
-	if earlier.Voided { // the new case takes over its receipt and its lateness
-		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
-		if err != nil {
-			return err
-		}
-		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
-				WithHint("open a new case; if it is the same person, state when the case was received")
-		}
-	}
-	return nil
-}
-
-// mayFollow reports whether confidentiality lets an opening follow an earlier case. Each case shows the other, so both
-// must be ordinary, or both confidential and of one procedure.
-func (c *call) mayFollow(ctx context.Context, r *request, earlier *procedure.Machine) (bool, error) {
-	next, err := c.node.Cases.Peek(ctx, r.target())
-	if err != nil {
-		return false, c.requestError(ctx, r, err)
-	}
-	return earlier.Confidential == next.Machine.Confidential && (!earlier.Confidential || earlier.Name == next.Machine.Name), nil
-}
-
-func errMayNotFollow() error {
-	return errs.New(ErrInvalid, "a confidential case can only follow, or be followed by, a confidential case of the same procedure").
-		WithHint("open a new case, and state when it was received")
+	return x.follow(ctx, r, earlier)
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
 // a case with that key, the opening goes there and becomes a replay.
-func (c *call) openByKey(ctx context.Context, r *request) error {
+func (x executor) openByKey(ctx context.Context, r *request) error {
 	district := r.key.District
 	key := norm.NFC.String(r.opening.Key)
-	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
+	if err := x.Find.CheckKey(ctx, district, key, r.cmd.ID); err != nil {
 		return err
 	}
-	logs, err := c.districts.Logs(ctx, district)
+	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
 	if len(logs) > 1 {
-		found, err := c.existingCases(ctx, logs, func(log string) uuid.UUID { return keyedID(log, key) })
+		found, err := x.Find.ExistingCases(ctx, logs, func(log string) uuid.UUID { return lookup.KeyedID(log, key) })
 		switch {
 		case err != nil:
 			return err
@@ -266,21 +178,36 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 			district = found[0].District
 		}
 	}
-	r.id = keyedID(district, key)
+	r.id = lookup.KeyedID(district, key)
 	r.open(district, r.opening)
 	r.newCase.Key = key
 	return nil
 }
 
+// checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
+// that the key is taken.
+func (x executor) checkKeyless(ctx context.Context, r *request, m *procedure.Machine) error {
+	if r.opening.Key == "" || !m.Confidential {
+		return nil
+	}
+	return x.unlessRetry(ctx, r, errs.New(ErrInvalid, "a confidential case cannot have a key").
+		WithHint("leave out the key; a command id makes a retry safe"))
+}
+
+func errKeyInUse(key string) error {
+	t := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
+	return errs.New(ErrConflict, "%s", t).WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
+}
+
 // openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So
 // a voided case has one replacement, and a late retry of the voided case's opening still gets its first answer.
-func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
+func (x executor) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
 	if r.cmd.ID != "" { // it may have been accepted while the case was still open
-		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+		if _, err := x.Store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return errmap.Wrap(err)
 		}
 	}
-	holders, err := c.keyHolders(ctx, record.CaseKey(voided.District, voided.ID), voided.Key)
+	holders, err := x.Find.KeyHolders(ctx, record.CaseKey(voided.District, voided.ID), voided.Key)
 	if err != nil {
 		return err
 	}
@@ -296,42 +223,19 @@ func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefi
 
 // hasOpenedReplacement reports whether an opening repeats the one that made f the replacement of a voided case.
 // If it names that case by its key, the key now leads to f itself.
-func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
+func (x executor) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
 	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || record.ReplacementID(f.Key, f.Follows).String() != f.ID {
 		return false, nil
 	}
 	k := record.CaseKey(f.District, f.ID)
-	first, err := c.store.Command(ctx, k.District, k.Case)
+	first, err := x.Store.Command(ctx, k.District, k.Case)
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}
 	retry := *r
 	retry.opening = new(*r.opening)
 	retry.opening.Follows = f.Follows
-	entry, private, err := c.readCommand(ctx, k.District, first)
+	entry, private, err := x.readCommand(ctx, k.District, first)
 	digest, _ := retry.digest(private)
 	return digest == entry.Digest, err
-}
-
-// openReceivedEarlier opens a case and states its earlier receipt. These are two commands, and the
-// id of the second derives from the first, so that a retry completes what was interrupted.
-func (c *call) openReceivedEarlier(ctx context.Context, r *request) (Result, error) {
-	receipt, err := c.tryReceipt(ctx, r)
-	if err != nil {
-		return Result{}, err
-	}
-	opened, err := c.execute(ctx, r)
-	if err != nil {
-		return Result{}, err
-	}
-	stated, err := c.execute(ctx, receipt.request)
-	if err != nil {
-		return Result{}, err
-	}
-	if stated.after != nil {
-		opened.after = stated.after
-		opened.head = stated.head
-		opened.machine = stated.machine
-	}
-	return opened, nil
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/casereader"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -27,40 +29,40 @@ import (
 // an officer's event if an applicant asks. For the operator without an Actor, who may act is not
 // checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
+	ctx, x, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	r, err := q.draftRequest(o.Command)
+	r, err := x.draftRequest(o.Command)
 	if err != nil {
 		return doc, err
 	}
-	r.now, err = q.commandTime(ctx, time.Time{})
+	r.now, err = x.commandTime(ctx, time.Time{})
 	if err != nil {
 		return doc, err
 	}
 	var d *presenter.Case
 	if ref == "" {
-		d, err = q.caseToOpen(ctx, r, &o)
+		d, err = x.caseToOpen(ctx, r, &o)
 	} else {
-		d, err = q.findAndRead(ctx, ref, auth.OpCaseShow)
+		d, err = x.FindAndRead(ctx, ref, auth.OpCaseShow)
 	}
 	if err != nil {
 		return doc, err
 	}
 	if d.File.Items > 0 { // their words are the labels of their fields
-		if err := q.AddPrivate(ctx, d); err != nil {
+		if err := x.Read.AddPrivate(ctx, d); err != nil {
 			return doc, err
 		}
 	}
-	if doc.Options, err = q.options(ctx, r, d); err != nil {
+	if doc.Options, err = x.options(ctx, r, d); err != nil {
 		return doc, err
 	}
 	if doc.Zone, doc.Version = d.Calendar().Zone(), d.Machine.Version; ref != "" {
 		doc.Case = d.File.ID
 		doc.Base = d.Base()
 		doc.IsEnded = d.File.Ended()
-		if !c.who.isOutsider() {
+		if !x.Who.IsOutsider() {
 			doc.Doubt = d.Doubt()
 		}
 	} else if o.Received == "" {
@@ -70,69 +72,69 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		}
 		doc.ResultDue = d.ForeseeDue(*opening, directory.AfterLastRecord(d.Register, r.now))
 	} else if doc.Options[0].Possible {
-		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
+		if err := x.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err
 		}
 	}
-	doc.AsOf, err = q.AsOf(ctx, d.File.District)
+	doc.AsOf, err = x.Read.AsOf(ctx, d.File.District)
 	return doc, err
 }
 
 // caseToOpen returns the empty case that an opening would open.
-func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*presenter.Case, error) {
-	if _, err := c.beginOpening(ctx, r, o); err != nil {
+func (x executor) caseToOpen(ctx context.Context, r *request, o *Opening) (*presenter.Case, error) {
+	if _, err := x.beginOpening(ctx, r, o); err != nil {
 		return nil, err
 	}
-	if err := c.foreseePredecessor(ctx, r); err != nil {
+	if err := x.foreseePredecessor(ctx, r); err != nil {
 		return nil, err
 	}
-	if err := c.chooseVersion(ctx, r); err != nil {
+	if err := x.chooseVersion(ctx, r); err != nil {
 		return nil, err
 	}
-	empty, err := c.node.Cases.Peek(ctx, r.target())
+	empty, err := x.Node.Cases.Peek(ctx, r.target())
 	if err != nil {
-		return nil, c.requestError(ctx, r, err)
+		return nil, x.requestError(ctx, r, err)
 	}
-	if err := c.checkOpening(empty.Machine); err != nil {
+	if err := x.Rights.CheckOpening(empty.Machine); err != nil {
 		return nil, err
 	}
-	return c.describeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: empty.Machine})
+	return x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: empty.Machine})
 }
 
 // nextMoves returns the caller's options for a case, with nothing filled in.
-func (c *call) nextMoves(ctx context.Context, d *presenter.Case) ([]view.Option, error) {
-	r, err := c.draftRequest(Command{})
+func (x executor) nextMoves(ctx context.Context, d *presenter.Case) ([]view.Option, error) {
+	r, err := x.draftRequest(Command{})
 	if err != nil {
 		return nil, err
 	}
-	return c.options(ctx, r, d)
+	return x.options(ctx, r, d)
 }
 
 var noPartInCases = i18n.T("this post does not handle cases here")
 
 // options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
 // checks in the same order as Do: first the caller's right, then the procedure.
-func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []view.Option, err error) {
+func (x executor) options(ctx context.Context, r *request, d *presenter.Case) (_ []view.Option, err error) {
 	r.key = record.CaseKey(d.File.District, d.File.ID)
-	tookIn, err := c.tookIn(ctx, d.Machine, d.File)
+	tookIn, err := x.Rights.TookIn(ctx, d.Machine, d.File)
 	if err != nil {
 		return nil, err
 	}
 	if tookIn {
-		if err := c.qualifyActor(ctx, r, r.key.District); err != nil {
+		if err := x.qualifyActor(ctx, r, r.key.District); err != nil {
 			return nil, err
 		}
 	}
 	if tookIn || r.isFromOtherDesk() && !d.Machine.Confidential {
-		return c.otherDesksOptions(ctx, r, d)
+		return x.otherDesksOptions(ctx, r, d)
 	}
-	reach, err := c.Reach(ctx, auth.OpCaseDo, r.key.District)
+	reach, err := x.Rights.Reach(ctx, auth.OpCaseDo, r.key.District)
 	if err != nil {
 		return nil, err
 	}
 	if reach == auth.ReachNothing { // their id means nobody here, or somebody else
 		r.cmd.Actor, r.cmd.For = casefile.Engine, ""
-		auditor, err := c.AuthorIn(ctx, r.key.District)
+		auditor, err := x.Rights.AuthorIn(ctx, r.key.District)
 		if err != nil {
 			return nil, err
 		}
@@ -140,18 +142,18 @@ func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []
 			r.cmd.Actor, reach = auditor, auth.ReachAsProcedure
 		}
 	}
-	isInside := d.File.Started() && !c.client.who.isOutsider()
+	isInside := d.File.Started() && !x.Who.IsOutsider()
 	if r.cmd.Event == Erase && r.cmd.Field != "" && isInside {
-		if _, err := c.selectErased(ctx, r, d); err != nil {
+		if _, err := x.selectErased(ctx, r, d); err != nil {
 			return nil, err
 		}
 	}
 	if r.cmd.Event == Void && isInside {
-		if err := c.findTwin(ctx, r); err != nil {
+		if err := x.findTwin(ctx, r); err != nil {
 			return nil, err
 		}
 	}
-	if err := c.lookAround(ctx, r, d.File); err != nil {
+	if err := x.lookAround(ctx, r, d.File); err != nil {
 		return nil, err
 	}
 	event := r.cmd.Event
@@ -168,52 +170,22 @@ func (c *call) options(ctx context.Context, r *request, d *presenter.Case) (_ []
 	for i := range options {
 		o := &options[i]
 		if o.Title.IsZero() && o.Refusal != nil {
-			return nil, c.refusalError(ctx, r, d.Machine, o.Refusal)
+			return nil, x.refusalError(ctx, r, d.Machine, o.Refusal)
 		}
 		if reach == auth.ReachNothing && !o.IsSpent {
 			o.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: o.Event, Reason: noPartInCases}
 		}
 		if o.Refusal != nil {
-			c.useDisplayNames(ctx, r, o.Refusal)
+			x.useDisplayNames(ctx, r, o.Refusal)
 		}
 	}
-	if c.client.who.isApplicant() {
+	if x.Who.IsApplicant() {
 		if event != "" && d.File.Started() && options[0].Refusal != nil && !slices.Contains(options[0].By, Applicant) {
-			return nil, c.refusalError(ctx, r, d.Machine, options[0].Refusal)
+			return nil, x.refusalError(ctx, r, d.Machine, options[0].Refusal)
 		}
 		options = presenter.ApplicantOptions(options)
 	}
 	return d.Options(options), nil
-}
-
-// otherDesksOptions is options for the desk of another district. It leaves out what is not the desk's to do, because
-// those forms name the officers and units of the case's district.
-func (c *call) otherDesksOptions(ctx context.Context, r *request, d *presenter.Case) ([]view.Option, error) {
-	if r.cmd.Event == Admit {
-		return nil, c.refuseOtherDesk(r, onlyDesksMoves)
-	}
-	if err := c.checkOtherDesk(ctx, r, d.Machine, d.File); err != nil {
-		return nil, err
-	}
-	options, err := r.forms(d)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	var offered []casefile.Option
-	for _, o := range options {
-		if o.Move == nil || o.Refusal != nil && o.Refusal.Code == casefile.CodeNotYours {
-			if r.cmd.Event != "" || !d.File.Started() {
-				return nil, c.refuseOtherDesk(r, onlyDesksMoves)
-			}
-			continue
-		}
-		if o.Refusal != nil {
-			c.useDisplayNames(ctx, r, o.Refusal)
-		}
-		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool { return f.Kind == casefile.OfficerField })
-		offered = append(offered, o)
-	}
-	return d.Options(offered), nil
 }
 
 // forms returns the options of a case, given what the request has filled in so far.
@@ -229,7 +201,7 @@ func (r *request) forms(d *presenter.Case) ([]casefile.Option, error) {
 // the request names one.
 func (r *request) addAnswerOption(d *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
 	r.questions = r.questionsIn(d)
-	if r.cmd.Finding == "" && !slices.ContainsFunc(r.questions, mayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)) {
+	if r.cmd.Finding == "" && !slices.ContainsFunc(r.questions, casereader.MayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)) {
 		return options, nil
 	}
 	r.cmd.Event = AnswerFinding
@@ -245,15 +217,15 @@ func (r *request) addAnswerOption(d *presenter.Case, options []casefile.Option) 
 // else by one that its actor may answer. If the case does not show the named finding there are
 // none, so Decide refuses the command but a retry still gets its first answer.
 func (r *request) questionsIn(d *presenter.Case) []casefile.Question {
-	open := openQuestions(d)
+	open := casereader.OpenQuestions(d)
 	var first casefile.Question
 	if r.cmd.Finding != "" {
 		i := finding.IndexByID(d.Found(), r.cmd.Finding)
 		if i < 0 {
 			return nil
 		}
-		first = questionOf(&d.Found()[i])
-	} else if i := slices.IndexFunc(open, mayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)); i >= 0 {
+		first = casereader.QuestionOf(&d.Found()[i])
+	} else if i := slices.IndexFunc(open, casereader.MayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)); i >= 0 {
 		first = open[i]
 	} else {
 		return open
@@ -261,49 +233,4 @@ func (r *request) questionsIn(d *presenter.Case) []casefile.Question {
 	return slices.Insert(slices.DeleteFunc(open, func(q casefile.Question) bool {
 		return q.Indicator == first.Indicator && slices.Equal(q.Cites, first.Cites) && slices.Equal(q.Parties, first.Parties)
 	}), 0, first)
-}
-
-// openQuestions returns the findings of a case that wait for an answer.
-func openQuestions(d *presenter.Case) (list []casefile.Question) {
-	found := d.Found()
-	standing := finding.AnswerEntries(d.History)
-	returned := answersToRewrite(d.History)
-	for i := range found {
-		if !finding.IsAnswered(found, i, standing) || finding.IsAnswered(found, i, returned) {
-			list = append(list, questionOf(&found[i]))
-		}
-	}
-	return list
-}
-
-// answersToRewrite returns the answers that a leader has returned since the last answer in a case. Their authors may
-// answer again, even if another party's answer stands.
-func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
-	for i := range h.Entries {
-		switch e := &h.Entries[i]; e.Kind {
-		case casefile.Answered:
-			returned = nil
-		case casefile.AnswerReturned:
-			returned = append(returned, h.Entries[e.Answer-1].Entry)
-		}
-	}
-	return returned
-}
-
-// mayAnswer returns a test of whether person, who acts for whom, may answer a question. The
-// person casefile.Engine means anybody.
-func mayAnswer(d *presenter.Case, person, whom string, now time.Time) func(casefile.Question) bool {
-	return func(q casefile.Question) bool {
-		return person == casefile.Engine || casefile.MayAnswer(d.Machine, d.Register.Timeline, d.File, q, person, whom, now)
-	}
-}
-
-// questionOf addresses a finding to the parties that answer for it. Whoever only routed the
-// case cannot answer in their place.
-func questionOf(f *finding.Finding) casefile.Question {
-	q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
-	for _, p := range f.Answerable() {
-		q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
-	}
-	return q
 }

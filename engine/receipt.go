@@ -3,115 +3,123 @@ package engine
 import (
 	"cmp"
 	"context"
-	"time"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
-// procedure. Otherwise it returns nil, and the time of receipt makes no difference.
-func (c *call) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
-	state, err := c.node.Registers.Get(ctx, district)
-	if err != nil || len(state.Timeline.Versions(name)) < 2 { // loading the case reports the error
-		return nil
+// ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
+// tells the applicant itself. It needs the right to read the case's personal values. For a child case they are
+// those of the applicant's own case.
+func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
+	if c.request().Who.IsApplicant() {
+		c = c.admitOutsiders()
 	}
-	return state
+	ctx, q, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	if err != nil {
+		return doc, err
+	}
+	d, err := q.FindAndRead(ctx, ref, auth.OpCasePersonal)
+	if err != nil {
+		return doc, err
+	}
+	if err := q.Read.RequirePrivate(ctx, d); err != nil {
+		return doc, err
+	}
+	code, err := q.addRoot(ctx, d)
+	return view.ReceiptCode{Number: cmp.Or(d.Root, d).Number, Code: code}, err
 }
 
-// chooseVersion gives an opening the version of the receipt that it will count from: the stated one, or that
-// of the voided case which it replaces. An earlier receipt never takes a case out of a confidential version.
-func (c *call) chooseVersion(ctx context.Context, r *request) error {
-	if r.opening.Received == "" && r.newCase.Predecessor.Receipt.IsZero() {
-		return nil
-	}
-	state, err := c.districts.Register(ctx, r.key.District)
+// Receipt returns, in a language, the public status of a case, given the number and the code on its
+// receipt. An unknown number and a wrong code both give ErrUnauthenticated. A front end that is
+// open to the public must limit the attempts for each [ReceiptKey], as package signin does.
+//
+// The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
+// any spaces and dashes, and without the office's code if only one office has such a number. The
+// case's key will do as well, if only one office has it.
+//
+// The status includes what a current descendant of the case needs from the applicant; see [view.Progress].
+func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
+	ctx, q, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
 	if err != nil {
-		return err
+		return view.Progress{}, err
 	}
-	cal, receipt := state.LatestCalendar(), r.now
-	if p := &r.newCase.Predecessor; p.TakesOver(cal, r.now) {
-		receipt = p.Receipt
+	d, err := q.readReceipt(ctx, number, code)
+	if err != nil {
+		return view.Progress{}, err
 	}
-	if stated, ok := calendar.ParseInstant(r.opening.Received, cal.Zone()); ok && stated.Before(receipt) {
-		receipt = stated
+	return d.Progress(), nil
+}
+
+// readReceipt reads the case of [Engine.Receipt], with its parts. The caller must be the operator.
+func (c call) readReceipt(ctx context.Context, number, code string) (*presenter.Case, error) {
+	found, err := c.Find.CasesOnReceipt(ctx, number)
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return nil, err
 	}
-	if !receipt.Before(r.now) {
-		return nil
-	}
-	m, err := c.districts.VersionAt(ctx, state, r.opening.Procedure, receipt)
-	if m == nil {
-		return err
-	}
-	if current := state.Timeline.At(r.now).Version(m.Name); current > 0 && !m.Confidential {
-		if p, err := c.districts.Procedure(ctx, m.Name, current); err != nil || p.Confidential {
-			return err
+	code = strings.ToUpper(i18n.Fold(code))
+	for _, f := range found {
+		want, err := c.receiptCode(ctx, f.Key)
+		if err != nil {
+			return nil, err
 		}
+		if !hmac.Equal([]byte(want), []byte(code)) {
+			continue
+		}
+		d, err := c.Read.Case(ctx, f.Key)
+		if err != nil {
+			return d, err
+		}
+		if err := c.addPartsWithWords(ctx, d); err != nil {
+			return nil, err
+		}
+		if d.HasWordsForApplicant() || len(d.Parts) > 0 && !d.Machine.Confidential { // its names are blanked in their words too
+			err = c.Read.AddPrivate(ctx, d)
+		}
+		return d, err
 	}
-	r.version = m.Version
-	return err
+	return nil, errs.New(ErrUnauthenticated, "no case matches that number and eight-letter code").
+		WithHint("check the receipt, and type the whole number")
 }
 
-// foreseePredecessor gives an opening that will not be sent the case that it would follow, on which its version and
-// its due date depend.
-func (c *call) foreseePredecessor(ctx context.Context, r *request) error {
-	if who := c.client.who; who.isOutsider() && !who.isApplicant() {
-		return nil // a service may read the form before it knows for whom it acts
-	}
-	if err := c.nameApplicant(r.opening); err != nil {
-		return err
-	}
-	if r.opening.Follows == "" {
-		return errmap.Wrap(c.recognise(ctx, r))
-	}
-	earlier, err := c.findFollowed(ctx, r)
+// ReceiptKey returns at most ten bytes that are the same for every way to write a number that
+// [Engine.Receipt] accepts, so that another spelling cannot bypass the limit on attempts.
+func ReceiptKey(number string) string {
+	_, end := lookup.SplitReceiptNumber(number)
+	return end
+}
+
+// receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
+// like a digit or another letter.
+const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
+
+// receiptCode returns the eight letters that are printed with a case's number on its
+// receipt. With both, anyone may look up the case without signing in. The code is derived
+// from the district's secret, so one receipt does not reveal the code of another.
+func (c call) receiptCode(ctx context.Context, k store.Key) (string, error) {
+	secret, err := c.Secret(ctx, k.District)
 	if err != nil {
-		return err
+		return "", errmap.Wrap(err)
 	}
-	return c.follow(ctx, r, earlier)
-}
-
-// findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is
-// stated or pending is confirmed, and if it is declined.
-func (c *call) findReceiptVersions(ctx context.Context, r *request, f *casefile.Case) (err error) {
-	var stated time.Time
-	state := c.registerIfVersionChanged(ctx, f.District, f.Procedure)
-	switch {
-	case state == nil:
-		return nil
-	case f.Pending != nil && f.Pending.Event == ReceivedEarlier:
-		stated = f.Pending.Stated
-	case r.cmd.Event == ReceivedEarlier:
-		stated, _ = calendar.ParseInstant(r.cmd.Values[Stated], state.LatestCalendar().Zone())
+	mac := hmac.New(sha256.New, secret)
+	mac.Write([]byte("receipt " + k.Case.String()))
+	n := binary.BigEndian.Uint64(mac.Sum(nil))
+	letters := make([]byte, 8)
+	for i := range letters {
+		letters[i] = receiptAlphabet[n%uint64(len(receiptAlphabet))]
+		n /= uint64(len(receiptAlphabet))
 	}
-	if stated.IsZero() {
-		return nil
-	}
-	counted := f.CountsFrom()
-	if counted.Before(stated) {
-		stated = counted
-	}
-	if r.versions.IfConfirmed, err = c.districts.VersionToMigrateTo(ctx, state, f, stated); err != nil {
-		return err
-	}
-	if state.Timeline.At(counted).Version(f.Procedure) != f.Version { // otherwise the request has not chosen the version
-		r.versions.IfDeclined, err = c.districts.VersionToMigrateTo(ctx, state, f, counted)
-	}
-	return err
-}
-
-// checkReceipt returns an ErrInvalid if a command says that an application was received before the date from
-// which its version applies. That is so only if the district has never run a version for that day.
-func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Calendar) error {
-	m = cmp.Or(cmd.Versions.IfConfirmed, m)
-	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
-		return nil
-	}
-	t := i18n.T("version %d of «%s» applies only from %s, so it cannot take a case that was received on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From), cal.Zone().FormatDate(cal.DateOf(cmd.Stated)))
-	return errs.New(ErrInvalid, "%s", t).WithHint("ask an administrator to put the version of that day in force while you enter this case")
+	return string(letters), nil
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/auth"
@@ -30,137 +31,109 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// request is a caller's command with everything that the engine adds to it before the
+// decision.
+type request struct {
+	cmd      Command
+	channel  Channel
+	service  *auth.Service // that sends it, or nil
+	disabled []string      // the built-in events that are switched off
+	lang     i18n.Lang     // in which typed values are read
+	id       uuid.UUID     // of the command
+	base     record.Base   // of the command; zero if it names none
+	now      time.Time
+	key      store.Key // the case, and the district in whose log it is
+	random   io.Reader // for salts
+	// private are the values to store with the command's entry, outside the hash chain.
+	private []store.PrivateValue
+
+	opening   *Opening                   // only for OpenCase and Options
+	newCase   *casefile.Case             // the empty case to open; nil for an existing case
+	version   int                        // of the case to open; 0 for the one in force
+	erase     []casefile.Document        // the values to erase; non-nil only for Erase
+	questions []casefile.Question        // the findings to answer; only for AnswerFinding
+	twin      string                     // the number of the case that the value Twin names; only for Void
+	migration *casefile.MigrationRequest // only for Migrate
+
+	// These are only looked up if they may matter; see [executor.lookAround].
+	isFollowed, isTwinVoided bool
+	versions                 casefile.ReceiptVersions
+}
+
 // newRequest validates a command as far as that is possible without its case, and fixes its
 // actor, its time and its id. The caller sets the key.
-func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err error) {
-	if r, err = c.draftRequest(cmd); err != nil {
+func (x executor) newRequest(ctx context.Context, cmd Command) (r *request, err error) {
+	if r, err = x.draftRequest(cmd); err != nil {
 		return nil, err
 	}
-	if err := c.checkJoin(&cmd); err != nil {
+	if err := x.checkJoin(&cmd); err != nil {
 		return nil, err
 	}
-	if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
+	if r.now, err = x.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
 	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
-	isTrusted := cmd.At.IsZero() || c.client.Within(c.client.who.District).Can(ctx, auth.OpCaseDo, "") == nil
-	if isTrusted && c.districts.ApplyPlansOf(ctx, cmp.Or(c.client.district, c.client.who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
-		if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
+	isTrusted := cmd.At.IsZero() || x.checkRightToMove(ctx) == nil
+	if isTrusted && x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
+		if r.now, err = x.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
 	}
-	c.now = r.now
-	switch who := c.client.who; {
+	x.At = r.now
+	switch who := x.Who; {
 	case cmd.ID == "":
 		r.id, err = record.NewID(r.now, r.random)
-	case c.client.isOperator:
+	case x.IsOperator:
 		r.id = record.ParseID(cmd.ID)
-	case who.isApplicant():
-		r.id, err = c.applicantsCommandID(ctx, cmd.ID)
+	case who.IsApplicant():
+		r.id, err = x.applicantsCommandID(ctx, cmd.ID)
 	default:
-		r.id = record.ParseID(who.District + "/" + txn.Segment(who.key()) + "/" + cmd.ID)
+		r.id = record.ParseID(who.District + "/" + txn.Segment(who.Key()) + "/" + cmd.ID)
 	}
 	return r, err
 }
 
+// checkRightToMove returns nil if the caller may move cases in their own district. It asks in a call of its own, because
+// this one would remember the caller's post, which a plan may be about to change.
+func (x executor) checkRightToMove(ctx context.Context) error {
+	return x.With(x.Request).Rights.Check(ctx, auth.OpCaseDo, x.Who.District, "")
+}
+
 // draftRequest is newRequest for a command that will not be sent, and so needs no id.
-func (c *call) draftRequest(cmd Command) (*request, error) {
-	who := c.client.who
+func (x executor) draftRequest(cmd Command) (*request, error) {
+	who := x.Who
 	base, isBase := record.ParseBase(cmd.Base)
 	switch {
-	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
+	case !x.IsOperator && cmd.Actor != "" && cmd.Actor != who.Actor():
 		return nil, errmap.ImpersonationError()
 	case !isBase:
 		return nil, errs.New(ErrInvalid, "the base of the command cannot be read").
 			WithHint("send the case's «base» unchanged")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
-		return nil, c.refused(c.client.district, "", &casefile.Refusal{
+		return nil, x.Refused(x.Within, "", &casefile.Refusal{
 			Code: casefile.CodeNotYours, Event: cmd.Event,
 			Reason: i18n.T("nobody can act as the parent case"),
 		})
-	case !slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
+	case !slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel) && !(x.IsOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
 		return nil, errs.New(ErrInvalid, "unknown channel").WithHint("leave Channel empty")
 	}
-	cmd.Actor = cmp.Or(cmd.Actor, who.actor())
+	cmd.Actor = cmp.Or(cmd.Actor, who.Actor())
 	cmd.Values = normalise(cmd.Values)
-	c.ActAs(cmd.Actor)
+	x.Rights.ActAs(cmd.Actor)
 	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
 		cmd.Field = cmd.Lacks[0]
 	}
 	if cmd.Event == Erase && cmd.Field != "" {
 		cmd.Lacks = []string{cmd.Field}
 	}
-	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, disabled: c.config.disabledBuiltins(), lang: c.client.lang, now: c.now, random: c.config.Random}
+	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, disabled: x.Config.DisabledBuiltins, lang: x.Lang, now: x.At, random: x.Config.Random}
 	if who.Service != nil {
 		r.channel = casefile.ChannelService
 	}
-	if who.isApplicant() && cmd.For == Applicant { // which they are
+	if who.IsApplicant() && cmd.For == Applicant { // which they are
 		r.cmd.For = ""
 	}
 	return r, nil
-}
-
-// qualifyActor names the actor of a request "district:id" if they belong to another lineage than the case. Their
-// plain id may be somebody else's there.
-func (c *call) qualifyActor(ctx context.Context, r *request, district string) (err error) {
-	if c.client.admitsDesks && !c.client.isOperator {
-		r.cmd.Actor, err = c.AuthorIn(ctx, district)
-	}
-	return err
-}
-
-// isFromOtherDesk reports whether a request claims to come from the desk of another district. The only other command
-// of another district's officer is an auditor's [Admit].
-func (r *request) isFromOtherDesk() bool {
-	return strings.Contains(r.cmd.Actor, ":") && r.cmd.Event != Admit
-}
-
-// The reasons for which a request from another district's desk is refused.
-var (
-	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
-	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
-	notAnApplication   = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
-	noEarlierTime      = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
-	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
-)
-
-// checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
-// for no more than a move of the procedure. It comes before anything that the request names is looked up. Package
-// casefile decides which moves are a desk's.
-func (c *call) checkOtherDesk(ctx context.Context, r *request, m *procedure.Machine, f *casefile.Case) error {
-	if !r.isFromOtherDesk() {
-		return nil
-	}
-	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
-	isAtDesk, err := c.client.engine.isAtDeskOf(ctx, home, officer, m, f)
-	cmd := &r.cmd
-	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
-	namesOfficer := cmd.Officer != "" || cmd.For != "" && cmd.For != Applicant
-	statesTime := r.opening != nil && r.opening.Received != ""
-	switch {
-	case err != nil:
-		return err
-	case m.Confidential && !f.Started():
-		return c.refuseOtherDesk(r, notConfidential)
-	case !m.IsReceivedAnywhere() && !f.Started():
-		return c.refuseOtherDesk(r, notAnApplication)
-	case !isAtDesk:
-		return c.refuseOtherDesk(r, onlyDeskOfProvince)
-	case !isMove || namesOfficer:
-		return c.refuseOtherDesk(r, onlyDesksMoves)
-	case statesTime:
-		return c.refuseOtherDesk(r, noEarlierTime)
-	case r.opening != nil && r.opening.Key != "": // anybody could tell that a key is taken
-		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
-			WithHint("leave out the key; a command id makes a retry safe")
-	}
-	return nil
-}
-
-func (c *call) refuseOtherDesk(r *request, reason i18n.Text) error {
-	return c.refused(r.key.District, r.key.Case.String(), &casefile.Refusal{
-		Code: casefile.CodeNotYours, Event: r.cmd.Event, Reason: reason, Args: map[string]string{"by": "", "officer": ""},
-	})
 }
 
 // normalise returns values in Unicode's composed form, like the names and choices of a
@@ -178,6 +151,34 @@ func normalise(values map[string]string) map[string]string {
 		normal[norm.NFC.String(name)] = norm.NFC.String(value)
 	}
 	return normal
+}
+
+// checkJoin returns an ErrInvalid if a command has an InTx that the store cannot run.
+func (x executor) checkJoin(cmd *Command) error {
+	if cmd.InTx == nil {
+		return nil
+	}
+	if err := x.Node.Cases.CheckJoin(); err != nil {
+		return errs.New(ErrInvalid, "this store cannot run Command.InTx").
+			WithHint("use SQLite, or PostgreSQL with Config.DB and without Citus").WithCause(err)
+	}
+	return nil
+}
+
+// commandTime returns the time of a command: now, or at on a virtual clock.
+func (x executor) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
+	if !at.IsZero() && !x.Districts.IsVirtual {
+		return at, errmap.NotVirtualError()
+	}
+	if !at.IsZero() {
+		return calendar.Truncate(at), nil
+	}
+	now, err := x.Now(ctx)
+	if err == nil && now.IsZero() {
+		return now, errs.New(ErrInvalid, "the virtual clock has not started").
+			WithHint("give the command a time")
+	}
+	return now, err
 }
 
 // open makes the request that of an opening in a district.
@@ -215,22 +216,6 @@ func (r *request) target() txn.Request {
 		t.Version = r.version
 	}
 	return t
-}
-
-// commandTime returns the time of a command: now, or at on a virtual clock.
-func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
-	if !at.IsZero() && !e.districts.IsVirtual {
-		return at, errmap.NotVirtualError()
-	}
-	if !at.IsZero() {
-		return calendar.Truncate(at), nil
-	}
-	now, err := e.Now(ctx)
-	if err == nil && now.IsZero() {
-		return now, errs.New(ErrInvalid, "the virtual clock has not started").
-			WithHint("give the command a time")
-	}
-	return now, err
 }
 
 // conceal returns a commitment to a personal value, and adds the value and its salt to r.private.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -17,29 +18,29 @@ import (
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
 func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
 	if r.isExternal {
 		return q.describeExternal(ctx, &r)
 	}
-	q.ActAs(r.Entry.Actor)
+	q.Rights.ActAs(r.Entry.Actor)
 	after := txn.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
-		err = q.checkCase(ctx, auth.OpCaseShow, record.CaseKey(r.after.District, r.after.ID))
+		err = q.Rights.CheckCase(ctx, auth.OpCaseShow, record.CaseKey(r.after.District, r.after.ID))
 	}
 	if err != nil {
 		return doc, err
 	}
-	q.now, q.namesAreOptional = after.At, true // the command is durable, and must not seem to have failed
-	d, err := q.describeFully(ctx, after)
+	q.At, q.NamesAreOptional = after.At, true // the command is durable, and must not seem to have failed
+	d, err := q.Read.DescribeFully(ctx, after)
 	if err != nil {
 		return doc, err
 	}
-	if c.who.isApplicant() {
+	if q.Who.IsApplicant() {
 		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
 		q.addNewsSince(ctx, d, &doc)
 		doc.Case = presenter.WithoutOfficers(doc.Case)
@@ -47,24 +48,24 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	}
 	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
 	if r.opening != nil {
-		doc.Warning = q.duplicateNotice(ctx, d, r.opening, doc.Warning)
+		doc.Warning = q.applicants().duplicateNotice(ctx, d, r.opening, doc.Warning)
 	}
 	doc.Warning = d.WithCalendarNotice(doc.Warning)
 	q.addNewsSince(ctx, d, &doc)
 	if doc.Overdue {
-		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
+		doc.Inherited, _ = q.Read.Inherited(ctx, d) // optional, like the names
 	}
 	return doc, nil
 }
 
 // addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
 // has been voided since. The answer stays as it is if the case cannot be read.
-func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view.Answer) {
+func (c call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view.Answer) {
 	if !doc.Replayed {
 		return
 	}
 	k := record.CaseKey(then.File.District, then.File.ID)
-	current, err := c.loadCase(ctx, k)
+	current, err := c.LoadCase(ctx, k)
 	if err != nil {
 		return
 	}
@@ -73,28 +74,28 @@ func (c *call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view
 	d.Machine = current.Machine
 	d.Now = current.At
 	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
-		isFollowed, _ := c.isFollowed(ctx, k)
+		isFollowed, _ := c.IsFollowed(ctx, k)
 		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
 	}
 }
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
-func (c *call) caseAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
+func (c call) caseAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
 	k := record.CaseKey(r.District, r.Case)
-	if err := c.checkCase(ctx, auth.OpCaseShow, k); err != nil {
+	if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, k); err != nil {
 		return txn.StoredCase{}, err
 	}
-	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
+	if isHidden, err := c.Rights.Hides(ctx, k); err != nil || isHidden {
 		return txn.StoredCase{}, cmp.Or[error](err, errmap.NoCase(r.Case))
 	}
-	return c.foldAfter(ctx, r)
+	return c.commands().foldAfter(ctx, r)
 }
 
 // foldAfter is caseAfter without its checks of rights.
-func (c *call) foldAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
+func (x executor) foldAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
 	k := record.CaseKey(r.District, r.Case)
 	last := r.Entry.Seq
-	for entry, err := range c.journal(ctx, k, last) {
+	for entry, err := range x.Journal(ctx, k, last) {
 		if err != nil {
 			return txn.StoredCase{}, err
 		}
@@ -103,7 +104,7 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (txn.StoredCase, error)
 		}
 		last = entry.Seq
 	}
-	folded, err := c.node.Cases.Fold(ctx, k, last)
+	folded, err := x.Node.Cases.Fold(ctx, k, last)
 	if err != nil {
 		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(r.Case))
 	}

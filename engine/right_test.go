@@ -91,7 +91,7 @@ func TestEveryOperationHasItsRow(t *testing.T) {
 			t.Errorf("%s: auditors and administrators move no case", r.Operation)
 		}
 	}
-	f, err := parser.ParseFile(token.NewFileSet(), "operation.go", nil, 0)
+	f, err := parser.ParseFile(token.NewFileSet(), "auth/rights.go", nil, 0)
 	Must(t, err)
 	n := 0
 	ast.Inspect(f, func(node ast.Node) bool {

@@ -23,8 +23,8 @@ import (
 func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
-	background.Go(func() { e.node.Clock.Watch(ctx, e.config.Poll) })
-	e.node.Scheduler.Run(ctx, e.config.Poll)
+	background.Go(func() { e.core.Node.Clock.Watch(ctx, e.poll) })
+	e.core.Node.Scheduler.Run(ctx, e.poll)
 	return nil
 }
 
@@ -32,7 +32,7 @@ func (e *Engine) Run(ctx context.Context) error {
 // entries are written, never the due dates that they state. It continues after an error and returns all errors
 // together.
 func (e *Engine) RunOnce(ctx context.Context) error {
-	if _, err := e.node.Clock.Now(ctx); err != nil {
+	if _, err := e.core.Node.Clock.Now(ctx); err != nil {
 		return errmap.Wrap(err)
 	}
 	return e.runOnce(ctx, 0)
@@ -42,7 +42,7 @@ func (e *Engine) RunOnce(ctx context.Context) error {
 // steps meet, such as a district that does not answer, is reported once.
 func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 	var errs []error
-	for _, err := range e.node.Scheduler.RunOnce(ctx, summaryLag) {
+	for _, err := range e.core.Node.Scheduler.RunOnce(ctx, summaryLag) {
 		err = errmap.Wrap(err)
 		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
 			errs = append(errs, err)
@@ -62,12 +62,12 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 // It leaves summaries to [Engine.RunOnce] or [Engine.Run]; until then, queries compute what the summaries lack. It
 // returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	err := e.runSubscriptions(ctx)
+	err := e.core.RunSubscriptions(ctx)
 	if err != nil {
 		return errors.Join(err, e.jump(ctx, to))
 	}
-	if e.districts.IsVirtual {
-		_, err = e.districts.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
+	if e.core.Districts.IsVirtual {
+		_, err = e.core.Districts.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
 		err = errors.Join(err, e.advanceThroughStops(ctx, to))
 	}
 	return errors.Join(err, e.jump(ctx, to))
@@ -116,10 +116,10 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 // nextHandledTimer does the work that is due, and returns when the next timer may be. It returns zero if there is
 // none, or no handler to see it.
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
-	for _, s := range e.node.Subscriptions.All() {
+	for _, s := range e.core.Node.Subscriptions.All() {
 		if !s.IgnoresTimers {
 			_ = e.runOnce(ctx, math.MaxInt64) // the last jump meets the error again
-			next, err := e.node.Scheduler.NextTimer(ctx)
+			next, err := e.core.Node.Scheduler.NextTimer(ctx)
 			return next, errmap.Wrap(err)
 		}
 	}
@@ -128,8 +128,8 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 
 // jump moves a virtual clock straight to a time, and does the work that is due by then.
 func (e *Engine) jump(ctx context.Context, to time.Time) error {
-	_, planErr := e.districts.ApplyPlans(ctx, to)
-	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
+	_, planErr := e.core.Districts.ApplyPlans(ctx, to)
+	if err := e.core.Store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return errmap.Wrap(err)
 	}
 	return errors.Join(planErr, e.runOnce(ctx, math.MaxInt64))

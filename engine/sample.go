@@ -10,15 +10,15 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/listing"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/logtree"
 	"github.com/motcua/motcua/engine/internal/node/projection"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -36,15 +36,15 @@ func withSealedBounds(s view.Sampling) *view.Sampling {
 }
 
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
-func (c *call) checkSample(q *Query) error {
+func (c call) checkSample(q *Query) error {
 	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != view.TimeRange{} || q.Changed != view.TimeRange{} ||
-		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || asksForLoops(q)
+		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || listing.AsksForLoops(q)
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
 		return errs.New(ErrInvalid, "a sample needs a size and a seed")
 	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
 		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
-	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:
+	case isSteerable && len(q.Sample.UpTo) > 0 && !c.IsPast:
 		return errs.New(ErrInvalid, "this filter can still change after the seal").
 			WithHint("query as of a time before the seal")
 	}
@@ -57,12 +57,12 @@ type lot struct {
 	rank [sha256.Size]byte
 }
 
-func lotOf(s *view.Sampling, item listItem) lot {
-	return lot{record.CaseKey(item.log, item.id), sha256.Sum256([]byte(s.Seed + "\n" + item.view.Number))}
+func lotOf(s *view.Sampling, item listing.Item) lot {
+	return lot{item.Key(), sha256.Sum256([]byte(s.Seed + "\n" + item.View.Number))}
 }
 
 // draw returns the cases of a query's sample, and how it was drawn.
-func (c *call) draw(ctx context.Context, district string, q *Query) (page []listItem, doc *view.Sample, err error) {
+func (c call) draw(ctx context.Context, district string, q *Query) (page []listing.Item, doc *view.Sample, err error) {
 	q.Sample = withSealedBounds(*q.Sample)
 	if err := c.checkSample(q); err != nil {
 		return nil, nil, err
@@ -82,7 +82,7 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := c.unlessMissing(); err != nil {
+	if err := c.UnlessMissing(); err != nil {
 		return nil, nil, err
 	}
 	slices.SortFunc(lots, func(a, b lot) int {
@@ -94,9 +94,8 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 }
 
 // listedLots returns the lots of a sample without a seal. It finds the cases as any list does.
-func (c *call) listedLots(ctx context.Context, district string, q *Query, bounds map[string]int64) (lots []lot, err error) {
-	l := lister{call: c, q: q}
-	err = l.list(ctx, district, func(item listItem) bool {
+func (c call) listedLots(ctx context.Context, district string, q *Query, bounds map[string]int64) (lots []lot, err error) {
+	err = c.List.All(ctx, district, q, func(item listing.Item) bool {
 		lots = append(lots, lotOf(q.Sample, item))
 		return true
 	})
@@ -109,7 +108,7 @@ func (c *call) listedLots(ctx context.Context, district string, q *Query, bounds
 
 // sealedLots returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
 // no summary and no stored state of a case, because the operator could change those once the seed is known.
-func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) (lots []lot, err error) {
+func (c call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) (lots []lot, err error) {
 	for _, log := range slices.Sorted(maps.Keys(bounds)) {
 		lengths, err := c.sealedCases(ctx, log, bounds[log], q.Sample.Seals)
 		if err != nil {
@@ -124,11 +123,10 @@ func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64)
 			ids = append(ids, k.Case.String())
 		}
 		slices.Sort(ids)
-		for chunk := range slices.Chunk(ids, pageSize) {
+		for chunk := range slices.Chunk(ids, snapshot.PageSize) {
 			q.IDs = chunk
-			l := lister{call: sealed, q: &q}
-			err := l.list(ctx, log, func(item listItem) bool {
-				if item.log == log {
+			err := sealed.List.All(ctx, log, &q, func(item listing.Item) bool {
+				if item.Key().District == log {
 					lots = append(lots, lotOf(q.Sample, item))
 				}
 				return true
@@ -137,7 +135,7 @@ func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64)
 				return nil, err
 			}
 		}
-		if err := sealed.unlessMissing(); err != nil {
+		if err := sealed.UnlessMissing(); err != nil {
 			return nil, err
 		}
 	}
@@ -146,8 +144,8 @@ func (c *call) sealedLots(ctx context.Context, q Query, bounds map[string]int64)
 
 // sealedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
 // those entries or the register disagree with a seal of that size.
-func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []seal.Checkpoint) (map[store.Key]int64, error) {
-	stored := c.client.engine.store
+func (c call) sealedCases(ctx context.Context, log string, size int64, seals []seal.Checkpoint) (map[store.Key]int64, error) {
+	stored := c.Today.Store
 	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -171,50 +169,46 @@ func (c *call) sealedCases(ctx context.Context, log string, size int64, seals []
 }
 
 // overJournals begins a query like c, in which each of some cases is the fold of the given number of its entries.
-func (c *call) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, *call, error) {
-	journals := projection.NewOverlay(c.client.engine.store, c.now, false)
+func (c call) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, call, error) {
+	journals := projection.NewOverlay(c.Today.Store, c.At, false)
 	for k, length := range lengths {
 		journals.EndAt(k, length)
 	}
-	return c.client.beginOver(ctx, journals)
+	ctx, begun, err := core.BeginOver(ctx, c.Request, journals)
+	return ctx, call{begun}, err
 }
 
 // loadDrawn reads the drawn cases from their whole journals.
-func (c *call) loadDrawn(ctx context.Context, q *Query, drawn []lot) (page []listItem, err error) {
+func (c call) loadDrawn(ctx context.Context, q *Query, drawn []lot) (page []listing.Item, err error) {
 	whole := map[store.Key]int64{}
-	for _, d := range drawn {
+	keys := make([]store.Key, len(drawn))
+	for i, d := range drawn {
+		keys[i] = d.Key
 		whole[d.Key] = math.MaxInt64
 	}
 	ctx, folded, err := c.overJournals(ctx, whole)
 	if err != nil {
 		return nil, err
 	}
-	l := lister{call: folded, q: q}
-	for _, d := range drawn {
-		if err := l.collectProjected(ctx, d.District, []uuid.UUID{d.Case}); err != nil {
-			return nil, err
-		}
+	page, err = folded.List.Load(ctx, keys)
+	if err != nil {
+		return nil, err
 	}
-	for i := range l.loaded {
-		if err := l.complete(ctx, &l.loaded[i]); err != nil {
-			return nil, err
-		}
-	}
-	return l.loaded, nil
+	return page, folded.completePage(ctx, q, page)
 }
 
 // sampleBounds returns up to which position a sample draws from each log of a district's lineage, or of all districts
 // for "".
-func (c *call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
-	logs, err := c.logsInScope(ctx, c.Engine, district)
+func (c call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
+	logs, err := c.LogsInScope(ctx, c.Source, district)
 	if err != nil {
 		return nil, err
 	}
-	logs, err = c.allowed(ctx, auth.OpCaseList, logs)
+	logs, err = c.Rights.Allowed(ctx, auth.OpCaseList, logs)
 	if err != nil {
 		return nil, err
 	}
-	written, err := c.store.Districts(ctx, logs...) // as far as this call has read them
+	written, err := c.Store.Districts(ctx, logs...) // as far as this call has read them
 	bounds := map[string]int64{}
 	for _, log := range written {
 		switch position, isNamed := upTo[log.Name]; {
@@ -234,10 +228,10 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 }
 
 // openedAfter returns the cases that were opened after a position of their log.
-func (c *call) openedAfter(ctx context.Context, positions map[string]int64) (map[store.Key]bool, error) {
+func (c call) openedAfter(ctx context.Context, positions map[string]int64) (map[store.Key]bool, error) {
 	later := map[store.Key]bool{}
 	for log, position := range positions {
-		for rec, err := range c.store.Log(ctx, log, position) {
+		for rec, err := range c.Store.Log(ctx, log, position) {
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}

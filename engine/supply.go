@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -81,9 +82,9 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 			return doc, errs.New(ErrInvalid, "there is no file for «%s»; all documents must be sent together", attachment.Title)
 		}
 	}
-	applicant := e.Operator().Within(d.File.District).In(lang)
-	applicant.who.Channel = casefile.ChannelReceipt
-	_, err = applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents})
+	applicant := e.core.Operator().ConfinedTo(d.File.District).In(lang)
+	applicant.Who.Channel = casefile.ChannelReceipt
+	_, err = e.newClient(applicant).Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents})
 	if _, isRefused := errors.AsType[*RefusedError](err); isRefused && d != root { // a refusal describes the descendant
 		return doc, refusalByPart(err)
 	}
@@ -96,7 +97,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 
 // findSupplied returns the case of a receipt, and the case that [Engine.Supply] is for: that one or a descendant.
 func (e *Engine) findSupplied(ctx context.Context, number, code, base string, lang i18n.Lang) (root, supplied *presenter.Case, err error) {
-	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	ctx, q, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -124,9 +125,9 @@ func (e *Engine) findSupplied(ctx context.Context, number, code, base string, la
 }
 
 // holds reports whether the journal of a case has the entry that a base names.
-func (c *call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
+func (c call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
 	k := record.CaseKey(f.District, f.ID)
-	for rec, err := range c.store.Journal(ctx, k.District, k.Case, base.Seq-1) {
+	for rec, err := range c.Store.Journal(ctx, k.District, k.Case, base.Seq-1) {
 		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, errmap.Wrap(err)
 	}
 	return false, nil

@@ -35,12 +35,6 @@ func bindSalt(salt []byte, uploader string) []byte {
 	return slices.Concat(nonce, tag[:sha256.Size/2])
 }
 
-// mayHandIn reports whether a file is the caller's to hand in.
-func (c *call) mayHandIn(file record.File) bool {
-	isFrom := func(uploader string) bool { return bytes.Equal(file.Salt, bindSalt(file.Salt, uploader)) }
-	return c.client.isOperator || isFrom(c.client.who.person()) || isFrom(anyUploader)
-}
-
 // uploadLedger has the uploads that count against each sender's quota. It is not a cache: the store does
 // not know who sent a file.
 type uploadLedger struct {
@@ -83,18 +77,18 @@ type upload struct {
 
 // receiveWithinQuota is receive for a sender who may have quota bytes waiting.
 func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader, uploader string) (Attachment, error) {
-	if e.config.Attachments == nil {
-		return receive(ctx, r, nil, e.config.Random, uploader)
+	if e.core.Config.Attachments == nil {
+		return receive(ctx, r, nil, e.core.Config.Random, uploader)
 	}
 	own := e.uploads.of(sender)
 	if err := e.releaseUploads(ctx, own, quota); err != nil {
 		return Attachment{}, err
 	}
-	u := &upload{began: e.config.Now()}
+	u := &upload{began: e.core.Config.Now()}
 	own.mu.Lock()
 	own.all = append(own.all, u)
 	own.mu.Unlock()
-	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.config.Attachments, e.config.Random, uploader)
+	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.core.Config.Attachments, e.core.Config.Random, uploader)
 	if err != nil {
 		own.release(func(other *upload) bool { return other == u })
 		return p, err
@@ -109,7 +103,7 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota in
 // releaseUploads forgets the uploads that have expired. Once a quarter of the quota is used, it also
 // asks the store which have been handed in, through any engine.
 func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) error {
-	now := e.config.Now()
+	now := e.core.Config.Now()
 	var waiting []string
 	own.release(func(u *upload) bool {
 		if u.name != "" && own.used > quota/4 {
@@ -119,7 +113,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 	})
 	gone := map[string]bool{}
 	for _, name := range waiting {
-		p, err := e.config.Attachments.Open(ctx, name)
+		p, err := e.core.Config.Attachments.Open(ctx, name)
 		if gone[name] = err != nil || p.Attached; err == nil {
 			err = p.Close()
 		}
@@ -166,4 +160,10 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 	c.to.used = c.to.used + more
 	c.upload.charged = c.upload.charged + more
 	return n, err
+}
+
+// mayHandIn reports whether a file is the caller's to hand in.
+func (x executor) mayHandIn(file record.File) bool {
+	isFrom := func(uploader string) bool { return bytes.Equal(file.Salt, bindSalt(file.Salt, uploader)) }
+	return x.IsOperator || isFrom(x.Who.Person()) || isFrom(anyUploader)
 }

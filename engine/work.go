@@ -16,6 +16,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+const (
+	// taskPrefix begins the name of a worker's subscription.
+	taskPrefix = "task:"
+	// maxTaskRuns is how often in a row a task is run again because somebody changed its case meanwhile.
+	maxTaskRuns = 3
+)
+
 // Work registers a worker for a service task. The handler is called for every case in a state with
 // that task, including cases that are already waiting. The handler gets the case with its personal
 // values, and returns one of the state's moves "by: program", with its values. The engine sets the
@@ -38,14 +45,14 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 		return err
 	}
 	name := taskPrefix + task
-	return e.subscribe(&subscription.Subscription{
+	return e.core.Subscribe(&subscription.Subscription{
 		Name: name, Wants: concernsTask, ReadsPresent: true,
 		Handle: func(ctx context.Context, d subscription.Delivery) error {
 			if isDue, err := e.awaitsTask(ctx, d, task); !isDue {
 				return err
 			}
-			return e.callHandler(ctx, name, d, func(ctx context.Context) error {
-				return e.districts.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
+			return e.core.CallHandler(ctx, name, d, func(ctx context.Context) error {
+				return e.core.Districts.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
 			})
 		},
 	})
@@ -53,13 +60,13 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 
 // checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
-	all, err := e.node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
+	all, err := e.core.Node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	var known match.Candidates
 	for _, identity := range all {
-		m, err := e.node.Machines.Get(ctx, identity)
+		m, err := e.core.Node.Machines.Get(ctx, identity)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -82,7 +89,7 @@ func concernsTask(e *casefile.Entry) bool {
 
 // awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
 func (e *Engine) awaitsTask(ctx context.Context, d subscription.Delivery, task string) (bool, error) {
-	l, err := e.loadCase(ctx, store.Key{District: d.District, Case: d.Case})
+	l, err := e.core.LoadCase(ctx, store.Key{District: d.District, Case: d.Case})
 	return err == nil && l.Task(l.Machine) == task, err
 }
 

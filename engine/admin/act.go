@@ -69,7 +69,7 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 
 // findDecision adds the versions that name the decision, and completes x.Decision to its whole text.
 func (x *act) findDecision(ctx context.Context) error {
-	published, err := x.call.Districts.Node.Machines.List(ctx)
+	published, err := x.call.Node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -111,7 +111,7 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	compiled, publish, err := x.call.Districts.Node.Machines.Prepare(ctx, x.Files, districts.Beside(x.Files...), x.Config.Procedures, faults...)
+	compiled, publish, err := x.call.Node.Machines.Prepare(ctx, x.Files, districts.Beside(x.Files...), x.Config.Procedures, faults...)
 	if err != nil {
 		return errmap.WrapFileError(err)
 	}
@@ -139,7 +139,7 @@ func (x *act) add(p catalogue.Published) {
 
 // check decides what will happen in each district, and finds the obstacles.
 func (x *act) check(ctx context.Context) error {
-	published, err := x.call.Districts.Node.Machines.List(ctx)
+	published, err := x.call.Node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -350,7 +350,7 @@ var statusOrder = []RolloutStatus{
 
 func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (RolloutDistrict, error) {
 	d := RolloutDistrict{District: l.district, Title: x.call.Districts.DistrictTitle(ctx, l.district).In(x.Lang)}
-	adjusted, failure := x.WithoutHiddenMoves(ctx, l.adjusted)
+	adjusted, failure := x.Rights.WithoutHiddenMoves(ctx, l.adjusted)
 	for _, a := range adjusted {
 		d.MovedDues += len(a.Dues)
 	}
@@ -416,7 +416,7 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	logs, err := x.call.Districts.Node.Districts.Logs(ctx)
+	logs, err := x.call.Node.Districts.Logs(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -431,7 +431,7 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 		if o.HasLeft {
 			continue
 		}
-		by, err := x.AuthorIn(ctx, o.District)
+		by, err := x.Rights.AuthorIn(ctx, o.District)
 		if err != nil {
 			return err
 		}

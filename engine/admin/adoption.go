@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 )
 
 // Adoption tells [Client.Adopt] what to put in force, where and when. Exactly one of Procedure, Decision, Files and
@@ -81,11 +81,11 @@ type Adoption struct {
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
 func (c Client) Adopt(ctx context.Context, a Adoption) (Rollout, error) {
-	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
+	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
 		return Rollout{}, err
 	}
-	if err := call.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
+	if err := call.Rights.Check(checkCtx, auth.OpProcedureAdopt, call.Who.District, ""); err != nil {
 		return Rollout{}, err
 	}
 	if err := a.check(); err != nil {

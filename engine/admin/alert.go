@@ -9,8 +9,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/health"
 	"github.com/motcua/motcua/engine/store"
@@ -31,15 +31,15 @@ const (
 // Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. If the store fails
 // as a whole, it returns the alerts that need no store together with the error.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
-	host := feature.HostOf(e)
+	host := core.Unwrap(e)
 	now, err := host.Districts.Now(ctx)
 	if err != nil {
-		return describeStalls(host.Districts.Node.Health.Stalls()), err
+		return describeStalls(host.Node.Health.Stalls()), err
 	}
 	all, err = storedAlerts(ctx, host, now)
-	lags, lagErr := host.Districts.Node.Scheduler.Lags(ctx)
-	for district, due := range host.Districts.Node.Health.Status().Timers {
-		if o := host.Districts.Node.Registers.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+	lags, lagErr := host.Node.Scheduler.Lags(ctx)
+	for district, due := range host.Node.Health.Status().Timers {
+		if o := host.Node.Registers.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
 			continue
 		}
 		all = append(all, view.Alert{
@@ -48,7 +48,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			Remedy: readTheLog,
 		})
 	}
-	all = append(all, describeStalls(append(host.Districts.Node.Health.Stalls(), lags...))...)
+	all = append(all, describeStalls(append(host.Node.Health.Stalls(), lags...))...)
 	return all, cmp.Or(err, errmap.Wrap(lagErr))
 }
 
@@ -98,7 +98,7 @@ var stallAlerts = map[health.Work]view.Alert{
 }
 
 // storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
-func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
+func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
 	hold, err := host.Districts.Hold(ctx)
 	if hold != nil {
 		all = append(all, view.Alert{
@@ -110,11 +110,11 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 	if err != nil {
 		return all, err
 	}
-	logs, err := host.Districts.Node.Districts.Logs(ctx)
+	logs, err := host.Node.Districts.Logs(ctx)
 	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}
-	outlines, outlineErr := host.Districts.Node.Districts.Outlines(ctx, logs)
+	outlines, outlineErr := host.Node.Districts.Outlines(ctx, logs)
 	for _, o := range outlines {
 		if !o.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{
@@ -143,7 +143,7 @@ func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all [
 		}
 	}
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
-	ofPlugins, err := host.Hooks().Alerts(ctx, now)
+	ofPlugins, err := host.Hooks.Alerts(ctx, now)
 	_, err = directory.Missing(err)
 	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(outlineErr), deliveryErr, errmap.Wrap(err))
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/view"
@@ -56,8 +56,8 @@ const (
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
-func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
-	subs := host.Districts.Node.Subscriptions.All()
+func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
+	subs := host.Node.Subscriptions.All()
 	if len(subs) == 0 {
 		return nil, nil
 	}

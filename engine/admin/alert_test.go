@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -133,7 +133,7 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})
 		city.Load(Police)
 		city.Load(Ward)
-		feature.HostOf(city.Engine).Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
+		core.Unwrap(city.Engine).Node.Scheduler.AddJob(scheduler.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
 			<-gate
 			return false, nil
 		}})

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
@@ -45,7 +45,7 @@ func (Approval) Precautions() i18n.Text {
 // [auth.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
 // Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (Approval, error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return Approval{}, err
 	}
@@ -62,7 +62,7 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
 // now. After any other error some districts may be approved; call Approve again for the rest.
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
-	checkCtx, call, err := c.begin(ctx, feature.Change)
+	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Approval{}, err
 	}
@@ -78,7 +78,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 		failures := make([]error, len(some))
 		for i, seen := range some {
 			var by string
-			if by, failures[i] = call.AuthorIn(checkCtx, seen.District); failures[i] == nil {
+			if by, failures[i] = call.Rights.AuthorIn(checkCtx, seen.District); failures[i] == nil {
 				appends.Go(func() { failures[i] = call.recordApproval(ctx, seen, by) })
 			}
 		}
@@ -111,7 +111,7 @@ const approvalsAtOnce = 8
 // approval returns the response of [Client.Approval], and the registers of the districts that wait.
 func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.State, err error) {
 	doc.Epochs = []view.Epoch{}
-	districts, err := c.DistrictsFor(ctx, auth.OpEpochApprove)
+	districts, err := c.Rights.DistrictsFor(ctx, auth.OpEpochApprove)
 	if err != nil {
 		return doc, nil, err
 	}
@@ -133,7 +133,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 		if err != nil {
 			return doc, nil, err
 		}
-		messages, err := c.Hooks().Resends(ctx, o.District)
+		messages, err := c.Hooks.Resends(ctx, o.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -151,7 +151,7 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 	if len(districts) == 0 {
 		return nil, nil
 	}
-	logs, err := c.Districts.Node.Districts.Logs(ctx, districts...)
+	logs, err := c.Node.Districts.Logs(ctx, districts...)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -161,7 +161,7 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.
 func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
 	epoch := seen.LastSignOut().ID
-	defer c.Hooks().Wake(seen.District)
+	defer c.Hooks.Wake(seen.District)
 	return c.Districts.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
 		switch {
 		case s.LastSignOut().ID != epoch:

@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 )
 
 // MarkAttachments ensures that all engines on a store keep their attachments in the same place. The first engine to
@@ -19,7 +19,7 @@ import (
 // An error that concerns the attachments has the noun [errs.NounDocument]; any other error comes from the store. A
 // backup has no mark. Without Config.Attachments, MarkAttachments does nothing.
 func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error {
-	config := feature.HostOf(e).Config
+	config := core.Unwrap(e).Config
 	marked, ok := config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
@@ -30,7 +30,7 @@ func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error 
 // CheckAttachments returns [engine.ErrUnavailable] if the engine's attachments cannot be read, and [engine.ErrInvalid]
 // if they lack the mark of [MarkAttachments]. It writes nothing, and returns nil without Config.Attachments.
 func CheckAttachments(ctx context.Context, e *engine.Engine) error {
-	marked, ok := feature.HostOf(e).Config.Attachments.(*attachment.Marked)
+	marked, ok := core.Unwrap(e).Config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 )
 
 // Client changes districts and the catalogue of procedures for one caller. It takes the caller, language, district and
@@ -28,16 +28,16 @@ type Client struct{ client *engine.Client }
 func For(c *engine.Client) Client { return Client{c} }
 
 // call is the state of one method call of a [Client].
-type call struct{ *feature.Call }
+type call struct{ *core.Call }
 
-// begin starts a call. The returned context caches registers, as [feature.Begin] describes.
-func (c Client) begin(ctx context.Context, mode feature.Mode) (context.Context, *call, error) {
-	ctx, begun, err := feature.Begin(ctx, c.client, mode)
+// begin starts a call. The returned context caches registers, as [core.Begin] describes.
+func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
+	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }
 
 // isCentral reports whether the caller is a central administrator. While any district does not answer, that cannot be
 // established, and the result is false.
 func (c *call) isCentral(ctx context.Context) bool {
-	return c.Check(ctx, auth.OpProcedurePublish, "", "") == nil
+	return c.Rights.Check(ctx, auth.OpProcedurePublish, "", "") == nil
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
@@ -37,7 +37,7 @@ type ClockConfirmed struct {
 // The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
 // clock if Config.Skew is negative. Hold returns an error only if the store fails.
 func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
-	return feature.HostOf(e).Districts.Hold(ctx)
+	return core.Unwrap(e).Districts.Hold(ctx)
 }
 
 // ConfirmClock ends a [Hold] that real downtime has caused. stated is the date and time that a person has read from
@@ -50,11 +50,11 @@ func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
 // The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
 // stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (ClockConfirmed, error) {
-	ctx, call, err := c.begin(ctx, feature.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return ClockConfirmed{}, err
 	}
-	if err := call.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
+	if err := call.Rights.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
 		return ClockConfirmed{}, err
 	}
 	hold, err := call.Districts.Hold(ctx)
@@ -82,7 +82,7 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 	if stated.Sub(hold.Seen).Abs() >= clock.MaxLeap {
 		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(hold.Seen), format(stated))
 	}
-	districts, err := c.Districts.Store.Districts(ctx)
+	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(hold.Seen) {
 			return errs.New(errs.ErrInvalid, "the journal has an entry of %s, which is later; if a wrong clock made it, restore an earlier backup", format(d.Last))
@@ -93,12 +93,12 @@ func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated tim
 
 // recordConfirmation writes the gap of a hold into every register, and then ends the hold.
 func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) error {
-	districts, err := c.Districts.Store.Districts(ctx)
+	districts, err := c.Store.Districts(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	for _, d := range districts {
-		by, err := c.AuthorIn(ctx, d.Name)
+		by, err := c.Rights.AuthorIn(ctx, d.Name)
 		if err != nil {
 			return err
 		}
@@ -113,5 +113,5 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 	if now == nil {
 		return err
 	}
-	return errmap.Wrap(c.Districts.Node.Clock.Trust(ctx, now.Seen))
+	return errmap.Wrap(c.Node.Clock.Trust(ctx, now.Seen))
 }

@@ -8,9 +8,9 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -27,14 +27,14 @@ import (
 // has [auth.OpReport]. Open cases are counted there, and also where the caller has [auth.OpProcedureAdopt].
 // Confidential cases are in no figure.
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return Coverage{}, err
 	}
-	if err := call.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
+	if err := call.Rights.Check(ctx, auth.OpProcedureShow, "", ""); err != nil {
 		return Coverage{}, err
 	}
-	published, err := call.Districts.Node.Machines.List(ctx)
+	published, err := call.Node.Machines.List(ctx)
 	if err != nil {
 		return Coverage{}, errmap.Wrap(err)
 	}
@@ -102,7 +102,7 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 			covered = append(covered, coveredDistrict{TitledDistrict: d, counts: map[string]CaseCounts{}, open: map[string]int{}})
 		}
 	}
-	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
+	counts, err := c.List.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -112,8 +112,8 @@ func (c *call) coveredDistricts(ctx context.Context) (covered []coveredDistrict,
 		var report, adopt auth.Reach
 		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
 			var reportErr error
-			report, reportErr = c.Reach(ctx, auth.OpReport, d.District)
-			if adopt, err = c.Reach(ctx, auth.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
+			report, reportErr = c.Rights.Reach(ctx, auth.OpReport, d.District)
+			if adopt, err = c.Rights.Reach(ctx, auth.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
 				return nil, cmp.Or(reportErr, err)
 			}
 		}
@@ -155,7 +155,7 @@ func (c *call) coverageOf(ctx context.Context, versions []catalogue.Listed, cove
 		}
 		x := d.coverage(run, &versions[at])
 		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
-			m, err := c.Districts.Node.Machines.Get(ctx, x.Identity)
+			m, err := c.Node.Machines.Get(ctx, x.Identity)
 			if err != nil {
 				return doc, errmap.Wrap(err)
 			}

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -89,11 +89,11 @@ func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) 
 //
 // The file contains logins and addresses, so the caller needs [auth.OpDistrictLoad].
 func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
-	checkCtx, call, err := c.begin(ctx, feature.Present)
+	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return DistrictFile{}, err
 	}
-	district, err := call.DistrictFor(checkCtx, auth.OpDistrictLoad)
+	district, err := call.Rights.DistrictFor(checkCtx, auth.OpDistrictLoad)
 	if err != nil {
 		return DistrictFile{}, err
 	}
@@ -105,7 +105,7 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
 	doc := DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
-	for key := range call.Districts.Node.Registers.Cached(district).Timeline.Adoptions() {
+	for key := range call.Node.Registers.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
 		}
@@ -118,11 +118,11 @@ func (c Client) DistrictFile(ctx context.Context) (DistrictFile, error) {
 //
 // The caller needs [auth.OpDistrictHistory].
 func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
-	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
+	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
-	name, err := call.DistrictFor(ctx, auth.OpDistrictHistory)
+	name, err := call.Rights.DistrictFor(ctx, auth.OpDistrictHistory)
 	if err != nil {
 		return doc, err
 	}
@@ -139,7 +139,7 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 		return doc, err
 	}
 	doc, err = call.History(ctx, d, changes, runs)
-	if err != nil || call.IsRewound {
+	if err != nil || call.IsRewound() {
 		return doc, err
 	}
 	doc.Plans, err = call.describePlans(ctx, d)
@@ -148,11 +148,11 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
 func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.LoadOptions) (LoadResult, error) {
-	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
+	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
 		return LoadResult{}, err
 	}
-	call.ActAs(o.By)
+	call.Rights.ActAs(o.By)
 	o.By, err = call.authorOf(checkCtx, &f, o.By)
 	if err != nil {
 		return LoadResult{}, err
@@ -165,7 +165,7 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o districts.Loa
 		return LoadResult{}, err
 	}
 	confidential := countConfidentialLifts(l.Adjusted)
-	l.Adjusted, err = call.WithoutHiddenMoves(ctx, l.Adjusted)
+	l.Adjusted, err = call.Rights.WithoutHiddenMoves(ctx, l.Adjusted)
 	if err != nil {
 		return LoadResult{}, err
 	}
@@ -202,7 +202,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 		return cmp.Or(by, register.CommandLine), nil
 	}
 	if c.IsConfined { // before parsing the file, which costs more
-		if err := c.Check(ctx, auth.OpDistrictLoad, c.Within, ""); err != nil {
+		if err := c.Rights.Check(ctx, auth.OpDistrictLoad, c.Within, ""); err != nil {
 			return "", err
 		}
 	}
@@ -217,11 +217,11 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 		return "", errmap.ImpersonationError()
 	}
 	for _, d := range append([]string{district}, file.Continues...) { // the district takes over all their cases
-		if err := c.Check(ctx, auth.OpDistrictLoad, d, ""); err != nil {
+		if err := c.Rights.Check(ctx, auth.OpDistrictLoad, d, ""); err != nil {
 			return "", err
 		}
 	}
-	return c.AuthorIn(ctx, district)
+	return c.Rights.AuthorIn(ctx, district)
 }
 
 // describeLoad describes the result of loading a file that takes effect on the given date, or now for 0.
@@ -234,7 +234,7 @@ func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calenda
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Districts.Node.Districts.Zone(ctx, l.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Node.Districts.Zone(ctx, l.District) // a district that does not exist yet has none
 	}
 	for _, change := range l.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))

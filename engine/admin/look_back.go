@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -101,15 +101,15 @@ const lookBackDays = 90
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
 // draft has errors, all of which it carries as a [*source.Error].
 func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (LookBack, error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return LookBack{}, err
 	}
-	ids, err := call.DistrictsToReport(ctx)
+	ids, err := call.Rights.DistrictsToReport(ctx)
 	if err != nil {
 		return LookBack{}, err
 	}
-	p, err := call.Districts.Node.Machines.Check(ctx, draft, districts.Beside(draft, engine.File{Beside: call.Config.Procedures}))
+	p, err := call.Node.Machines.Check(ctx, draft, districts.Beside(draft, engine.File{Beside: call.Config.Procedures}))
 	if err != nil {
 		return LookBack{}, errmap.Wrap(err)
 	}
@@ -165,11 +165,11 @@ func (c *call) eachOpened(ctx context.Context, district, procedure string, from,
 	}
 	cal := state.LatestCalendar()
 	query := engine.Query{Own: true, Procedure: procedure, Opened: view.TimeRange{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
-	listErr := c.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
+	listErr := c.List.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
 		if d.File.Voided {
 			return true
 		}
-		if err = c.AddEntries(ctx, d); err != nil {
+		if err = c.Read.AddEntries(ctx, d); err != nil {
 			return false
 		}
 		err = visit(d)

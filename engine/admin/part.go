@@ -15,13 +15,13 @@ import (
 // checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts. Such a
 // part is cancelled, and the applicant is refused for it. A withdrawal is only warned of that, because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
-	identities, err := x.call.Districts.Node.Machines.Mentioning(ctx, "opens")
+	identities, err := x.call.Node.Machines.Mentioning(ctx, "opens")
 	if err != nil || x.Calendar != nil {
 		return errmap.Wrap(err)
 	}
 	var parents []string
 	for _, identity := range identities {
-		m, err := x.call.Districts.Node.Machines.Get(ctx, identity)
+		m, err := x.call.Node.Machines.Get(ctx, identity)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -73,7 +73,7 @@ func (c partCheck) misfits(ctx context.Context, t *target, name string) (list []
 			if !c.canOpen(parent, child) {
 				list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
 			}
-		} else if before, err := c.call.Districts.Node.Machines.Find(ctx, name, t.From); err == nil && !slices.Contains(localParts(t.lineage, before.Machine), part) {
+		} else if before, err := c.call.Node.Machines.Find(ctx, name, t.From); err == nil && !slices.Contains(localParts(t.lineage, before.Machine), part) {
 			list = append(list, i18n.T("version %d of «%s» opens «%s»; adopt that procedure first", parent.Version, name, part))
 		}
 	}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,11 +19,11 @@ import (
 // The caller needs [auth.OpDistrictLoad] in the client's district, and in every other district in which the file's
 // author needed it. The error is [engine.ErrNotFound] if no planned file has that id.
 func (c Client) CancelPlan(ctx context.Context, id string) error {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return err
 	}
-	district, err := call.DistrictFor(ctx, auth.OpDistrictLoad)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpDistrictLoad)
 	if err != nil {
 		return err
 	}
@@ -36,11 +36,11 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 		return errs.New(errs.ErrNotFound, "no such change is scheduled")
 	}
 	for _, other := range plans[i].Rights {
-		if err := call.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
+		if err := call.Rights.Check(ctx, auth.OpDistrictLoad, other, ""); err != nil {
 			return err
 		}
 	}
-	by, err := call.AuthorIn(ctx, district)
+	by, err := call.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (c *call) describePlans(ctx context.Context, d *presenter.District) (docs [
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
 		if p.Adoption != nil {
-			published, err := c.Districts.Node.Machines.List(ctx)
+			published, err := c.Node.Machines.List(ctx)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -26,7 +26,7 @@ import (
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
 // the store has the version with another identity (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -38,7 +38,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	doc, err := call.Catalogue(ctx)
+	doc, err := call.Read.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
 		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.Identity == v.Identity })
 	})
@@ -50,7 +50,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 
 // checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the catalogue.
 func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source.Faults, error) {
-	if err := c.Check(ctx, auth.OpProcedurePublish, "", ""); err != nil {
+	if err := c.Rights.Check(ctx, auth.OpProcedurePublish, "", ""); err != nil {
 		return nil, err
 	}
 	return missingStatuses(slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return c.IsOperator && !f.IsNational })), nil
@@ -61,14 +61,14 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 //
 // The caller needs [auth.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
 func (c Client) Lint(ctx context.Context, f engine.File) (doc Lint, err error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	if err := call.Check(ctx, auth.OpProcedureLint, "", ""); err != nil {
+	if err := call.Rights.Check(ctx, auth.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
-	found, err := call.Districts.Node.Machines.Check(ctx, f, call.Config.Procedures)
+	found, err := call.Node.Machines.Check(ctx, f, call.Config.Procedures)
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}

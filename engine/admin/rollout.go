@@ -43,7 +43,7 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
-		versions, err := r.call.Districts.Node.Machines.Versions(ctx, r.Procedure)
+		versions, err := r.call.Node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -75,7 +75,7 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.call.Districts.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
+	compiled, publish, err := r.call.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
 	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
 		return &errs.Error{
 			Kind: errs.ErrInvalid, Err: err, Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
@@ -199,7 +199,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		if t.isAllowed {
 			continue
 		}
-		err := r.call.Check(ctx, auth.OpProcedureAdopt, t.district, "")
+		err := r.call.Rights.Check(ctx, auth.OpProcedureAdopt, t.district, "")
 		t.isAllowed = err == nil
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
@@ -320,7 +320,7 @@ func (r *rollout) isBarredAnywhere(version int) bool {
 
 // version returns a published version of the procedure. The subject counts as published.
 func (r *rollout) version(ctx context.Context, number int) (catalogue.Published, error) {
-	p, err := r.call.Districts.Node.Machines.Find(ctx, r.Procedure, number)
+	p, err := r.call.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {
 		return r.subject, nil
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -40,7 +40,7 @@ type Staff struct {
 // The caller needs [auth.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc LoadResult, err error) {
-	if _, _, err := c.begin(ctx, feature.Change); err != nil {
+	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}
 	set := func() error {
@@ -89,18 +89,18 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc LoadResult, err erro
 // The caller needs [auth.OpDistrictErase] in the district, and in every other district in which the officer is an
 // auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
 func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return err
 	}
-	district, err := call.OneDistrict(ctx) // an id identifies a person only within a district
+	district, err := call.Rights.OneDistrict(ctx) // an id identifies a person only within a district
 	if err != nil {
 		return err
 	}
-	if err := call.Check(ctx, auth.OpDistrictErase, district, officer); err != nil {
+	if err := call.Rights.Check(ctx, auth.OpDistrictErase, district, officer); err != nil {
 		return err
 	}
-	by, err := call.AuthorIn(ctx, district)
+	by, err := call.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}

@@ -4,15 +4,15 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
 // IsEmpty reports whether the store has no district, as before the first set-up. It uses no cache. If the store lists
 // districts and none of them answers, IsEmpty returns false and [engine.ErrUnavailable].
 func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
-	return feature.HostOf(e).Districts.IsEmpty(ctx)
+	return core.Unwrap(e).Districts.IsEmpty(ctx)
 }
 
 // Lag says how far a reader has processed a district's log. Readers do the work that follows a commit: the
@@ -36,7 +36,7 @@ type LogProgress struct {
 // Progress returns the progress of the logs of the named districts, or of all districts if none is named. It reads no
 // case, and returns an error only if none of the districts answers.
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
-	logs, err := feature.HostOf(e).Districts.Node.Scheduler.Progress(ctx, districts...)
+	logs, err := core.Unwrap(e).Node.Scheduler.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))
 	for _, l := range logs {
 		p.Positions[l.District] = l.End

@@ -53,7 +53,7 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	if l := x.lineages[district]; l != nil {
 		return l, nil
 	}
-	state, err := x.call.Districts.Node.Registers.Refresh(ctx, district)
+	state, err := x.call.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
 	}
@@ -113,7 +113,7 @@ func (r *rollout) replaces(a *districts.Adoption) bool {
 func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	for _, t := range r.targets {
 		if t.parts == nil {
-			if t.by, err = r.AuthorIn(ctx, t.district); err != nil {
+			if t.by, err = r.Rights.AuthorIn(ctx, t.district); err != nil {
 				return err
 			}
 		}
@@ -329,7 +329,7 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
-	published, err := r.call.Districts.Node.Machines.Versions(ctx, r.Procedure)
+	published, err := r.call.Node.Machines.Versions(ctx, r.Procedure)
 	published = slices.DeleteFunc(published, func(v int) bool {
 		return slices.ContainsFunc(t.scheduled, func(p districts.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
 	})

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -9,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
@@ -36,20 +37,20 @@ import (
 // The caller needs [auth.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
-	checkCtx, call, err := c.begin(ctx, feature.Present)
+	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
 	}
-	district, err := call.DistrictFor(checkCtx, auth.OpDistrictShow)
+	district, err := call.Rights.DistrictFor(checkCtx, auth.OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
-	sandbox, err := call.Sandbox(ctx, scratch)
+	sandbox, err := call.openSandbox(ctx, scratch)
 	if err != nil {
 		return nil, err
 	}
-	trial := trialHost{feature.HostOf(sandbox)}
-	name, _ := call.Districts.Node.Machines.Declares(draft)
+	trial := trialHost{core.Unwrap(sandbox)}
+	name, _ := call.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -59,7 +60,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 			return nil, err
 		}
 	}
-	trial.Districts.Node.Machines.CopyFrom(call.Districts.Node.Machines)
+	trial.Node.Machines.CopyFrom(call.Node.Machines)
 	published, err := trial.Districts.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
@@ -71,10 +72,32 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	return sandbox, trial.putInForce(ctx, district, p.Machine)
 }
 
+// openSandbox opens an engine for invented cases in a scratch store. It decides as the call's engine does, but has no
+// plugins, callbacks or log, and accepts procedures that are dated in the future.
+//
+// The configuration lists what such an engine needs. It is never a copy, so a field that is added to [engine.Config]
+// stays out until it is listed here. Do not list anything that has an effect outside the scratch store.
+func (c *call) openSandbox(ctx context.Context, scratch store.Store) (*engine.Engine, error) {
+	sandbox, err := engine.Open(ctx, engine.Config{
+		Store:           scratch,
+		Procedures:      c.Config.Procedures,
+		Calendars:       c.Config.Calendars,
+		Indicators:      c.Config.Indicators,
+		Language:        c.Config.Language,
+		OperatorChannel: c.Config.OperatorChannel,
+		Random:          rand.NewChaCha8([32]byte{}), // the same commands give the same ids
+	})
+	if err != nil {
+		return nil, err
+	}
+	core.Unwrap(sandbox).Node.Epochs.MarkAsTrial()
+	return sandbox, nil
+}
+
 // copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
 // published procedures but the one named except. It returns the other districts that it copied.
 func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district, except string) (others []string, err error) {
-	published, err := c.Districts.Store.ListDefinitions(ctx, 0)
+	published, err := c.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -82,13 +105,13 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
-	state, err := c.Districts.Node.Registers.Refresh(ctx, district)
+	state, err := c.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range append(state.Outline().Bound, district) {
 		var records []store.RegisterRecord
-		for r, err := range c.Districts.Store.Register(ctx, name, 0) {
+		for r, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {
 				return nil, err
 			}
@@ -104,7 +127,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 			others = append(others, name)
 			continue
 		}
-		names, err := kv.Name.Items(ctx, c.Districts.Store, name)
+		names, err := kv.Name.Items(ctx, c.Store, name)
 		if err != nil {
 			return nil, err
 		}
@@ -125,7 +148,7 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 }
 
 // trialHost is the engine in which a draft is tried.
-type trialHost struct{ *feature.Host }
+type trialHost struct{ *core.Engine }
 
 // staffWithPlayers replaces all officers of a district with invented ones.
 func (t trialHost) staffWithPlayers(ctx context.Context, district string) error {

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -128,7 +128,7 @@ func TestAPlanCannotEscapeTheRegisterThatCommitsToIt(t *testing.T) {
 			case "replaced":
 				scheduleItem(c, alone)
 			default:
-				registry := feature.HostOf(c.Engine).Districts
+				registry := core.Unwrap(c.Engine).Districts
 				plans, err := registry.Plans(t.Context(), "town")
 				Must(t, err)
 				Must(t, registry.DropPlan(t.Context(), &plans[0], register.CommandLine))

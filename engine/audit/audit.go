@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/seal"
@@ -39,7 +39,7 @@ type CaseAudit struct {
 // It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
 func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -50,7 +50,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 	if err != nil {
 		return doc, err
 	}
-	s, err := scope.source(ctx, call.Host)
+	s, err := scope.source(ctx, call.Source)
 	if err != nil {
 		return doc, err
 	}
@@ -60,23 +60,23 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
-	k, err := c.FindOwnCase(ctx, ref, auth.OpAudit)
+	k, err := c.Find.OwnCase(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return doc, err
 	}
-	s, err := newSource(ctx, c.Host, []string{k.District})
+	s, err := newSource(ctx, c.Source, []string{k.District})
 	if err != nil {
 		return doc, err
 	}
-	s.machines = c.Districts.Node.Machines
-	row, err := c.Districts.Node.Cases.CaseRow(ctx, k)
+	s.machines = c.Node.Machines
+	row, err := c.Node.Cases.CaseRow(ctx, k)
 	if err != nil {
 		return doc, errmap.NotFound(err, errmap.NoCase(ref))
 	}
 	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	for rec, err := range c.Districts.Store.Journal(ctx, k.District, k.Case, 0) {
+	for rec, err := range c.Store.Journal(ctx, k.District, k.Case, 0) {
 		if err != nil {
 			return doc, errmap.Wrap(err)
 		}

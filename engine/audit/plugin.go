@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
+	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -31,14 +32,15 @@ func New() *Plugin { return &Plugin{} }
 
 // Attach implements [engine.Plugin]. It writes nothing, and never fails.
 func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
-	w := &worker{Host: feature.HostOf(e)}
-	w.Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
+	w := &worker{Engine: core.Unwrap(e)}
+	w.AddHooks(plugin.Hooks{RunsAudits: true})
+	w.Node.Scheduler.AddJob(scheduler.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
 	return nil
 }
 
 // worker runs the audits of one engine.
 type worker struct {
-	*feature.Host
+	*core.Engine
 	busy sync.Mutex
 }
 
@@ -48,7 +50,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 		return false, nil
 	}
 	defer w.busy.Unlock()
-	queue, err := kv.All[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore)
+	queue, err := kv.All[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore)
 	if err != nil {
 		return false, err
 	}
@@ -56,7 +58,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	var failures error
 	for _, item := range queue {
 		s := item.Value.Scope
-		isDone, err := w.Districts.Node.Leases.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
+		isDone, err := w.Node.Leases.Exclusively(ctx, s.District, "audit", func(ctx context.Context) error { return w.run(ctx, s) })
 		if isDone && err == nil {
 			return true, failures
 		}
@@ -68,7 +70,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 // run takes an audit from the queue to its result. The caller holds the district's claim. An audit that is interrupted
 // stays in the queue.
 func (w *worker) run(ctx context.Context, s scope) error {
-	job, found, err := kv.Get[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore, s.name())
+	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, s.name())
 	if !found { // another engine has finished it meanwhile
 		return err
 	}
@@ -91,11 +93,11 @@ func (w *worker) run(ctx context.Context, s scope) error {
 
 // save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
 func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) error {
-	queued, found, err := kv.Get[storedJob](ctx, w.Districts.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
+	queued, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
 	if !found || !maps.Equal(queued.Epochs, job.Epochs) {
 		return err
 	}
-	return kv.Write(ctx, w.Districts.Store, kv.WholeStore, items...)
+	return kv.Write(ctx, w.Store, kv.WholeStore, items...)
 }
 
 // replay audits a job's district from the beginning, and keeps the job's progress up to date. A panic becomes an error,
@@ -115,7 +117,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 		job.Done = job.Total * done / of
 		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job)) // the audit can go on without showing progress
 	}
-	source, err := job.Scope.source(WithProgress(ctx, report), w.Host)
+	source, err := job.Scope.source(WithProgress(ctx, report), w.Source)
 	if err != nil {
 		return view.Audit{}, err
 	}

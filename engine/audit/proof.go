@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/logtree"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -45,11 +45,11 @@ type ProofOptions struct {
 //   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
 //   - [engine.ErrConflict] if the witness's seal disagrees with the store.
 func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	k, err := call.FindOwnCase(ctx, ref, auth.OpAuditExport)
+	k, err := call.Find.OwnCase(ctx, ref, auth.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
@@ -62,7 +62,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		return view.CaseProof{}, err
 	}
 	var entries []casefile.Entry
-	for rec, err := range call.Districts.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
+	for rec, err := range call.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
 		if err != nil {
 			return view.CaseProof{}, errmap.Wrap(err)
 		}
@@ -112,7 +112,7 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if e.Pins() == "" {
 		return nil
 	}
-	m, err := c.Districts.Node.Machines.Pinned(ctx, e)
+	m, err := c.Node.Machines.Pinned(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -134,10 +134,10 @@ func (c *call) disclose(ctx context.Context, k store.Key, found txn.StoredCase, 
 	if len(names) == 0 {
 		return values, nil
 	}
-	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
-		return nil, cmp.Or(err, c.Denied(auth.OpCasePersonal))
+	if ok, err := c.Rights.MayRead(ctx, found.Machine, found.Case); !ok {
+		return nil, cmp.Or(err, c.Rights.Denied(auth.OpCasePersonal))
 	}
-	private, err := c.Districts.Store.Private(ctx, k.District, k.Case)
+	private, err := c.Store.Private(ctx, k.District, k.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -176,12 +176,12 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
 			continue
 		}
-		then, err := logtree.ReadTrees(ctx, c.Districts.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		then, err := logtree.ReadTrees(ctx, c.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
 			return then, k.Seal, errmap.Wrap(err)
 		}
 		if k.Epoch == now.Epoch { // in another epoch, a restore may have lost what the seal covers
-			zone, _ := c.Engine.Zone(ctx, district) // UTC will do for a message
+			zone, _ := c.Zone(ctx, district) // UTC will do for a message
 			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.T("the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
 				WithHint("audit it against the seals")
 		}

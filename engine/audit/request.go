@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -45,7 +45,7 @@ const (
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (AuditJob, error) {
-	ctx, call, err := c.begin(ctx, feature.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return AuditJob{}, err
 	}
@@ -53,14 +53,14 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, err
 	}
-	if _, ok := feature.PluginOf[*Plugin](call.Host); !ok {
+	if !call.Hooks.RunsAudits() {
 		return AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
 	}
 	job, found, err := readJob(ctx, call.Districts, kv.AuditQueue, s)
 	if err != nil || found {
 		return job.AuditJob, errmap.Wrap(err)
 	}
-	now, err := call.Engine.Now(ctx)
+	now, err := call.Now(ctx)
 	if err != nil {
 		return AuditJob{}, err
 	}
@@ -69,7 +69,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 		return AuditJob{}, errmap.Wrap(err)
 	}
 	job = storedJob{Scope: s, Epochs: epochs, AuditJob: AuditJob{State: AuditQueued, RequestedAt: now}}
-	err = kv.AuditQueue.Put(ctx, call.Districts.Store, kv.WholeStore, s.name(), job)
+	err = kv.AuditQueue.Put(ctx, call.Store, kv.WholeStore, s.name(), job)
 	return job.AuditJob, errmap.Wrap(err)
 }
 
@@ -80,7 +80,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 // It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if no audit has been requested since the
 // district was last restored or merged.
 func (c Client) Latest(ctx context.Context) (AuditJob, error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return AuditJob{}, err
 	}
@@ -113,11 +113,11 @@ func (s scope) name() string {
 
 // scope checks that the caller may audit the client's district, and returns the scope of that audit.
 func (c *call) scope(ctx context.Context) (scope, error) {
-	district, err := c.DistrictFor(ctx, auth.OpAudit)
+	district, err := c.Rights.DistrictFor(ctx, auth.OpAudit)
 	if err != nil {
 		return scope{}, err
 	}
-	reach, err := c.Reach(ctx, auth.OpAuditExport, district)
+	reach, err := c.Rights.Reach(ctx, auth.OpAuditExport, district)
 	return scope{District: district, ForAuditors: reach != auth.ReachNothing}, err
 }
 

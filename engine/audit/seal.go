@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 )
 
 // Seal is a signed checkpoint of one district's log and register.
@@ -48,17 +48,17 @@ type SealedLogs struct {
 // A Sealer is safe for concurrent use. It makes one seal at a time, so that its anonymous callers together cannot
 // occupy more than one processor. A server should therefore keep one Sealer for all requests.
 type Sealer struct {
-	host *feature.Host
+	host *core.Engine
 	turn chan struct{} // a semaphore of one slot
 }
 
 // NewSealer returns a Sealer for the store of an engine.
-func NewSealer(e *engine.Engine) *Sealer { return &Sealer{feature.HostOf(e), make(chan struct{}, 1)} }
+func NewSealer(e *engine.Engine) *Sealer { return &Sealer{core.Unwrap(e), make(chan struct{}, 1)} }
 
 // Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
 // continues to be sealed by itself. Logs fails only if the store does.
 func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
-	all, err := s.host.Districts.Store.Directory(ctx)
+	all, err := s.host.Store.Directory(ctx)
 	doc := SealedLogs{Districts: []string{}}
 	for _, d := range all {
 		doc.Districts = append(doc.Districts, d.Name)

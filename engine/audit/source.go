@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -51,19 +51,19 @@ type storeSource struct {
 }
 
 // newSource returns a source for the given logs, up to where they end now.
-func newSource(ctx context.Context, h *feature.Host, logs []string) (*storeSource, error) {
-	all, err := h.Districts.Store.Districts(ctx)
+func newSource(ctx context.Context, from *snapshot.Source, logs []string) (*storeSource, error) {
+	all, err := from.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: h.Districts.Store, node: h.Districts.Node, attachments: h.Config.Attachments, calendars: h.Config.Calendars, live: live}, errmap.Wrap(err)
+	return &storeSource{ctx: ctx, store: from.Store, node: from.Node, attachments: from.Config.Attachments, calendars: from.Config.Calendars, live: live}, errmap.Wrap(err)
 }
 
 // source returns a source for the lineage of the scope's district.
-func (s scope) source(ctx context.Context, h *feature.Host) (*storeSource, error) {
-	logs, err := h.Districts.Logs(ctx, s.District)
+func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource, error) {
+	logs, err := from.Districts.Logs(ctx, s.District)
 	if err != nil {
 		return nil, err
 	}
-	source, err := newSource(ctx, h, logs)
+	source, err := newSource(ctx, from, logs)
 	if err != nil {
 		return nil, err
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
@@ -45,8 +45,8 @@ type (
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
 //     lack the mark of admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
-	host := feature.HostOf(e)
-	source, err := storecopy.CopyInfo(ctx, host.Districts.Store)
+	host := core.Unwrap(e)
+	source, err := storecopy.CopyInfo(ctx, host.Store)
 	if err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
@@ -62,7 +62,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 			return Result{}, err
 		}
 	}
-	result, err := storecopy.Backup(ctx, host.Districts.Node, to, logs, opts)
+	result, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
 	return result, copyError(err)
 }
 
@@ -78,7 +78,7 @@ func Verify(ctx context.Context, s store.Store, written Result) error {
 // has. A restored database therefore owns the backups of its original. The original does not own those of a restored
 // copy, because they have an epoch that it lacks. Nobody owns an audit copy, or a store without districts.
 func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
-	host := feature.HostOf(e)
+	host := core.Unwrap(e)
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {
 		if isOwn, err := isOwnDistrict(ctx, host, s, d.Name); !isOwn {
@@ -88,8 +88,8 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	return len(districts) > 0, errmap.Wrap(err)
 }
 
-func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, district string) (bool, error) {
-	ours, err := host.Districts.Store.Secret(ctx, district)
+func isOwnDistrict(ctx context.Context, host *core.Engine, s store.Store, district string) (bool, error) {
+	ours, err := host.Store.Secret(ctx, district)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
@@ -109,7 +109,7 @@ func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, distr
 	if epoch.Position == 0 {
 		return true, nil
 	}
-	for rec, err := range host.Districts.Store.Register(ctx, district, epoch.Position-1) {
+	for rec, err := range host.Store.Register(ctx, district, epoch.Position-1) {
 		return err == nil && rec.Hash == epoch.Hash, err
 	}
 	return false, nil
@@ -117,7 +117,7 @@ func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, distr
 
 // logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means
 // the whole store.
-func logsToCopy(ctx context.Context, host *feature.Host, district string) ([]string, error) {
+func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]string, error) {
 	if district == "" {
 		return nil, nil
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -43,12 +43,11 @@ type Epochs struct {
 //   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
-	host := feature.HostOf(e)
-	reader, err := host.Reader(ctx, backup, opts.Attachments)
+	host := core.Unwrap(e)
+	from, err := openBackup(ctx, host, backup, opts.Attachments)
 	if err != nil {
 		return result, nil, err
 	}
-	from := feature.HostOf(reader)
 	info, err := storecopy.CopyInfo(ctx, backup)
 	if err != nil {
 		return result, nil, errmap.Wrap(err)
@@ -63,7 +62,7 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	if err := checkClockKind(ctx, host, from, logs); err != nil {
 		return result, nil, err
 	}
-	result, begun, err := storecopy.Restore(ctx, host.Districts.Node, from.Districts.Node, logs, opts)
+	result, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
@@ -73,10 +72,19 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	return result, epochs, copyError(err)
 }
 
+// openBackup returns an engine that only reads a backup. It begins no epoch there, and does not compare the clocks.
+func openBackup(ctx context.Context, host *core.Engine, backup store.Store, attachments store.Attachments) (*core.Engine, error) {
+	config := *host.Config
+	config.Store = backup
+	config.Attachments = attachments
+	config.Skew = -1
+	return core.Open(ctx, config)
+}
+
 // checkClockKind refuses a backup whose districts were created on another kind of clock than the store has. The audit
 // trusts the times of the two kinds differently, and would fail after such a restore.
-func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string) error {
-	districts, err := from.Districts.Store.Districts(ctx, logs...)
+func checkClockKind(ctx context.Context, host, from *core.Engine, logs []string) error {
+	districts, err := from.Store.Districts(ctx, logs...)
 	if err != nil || len(districts) == 0 {
 		return errmap.Wrap(err)
 	}
@@ -102,7 +110,7 @@ func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string
 //
 // The error is [engine.ErrNotFound] if the district is unknown.
 func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs, error) {
-	host := feature.HostOf(e)
+	host := core.Unwrap(e)
 	doc := Epochs{Epochs: []view.Epoch{}}
 	logs, err := host.Districts.Logs(ctx, district)
 	if err != nil {
@@ -116,7 +124,7 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs,
 		if state.HasLeft() && district == "" {
 			continue
 		}
-		if state, err = host.Districts.Node.Epochs.Begin(ctx, log, register.Declared); err != nil {
+		if state, err = host.Node.Epochs.Begin(ctx, log, register.Declared); err != nil {
 			return doc, errmap.Wrap(err)
 		}
 		doc.Epochs = append(doc.Epochs, presenter.LastEpoch(state))
@@ -126,10 +134,10 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs,
 
 // explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
 // can do.
-func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store, occupied *storecopy.OccupiedError) error {
+func explainOccupied(ctx context.Context, host *core.Engine, backup store.Store, occupied *storecopy.OccupiedError) error {
 	name := occupied.District
-	if ends, _ := host.Districts.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
-		if loaded, _ := kv.Revision.Items(ctx, host.Districts.Store, name); len(loaded) > 0 {
+	if ends, _ := host.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
+		if loaded, _ := kv.Revision.Items(ctx, host.Store, name); len(loaded) > 0 {
 			return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
 				WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 		}
@@ -137,9 +145,9 @@ func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store
 	if occupied.IsOther {
 		return copyError(occupied)
 	}
-	isStale, staleErr := continues(ctx, host.Districts.Store, backup, name)
-	isNewer, newerErr := continues(ctx, backup, host.Districts.Store, name)
-	state, err := host.Districts.Node.Registers.Refresh(ctx, name)
+	isStale, staleErr := continues(ctx, host.Store, backup, name)
+	isNewer, newerErr := continues(ctx, backup, host.Store, name)
+	state, err := host.Node.Registers.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
 		return errmap.Wrap(err)
 	}

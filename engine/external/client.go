@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 )
 
 // Client loads and reads the lists of official systems for one caller. It takes the caller, language, district and time
@@ -24,10 +24,10 @@ type Client struct{ client *engine.Client }
 func For(c *engine.Client) Client { return Client{c} }
 
 // call is the state of one method call of a [Client].
-type call struct{ *feature.Call }
+type call struct{ *core.Call }
 
-// begin starts a call. The returned context caches registers, as [feature.Begin] describes.
-func (c Client) begin(ctx context.Context, mode feature.Mode) (context.Context, *call, error) {
-	ctx, begun, err := feature.Begin(ctx, c.client, mode)
+// begin starts a call. The returned context caches registers, as [core.Begin] describes.
+func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
+	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }

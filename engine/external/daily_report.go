@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,11 +21,11 @@ import (
 //
 // The caller needs [auth.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
-	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
+	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
-	name, err := call.DistrictFor(ctx, auth.OpReport)
+	name, err := call.Rights.DistrictFor(ctx, auth.OpReport)
 	if err != nil {
 		return doc, err
 	}
@@ -37,7 +37,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
-	if call.IsRewound {
+	if call.IsRewound() {
 		stored = slices.DeleteFunc(slices.Clone(stored), func(list districts.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
 	}
 	lists, notes := currentLists(stored)

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -192,7 +192,7 @@ func TestEvidenceConcernsNoCase(t *testing.T) {
 	opened := c.Open("1")
 	before, err := c.Now(t.Context())
 	Must(t, err)
-	Must(t, feature.HostOf(c.Engine).RecordCredential(t.Context(), feature.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: before.Add(time.Hour)}))
+	Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: before.Add(time.Hour)}))
 	if claimed := c.MustDo(opened.Case, engine.Claim, "an", time.Time{}); !claimed.Entry.At.Equal(before) || claimed.Entry.Seq != 2 {
 		t.Errorf("the next command is entry %d at %s, not %s", claimed.Entry.Seq, claimed.Entry.At, before)
 	}

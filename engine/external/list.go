@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -40,7 +40,7 @@ import (
 //     may store such a list;
 //   - [engine.ErrUnavailable] while the engine does not trust the system clock.
 func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc ExternalLists, err error) {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return doc, err
 	}
@@ -53,7 +53,7 @@ func (c Client) Load(ctx context.Context, system string, lists []externallist.Li
 //
 // The caller needs [auth.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
 func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc ExternalLists, err error) {
-	ctx, call, err := c.begin(ctx, feature.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return doc, err
 	}
@@ -66,17 +66,17 @@ func (c Client) CheckLists(ctx context.Context, system string, lists []externall
 // The caller needs [auth.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
 // [engine.ErrCorrupt] if the stored list no longer matches its digest.
 func (c Client) ExternalList(ctx context.Context, digest string) (doc StoredList, err error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, auth.OpAudit)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpAudit)
 	if err != nil {
 		return doc, err
 	}
 	logs, err := call.Districts.Logs(ctx, district)
 	for _, log := range logs {
-		items, err := kv.List.Items(ctx, call.Districts.Store, log)
+		items, err := kv.List.Items(ctx, call.Store, log)
 		if err != nil {
 			return doc, errmap.Wrap(err)
 		}
@@ -109,7 +109,7 @@ func unpackList(item store.Item) (districts.List, error) {
 
 // load checks lists, and stores them if stores is set.
 func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc ExternalLists, err error) {
-	name, err := c.DistrictFor(ctx, auth.OpCaseExternal)
+	name, err := c.Rights.DistrictFor(ctx, auth.OpCaseExternal)
 	if err != nil {
 		return doc, err
 	}
@@ -140,7 +140,7 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 		return doc, err
 	}
 	if stores {
-		by, err := c.AuthorIn(ctx, name)
+		by, err := c.Rights.AuthorIn(ctx, name)
 		if err != nil {
 			return doc, err
 		}
@@ -191,7 +191,7 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []dist
 				replaced = append(replaced, old)
 			}
 		}
-		return records, kv.Write(ctx, c.Districts.Store, district, items...)
+		return records, kv.Write(ctx, c.Store, district, items...)
 	})
 	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
 		return err

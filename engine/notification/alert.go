@@ -35,7 +35,7 @@ type alert struct {
 
 // alertItems returns the item that stores an alert under a key, or no item if no sender can reach the officer.
 func (nf *notifier) alertItems(ctx context.Context, district, key string, a alert) ([]store.Item, error) {
-	choice, _, err := kv.Get[choices](ctx, nf.Districts.Store, kv.Choice, district, a.To.Officer)
+	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -48,7 +48,7 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 // storedPerson reads an officer's name and address from the store, not from the cache. It returns the zero Person if
 // none is stored.
 func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
-	p, _, err := kv.Get[organisation.Person](ctx, nf.Districts.Store, kv.Name, district, officer)
+	p, _, err := kv.Get[organisation.Person](ctx, nf.Store, kv.Name, district, officer)
 	return p, errmap.Wrap(err)
 }
 
@@ -67,7 +67,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 		return err
 	}
 	defer nf.rounds.Delete(district)
-	return errmap.Wrap(kv.Write(ctx, nf.Districts.Store, district, items...))
+	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
 // alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
@@ -110,8 +110,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
 		return err
 	}
-	isSilent, err := nf.Districts.Node.Epochs.IsSilent(ctx, district)
-	if err != nil || nf.Districts.Node.Epochs.IsTrial() {
+	isSilent, err := nf.Node.Epochs.IsSilent(ctx, district)
+	if err != nil || nf.Node.Epochs.IsTrial() {
 		return errmap.Wrap(err)
 	}
 	now, err := nf.Districts.Now(ctx)
@@ -167,7 +167,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 		a.At = after.At
 		items, itemsErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, itemsErr); err == nil && len(items) > 0 {
-			err = errmap.Wrap(kv.Write(ctx, nf.Districts.Store, after.District, items...))
+			err = errmap.Wrap(kv.Write(ctx, nf.Store, after.District, items...))
 			nf.rounds.Delete(after.District)
 		}
 		if errors.Is(err, errs.ErrUnavailable) { // other errors mean a damaged name, which is about to be replaced
@@ -205,7 +205,7 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 
 // waitingAlerts returns the items of the district's alerts, by officer.
 func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, error) {
-	items, err := kv.Alert.Items(ctx, r.Districts.Store, r.districtID)
+	items, err := kv.Alert.Items(ctx, r.Store, r.districtID)
 	byOfficer := map[string][]store.Item{}
 	for _, item := range items {
 		a, _ := kv.Decode[alert](item) // sendAlert reports one that is unreadable
@@ -220,7 +220,7 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	if err != nil {
 		return false, err
 	}
-	settings, err := r.settingsOf(ctx, r.districtID, a.To.Officer)
+	settings, err := settingsOf(ctx, r.Source, r.districtID, a.To.Officer)
 	if err != nil {
 		return false, err
 	}

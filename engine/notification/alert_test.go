@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
@@ -23,7 +23,7 @@ func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
 		by := engine.Identity{District: "ward", Officer: "an"}
-		Must(t, feature.HostOf(c.Engine).RecordCredential(t.Context(), feature.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: Monday.AddDate(0, 0, 3)}))
+		Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: Monday.AddDate(0, 0, 3)}))
 	}
 	invite("first", false)
 	c.expect(time.Second, "")

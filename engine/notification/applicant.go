@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -50,7 +50,7 @@ type applicant struct {
 func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (a *applicant, err error) {
 	a = &applicant{Case: new(*d), progress: d.Progress()}
 	a.status = statusOf(d, &a.progress)
-	if a.told, _, err = kv.Get[informed](ctx, nf.Districts.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
+	if a.told, _, err = kv.Get[informed](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
@@ -80,7 +80,7 @@ func (a *applicant) isInDoubt() bool {
 
 // addPrivate adds the personal values to a case.
 func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err error) {
-	d.Private, err = nf.Districts.Store.Private(ctx, d.File.District, record.CaseKey(d.File.District, d.File.ID).Case)
+	d.Private, err = nf.Store.Private(ctx, d.File.District, record.CaseKey(d.File.District, d.File.ID).Case)
 	return errmap.Wrap(err)
 }
 
@@ -135,11 +135,11 @@ func mayConcernRoot(l txn.StoredCase) bool {
 // requeueRoot has the subscription look at the root of a child case again, if its applicant is owed a message. Only the
 // root's own district sends that message, so that two parts cannot both send it.
 func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Delivery, child *casefile.Case) error {
-	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator(), feature.CaseQuery)
+	ctx, q, err := core.Begin(ctx, nf.Operator(), core.CaseQuery)
 	if err != nil {
 		return err
 	}
-	root, err := q.RootOf(ctx, store.Key{District: delivery.District, Case: delivery.Case})
+	root, err := q.Read.RootOf(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {
 		return err
 	}
@@ -162,23 +162,23 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 	if err != nil || !a.isOwedNews(now) && !a.isInDoubt() {
 		return err
 	}
-	if err := kv.Write(ctx, nf.Districts.Store, root.District, subscription.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
+	if err := kv.Write(ctx, nf.Store, root.District, subscription.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
 		return errmap.Wrap(err)
 	}
-	return errmap.Wrap(nf.Districts.Node.Subscriptions.RequestRetry(ctx, root.District, applicantSubscription))
+	return errmap.Wrap(nf.Node.Subscriptions.RequestRetry(ctx, root.District, applicantSubscription))
 }
 
 // readWithParts is readNow with the descendants that need something from the applicant.
 func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
-	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
+	ctx, q, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	d, err := q.ReadCase(ctx, k)
+	d, err := q.Read.Case(ctx, k)
 	if err != nil {
 		return nil, err
 	}
-	return d, q.AddParts(ctx, d)
+	return d, q.Read.AddParts(ctx, d)
 }
 
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
@@ -216,12 +216,12 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 	}
 	letter := subscription.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if !a.isOwedNews(now) {
-		return errmap.Wrap(subscription.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter))
+		return errmap.Wrap(subscription.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
 		return nil
 	}
-	if err := subscription.DropDeadLetter(ctx, nf.Districts.Store, delivery.District, letter); err != nil {
+	if err := subscription.DropDeadLetter(ctx, nf.Store, delivery.District, letter); err != nil {
 		return errmap.Wrap(err)
 	}
 	if err := nf.addPrivate(ctx, a.Case); err != nil {
@@ -277,18 +277,18 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, d subscription.Deliver
 		return err
 	}
 	var items []store.Item
-	for row, err := range store.All(ctx, nf.Districts.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
+	for row, err := range store.All(ctx, nf.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
 		if err != nil {
 			return errmap.Wrap(err)
 		}
 		items = append(items, subscription.Requeue(applicantSubscription, row.Case, row.Seq, now))
 	}
 	for page := range slices.Chunk(items, requeuePage) {
-		if err := kv.Write(ctx, nf.Districts.Store, d.District, page...); err != nil {
+		if err := kv.Write(ctx, nf.Store, d.District, page...); err != nil {
 			return errmap.Wrap(err)
 		}
 	}
-	return errmap.Wrap(nf.Districts.Node.Subscriptions.RequestRetry(ctx, d.District, applicantSubscription))
+	return errmap.Wrap(nf.Node.Subscriptions.RequestRetry(ctx, d.District, applicantSubscription))
 }
 
 // resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
@@ -331,7 +331,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
 	state, stateErr := nf.Districts.Register(ctx, district)
 	parked, parkedErr := nf.Districts.Parked(ctx, district)
-	handled, err := nf.Districts.Node.Subscriptions.Handled(ctx, applicantSubscription, district)
+	handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, district)
 	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
 		return nil, err
 	}
@@ -342,7 +342,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if handled > 0 { // otherwise no engine has sent notifications here, and the past is no news
-		for rec, err := range nf.Districts.Store.Log(ctx, district, handled) {
+		for rec, err := range nf.Store.Log(ctx, district, handled) {
 			if err != nil {
 				return nil, err
 			}
@@ -350,7 +350,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if !state.IsApproved(state.LastRestore()) {
-		for row, err := range store.All(ctx, nf.Districts.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+		for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
 			if err != nil {
 				return nil, err
 			}
@@ -365,7 +365,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // a command leaves the sending to the server
-		handled, err := nf.Districts.Node.Subscriptions.Handled(ctx, applicantSubscription, d.File.District)
+		handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

@@ -25,7 +25,7 @@ var readTheLog = i18n.T("Ask the server's operator to find the error in the serv
 // outages lists the senders that are paused, and the officers whom this engine fails to reach. Package admin lists
 // the parked cases and the dead letters.
 func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Alert, err error) {
-	pauses, err := kv.All[districts.Pause](ctx, nf.Districts.Store, kv.Pause, kv.WholeStore)
+	pauses, err := kv.All[districts.Pause](ctx, nf.Store, kv.Pause, kv.WholeStore)
 	for _, p := range pauses {
 		cause := map[string]i18n.Text{
 			mailDestination:    i18n.T("The mail server is not accepting messages, so notifications are waiting."),

@@ -81,7 +81,7 @@ func (nf *notifier) recordNews(ctx context.Context, d subscription.Delivery) err
 		items = append(items, kv.News.JSON(n.name(), n))
 	}
 	if len(items) > 0 {
-		err = kv.Write(ctx, nf.Districts.Store, d.District, items...)
+		err = kv.Write(ctx, nf.Store, d.District, items...)
 	}
 	if len(items) > 0 || isPrompt(&entry) {
 		district, _, _ := nf.Districts.LineageOf(ctx, d.District) // after an error, the news waits for the next regular round
@@ -95,7 +95,7 @@ func (nf *notifier) recordNews(ctx context.Context, d subscription.Delivery) err
 func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.Districts.Logs(ctx, r.districtID)
 	for _, log := range logs {
-		stored, err := kv.All[news](ctx, r.Districts.Store, kv.News, log)
+		stored, err := kv.All[news](ctx, r.Store, kv.News, log)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

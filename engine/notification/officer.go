@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/txn"
@@ -106,7 +106,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 // tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
 // that have to wait for a later round.
 func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyedItem, err error) {
-	settings, err := r.settingsOf(ctx, r.districtID, officer)
+	settings, err := settingsOf(ctx, r.Source, r.districtID, officer)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if isRejected, err := r.isRejected(ctx, to); isRejected || err != nil {
 		return nil, err
 	}
-	t, _, err := kv.Get[told](ctx, r.Districts.Store, kv.Told, r.districtID, officer)
+	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -208,7 +208,7 @@ type officerClient struct {
 }
 
 func (r *round) clientOf(officer string, lang i18n.Lang) officerClient {
-	return officerClient{r.Engine.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
+	return officerClient{r.public.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
 }
 
 // itemsOf returns all items that are true for an officer now, whether or not the officer has been told. It queries with
@@ -314,7 +314,7 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine
 			continue
 		}
 		if c.External == nil {
-			p, err := r.Districts.Node.Machines.Find(ctx, c.Procedure, c.Version)
+			p, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
@@ -390,11 +390,11 @@ func isDueInForce(c *casefile.Case, due time.Time) bool {
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.
 func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
-	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
+	ctx, q, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	return q.ReadCase(ctx, k)
+	return q.Read.Case(ctx, k)
 }
 
 // staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/plugin"
@@ -26,18 +26,19 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and fails
 // if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
-	nf := &notifier{Host: feature.HostOf(e), plugin: p.config}
-	nf.AddHooks(plugin.Hooks{Told: nf.applicantNotification, Resends: nf.resends})
+	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
+	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
+	nf.AddHooks(plugin.Hooks{Told: nf.applicantNotification, Resends: nf.resends, Senders: senders})
 	if !p.config.hasSender() {
 		return nil
 	}
 	for _, name := range []string{applicantSubscription, officerSubscription} {
-		if err := nf.Districts.Node.Subscriptions.Begin(ctx, name); err != nil {
+		if err := nf.Node.Subscriptions.Begin(ctx, name); err != nil {
 			return errmap.Wrap(err)
 		}
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Districts.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },
@@ -106,7 +107,8 @@ type Sender interface {
 // records which entries may be [news] to an officer. A [round] then looks at the current state of one district, and
 // tells each officer what is still true and has not been told yet.
 type notifier struct {
-	*feature.Host
-	plugin Config // Host.Config is the engine's
+	*core.Engine
+	public *engine.Engine // for the queries that are made as an officer
+	plugin Config         // Engine.Config is the engine's
 	schedule
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -42,7 +42,7 @@ type round struct {
 
 // begin reads the district of a round, and returns a context that caches registers.
 func (r *round) begin(ctx context.Context) (context.Context, error) {
-	ctx, q, err := feature.Begin(ctx, r.Engine.Operator(), feature.Present)
+	ctx, q, err := core.Begin(ctx, r.Operator(), core.Present)
 	if r.site = strings.TrimSuffix(r.plugin.URL, "/"); err == nil {
 		r.district, err = q.District(ctx, r.districtID)
 	}
@@ -59,7 +59,7 @@ func (r *round) hold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if isSilent, err := r.Districts.Node.Epochs.IsSilent(ctx, r.districtID); isSilent {
+	if isSilent, err := r.Node.Epochs.IsSilent(ctx, r.districtID); isSilent {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
@@ -70,10 +70,10 @@ func (r *round) hold(ctx context.Context) error {
 		return err
 	}
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
-	if alerts, err := kv.Alert.Items(ctx, r.Districts.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
+	if alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
 		return errmap.Wrap(err)
 	}
-	isDone, err := r.Districts.Node.Leases.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+	isDone, err := r.Node.Leases.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
@@ -93,7 +93,7 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
-	if now, err = r.Districts.Node.Clock.Now(ctx); err != nil {
+	if now, err = r.Node.Clock.Now(ctx); err != nil {
 		return now, false, errmap.Wrap(err)
 	}
 	cal := r.district.Calendar()
@@ -120,7 +120,7 @@ func (r *round) comeBack(at time.Time) {
 func (r *round) saveItems(ctx context.Context, district string, items ...store.Item) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.Config.Lease)
 	defer cancel()
-	return errmap.Wrap(kv.Write(ctx, r.Districts.Store, district, items...))
+	return errmap.Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
 // deliver hands a notification to the sender that reaches its recipient. The errors are those of [districts.Service.Send].
@@ -186,7 +186,7 @@ func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
 
 // isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
 func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
-	letter, _, err := kv.Get[subscription.DeadLetter](ctx, r.Districts.Store, kv.DeadLetter, r.districtID, to.Officer)
+	letter, _, err := kv.Get[subscription.DeadLetter](ctx, r.Store, kv.DeadLetter, r.districtID, to.Officer)
 	if letter.Address == "" || letter.Address == addressOf(to) {
 		return letter.Address != "", errmap.Wrap(err)
 	}
@@ -203,7 +203,7 @@ func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	for _, l := range letters {
 		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > subscription.DeadLetterAge
 		if isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer) {
-			if err := kv.DeadLetter.Delete(ctx, r.Districts.Store, r.districtID, l.Name()); err != nil {
+			if err := kv.DeadLetter.Delete(ctx, r.Store, r.districtID, l.Name()); err != nil {
 				return errmap.Wrap(err)
 			}
 		}

@@ -30,11 +30,11 @@ type failures struct{ first, last time.Time }
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
 // trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
 func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
-	now, err := nf.Districts.Node.Clock.Now(ctx)
+	now, err := nf.Node.Clock.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
 	}
-	names, err := nf.Districts.Node.Directory.Names(ctx)
+	names, err := nf.Node.Directory.Names(ctx)
 	running := new(now.Add(roundInterval))
 	due := slices.DeleteFunc(names, func(district string) bool {
 		next, ok := nf.rounds.Load(district)
@@ -76,8 +76,8 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if len(districts) <= directory.FewDistricts {
 		return nil
 	}
-	logs, _ := nf.Districts.Node.Districts.Logs(ctx, districts...)
-	outlines, _ := nf.Districts.Node.Districts.Outlines(ctx, logs)
+	logs, _ := nf.Node.Districts.Logs(ctx, districts...)
+	outlines, _ := nf.Node.Districts.Outlines(ctx, logs)
 	quiet, isEmpty := map[string]bool{}, map[string]bool{}
 	for _, d := range logs {
 		isEmpty[d.Name] = d.Log == 0

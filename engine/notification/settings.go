@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/view"
@@ -35,15 +36,15 @@ type NotificationSettings struct {
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (NotificationSettings, error) {
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return NotificationSettings{}, err
 	}
-	district, officer, err := call.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
+	district, officer, err := call.Find.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return NotificationSettings{}, err
 	}
-	return call.settings(ctx, district, officer)
+	return settingsOf(ctx, call.Source, district, officer)
 }
 
 // SetSettings stores the Topics, Language and Phone of s for the officer s.Officer, or for the caller if that is "",
@@ -56,11 +57,11 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
-	ctx, call, err := c.begin(ctx, feature.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := call.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
+	district, officer, err := call.Find.OfficerFor(ctx, auth.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
@@ -78,10 +79,10 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 	if choice.Phone != presenter.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Write(ctx, call.Districts.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
+	if err := kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	return call.settings(ctx, district, officer)
+	return settingsOf(ctx, call.Source, district, officer)
 }
 
 // choices is what an officer has chosen, as the table kv.Choice holds it. The zero value is the default.
@@ -96,25 +97,17 @@ func otherTopics(topics []view.Topic) []view.Topic {
 	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), func(t view.Topic) bool { return slices.Contains(topics, t) })
 }
 
-// settings is [notifier.settingsOf] for the call's engine, which need not have the plugin.
-func (c *call) settings(ctx context.Context, district, officer string) (NotificationSettings, error) {
-	nf := notifier{Host: c.Host}
-	if p, ok := feature.PluginOf[*Plugin](c.Host); ok {
-		nf.plugin = p.config
-	}
-	return nf.settingsOf(ctx, district, officer)
-}
-
 // settingsOf returns the settings of an officer.
-func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc NotificationSettings, err error) {
-	names, err := nf.Districts.DisplayNames(ctx, district)
+func settingsOf(ctx context.Context, from *snapshot.Source, district, officer string) (doc NotificationSettings, err error) {
+	names, err := from.Districts.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
-	choice, _, err := kv.Get[choices](ctx, nf.Districts.Store, kv.Choice, district, officer)
+	choice, _, err := kv.Get[choices](ctx, from.Store, kv.Choice, district, officer)
+	senders := from.Hooks.Senders()
 	return NotificationSettings{
-		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
+		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, from.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
-		HasMail: nf.plugin.Mail != nil, HasGateway: nf.plugin.Gateway != nil,
+		HasMail: senders.HasMail, HasGateway: senders.HasGateway,
 	}, errmap.Wrap(err)
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 )
 
 // Client computes figures about many cases for one caller.
@@ -17,11 +17,11 @@ type Client struct{ client *engine.Client }
 // For returns a Client that acts for the caller of c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call is one call of a method of [Client]. It exists so that this package can add methods to [feature.Call].
-type call struct{ *feature.Call }
+// call is one call of a method of [Client]. It exists so that this package can add methods to [core.Call].
+type call struct{ *core.Call }
 
 // begin starts a call. It checks that the caller is known, but checks no right.
-func (c Client) begin(ctx context.Context, mode feature.Mode) (context.Context, *call, error) {
-	ctx, begun, err := feature.Begin(ctx, c.client, mode)
+func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
+	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -72,11 +72,11 @@ func (d Inspection) Heading() i18n.Text {
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
 // indicator or two different known units, or if the period is malformed or ends before it starts.
 func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspection, err error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, auth.OpReport)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpReport)
 	if err != nil {
 		return doc, err
 	}
@@ -102,7 +102,7 @@ func (c Client) Inspect(ctx context.Context, query InspectionQuery) (doc Inspect
 		return doc, err
 	}
 	doc = s.inspection(&query, rounds.found, numbers)
-	doc.AsOf, err = call.AsOf(ctx, district)
+	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	return doc, err
 }
 
@@ -119,7 +119,7 @@ func (c *call) resolveInspection(ctx context.Context, d *presenter.District, que
 		return errmap.AsInvalid(err)
 	case query.Finding == "" && *one != "" && *other != "":
 		for i := range query.Between {
-			if err := c.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new("")); err != nil {
+			if err := c.Find.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new("")); err != nil {
 				return err
 			}
 		}

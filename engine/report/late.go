@@ -49,7 +49,7 @@ func (o *overview) addLate(ctx context.Context) error {
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
 	query := engine.Query{Overdue: true, Open: true, Own: o.doc.OmitsExternal, Order: view.ByDue}
-	err := o.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
+	err := o.List.Each(ctx, district, query, func(own *presenter.Case, external *presenter.ExternalCase) bool {
 		if own != nil {
 			cases = append(cases, &lateCase{Case: own.Summary(), own: own})
 		} else {
@@ -89,7 +89,7 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 			o.doc.Overdue = append(o.doc.Overdue, c.external.Overdue(o.At))
 			continue
 		}
-		if err := o.AddJournal(ctx, c.own); err != nil {
+		if err := o.Read.AddJournal(ctx, c.own); err != nil {
 			return err
 		}
 		o.doc.Overdue = append(o.doc.Overdue, c.own.Overdue())

@@ -43,7 +43,7 @@ func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *c
 			return err
 		}
 		if entry.Opening != nil && !q.withConfidential { // no migration changes whether a case is confidential
-			m, err := c.Districts.Node.Machines.Get(ctx, entry.Opening.Identity)
+			m, err := c.Node.Machines.Get(ctx, entry.Opening.Identity)
 			if err != nil {
 				return err
 			}
@@ -60,7 +60,7 @@ func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *c
 
 // readRecords visits the records of the selected cases, or the whole log if there are no summaries to select them by.
 func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Record) error) error {
-	r := periodReader{logQuery: q, store: c.Districts.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
+	r := periodReader{logQuery: q, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
 	hasSummaries, err := c.hasSummaries(ctx, q.district)
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Rec
 	if q.from.IsZero() || !hasSummaries {
 		return r.stream(ctx, 1, endOfLog, visit)
 	}
-	unsummarised, err := c.Districts.Node.Summaries.Unsummarised(ctx, q.district)
+	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, q.district)
 	if err != nil {
 		return err
 	}
@@ -84,11 +84,11 @@ func (c *call) readRecords(ctx context.Context, q logQuery, visit func(store.Rec
 
 // hasSummaries reports whether a log has usable summaries. It has none as of a past time, or while they are rebuilt.
 func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
-	logs, err := c.Districts.Node.Scheduler.Progress(ctx, district)
+	logs, err := c.Node.Scheduler.Progress(ctx, district)
 	if err != nil || len(logs) == 0 || logs[0].Summarised == 0 {
 		return false, err
 	}
-	isObsolete, err := c.Districts.Node.Summaries.HasObsolete(ctx, logs[0])
+	isObsolete, err := c.Node.Summaries.HasObsolete(ctx, logs[0])
 	return !isObsolete, err
 }
 

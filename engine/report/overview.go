@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -64,7 +64,7 @@ type OverviewQuery struct {
 //
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return City{}, err
 	}
@@ -73,7 +73,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (City, error)
 		described: map[string]*presenter.District{}, settled: map[string]Punctuality{},
 		lateExternal: map[string][]lateResult{}, blamed: map[string]bool{},
 	}
-	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
+	if o.districts, err = call.Rights.DistrictsToReport(ctx); err != nil {
 		return City{}, err
 	}
 	o.doc = City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
@@ -114,7 +114,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	progress, err := o.Districts.Node.Scheduler.Progress(ctx, slices.Concat(logs...)...)
+	progress, err := o.Node.Scheduler.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -124,7 +124,7 @@ func (o *overview) catchUp(ctx context.Context) error {
 		isRecounted := false
 		isObsolete := false
 		if !isShort {
-			if isObsolete, err = o.Districts.Node.Summaries.HasObsolete(ctx, log); err != nil {
+			if isObsolete, err = o.Node.Summaries.HasObsolete(ctx, log); err != nil {
 				return errmap.Wrap(err)
 			}
 		}
@@ -151,7 +151,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		return false, err
 	}
 	if o.Districts.Present == nil {
-		if changed, err := o.Districts.Node.Summaries.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+		if changed, err := o.Node.Summaries.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
 			return false, errmap.Wrap(err)
 		}
 	}
@@ -159,7 +159,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	summaries, err := o.Districts.Node.Summaries.Fresh(ctx, reg, o.At)
+	summaries, err := o.Node.Summaries.Fresh(ctx, reg, o.At)
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		s := &summaries[i]
@@ -181,7 +181,7 @@ func (c *call) countCases(ctx context.Context, districts []string, by store.Grou
 	if err != nil {
 		return nil, err
 	}
-	counts, err := c.CountLogs(ctx, logs, by, recounted)
+	counts, err := c.List.CountLogs(ctx, logs, by, recounted)
 	byDistrict := map[string][]store.Count{}
 	for i, district := range districts {
 		byDistrict[district] = counts[i]
@@ -219,7 +219,7 @@ func (o *overview) addFigures(ctx context.Context) error {
 // addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
 func (o *overview) addExternal(ctx context.Context, n *DistrictCount) error {
 	var all []presenter.ExternalCase
-	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *presenter.Case, d *presenter.ExternalCase) bool {
+	err := o.List.Each(ctx, n.District, engine.Query{External: true}, func(_ *presenter.Case, d *presenter.ExternalCase) bool {
 		x := d.Settlement()
 		if !x.At.IsZero() {
 			o.external[n.District] = append(o.external[n.District], resultOf(x))
@@ -256,7 +256,7 @@ func (o *overview) addDueSoon(ctx context.Context) error {
 	today := cal.DateOf(o.At)
 	o.doc.NextWorkingDay = after(today)
 	query := engine.Query{Open: true, Order: view.ByDue, Due: view.TimeRange{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
-	return o.Each(ctx, o.districts[0], query, func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
+	return o.List.Each(ctx, o.districts[0], query, func(own *presenter.Case, externalCase *presenter.ExternalCase) bool {
 		var c view.Case
 		if own != nil {
 			c = own.Summary()
@@ -290,7 +290,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 		var row CaseRow
 		if externalCase != nil {
 			row = externalRow(externalCase, first, last)
-		} else if err = o.AddJournal(ctx, own); err == nil {
+		} else if err = o.Read.AddJournal(ctx, own); err == nil {
 			row = ownRow(own, first, last)
 		}
 		if row.Field != "" {
@@ -303,7 +303,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 	}
 	since := view.TimeRange{From: o.described[o.districts[0]].Calendar().Midnight(first)}
 	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
-		if listErr := o.Each(ctx, o.districts[0], query, add); listErr != nil || err != nil {
+		if listErr := o.List.Each(ctx, o.districts[0], query, add); listErr != nil || err != nil {
 			return cmp.Or(listErr, err)
 		}
 	}
@@ -339,7 +339,7 @@ func (o *overview) addLoop(ctx context.Context) error {
 	}
 	district := slices.MaxFunc(o.doc.Districts, func(a, b DistrictCount) int { return cmp.Compare(a.Circulating, b.Circulating) }).District
 	var loops []view.Loop
-	err := o.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+	err := o.List.Each(ctx, district, engine.Query{Own: true, Circulating: true}, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
 		if l := own.Loop(); l.Cases > 0 {
 			loops = presenter.AddLoop(loops, l)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -69,15 +69,15 @@ func (r Report) HasFindings(least finding.Severity) bool {
 // It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.
 func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return Report{}, err
 	}
-	districts, err := call.DistrictsToReport(ctx)
+	districts, err := call.Rights.DistrictsToReport(ctx)
 	if err != nil {
 		return Report{}, err
 	}
-	err = call.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
+	err = call.Find.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
 		return Report{}, err
 	}
@@ -111,7 +111,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
 	rankDistricts(doc.Ranking, query.MinCases)
-	doc.AsOf, err = call.AsOf(ctx, call.Within)
+	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)
 	return doc, err
 }
 

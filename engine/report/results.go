@@ -141,7 +141,7 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since uni
 
 // cache returns the engine's cache of results, by district.
 func (o *overview) cache() *cache.Cache[string, *districtResults] {
-	return cache.Shared[string, *districtResults](&o.Today.Districts.Node.Caches)
+	return cache.Shared[string, *districtResults](&o.Today.Node.Caches)
 }
 
 // unitResult counts the applications that a unit settled in a month. It holds only ids and numbers, so

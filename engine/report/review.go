@@ -33,7 +33,7 @@ type kept[T any] struct {
 // readOrReuse returns what read returns for a district, or what it returned recently if it had to read many rows.
 func readOrReuse[T any](o *overview, district string, mayLag bool, read func() (value T, rows int, err error)) (T, error) {
 	mayLag = mayLag && o.Districts.Present == nil
-	shared := cache.Shared[string, kept[T]](&o.Today.Districts.Node.Caches)
+	shared := cache.Shared[string, kept[T]](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
 	if mayLag && ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < keptTTL {
 		return last.value, nil
@@ -149,8 +149,8 @@ func (o *overview) review(ctx context.Context, district string) (reviews []caseR
 		query.IDs = append(query.IDs, ids...)
 		rows += n
 	}
-	listErr := o.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
-		err = o.AddJournal(ctx, own)
+	listErr := o.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+		err = o.Read.AddJournal(ctx, own)
 		if errors.Is(err, store.ErrCorrupt) { // the audit reports it, and one case must not take the overview with it
 			err = nil
 			return true
@@ -173,7 +173,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return nil, 0, err
 	}
-	changed, err := o.Districts.Node.Summaries.Unsummarised(ctx, log)
+	changed, err := o.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -185,7 +185,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 		{Status: store.Ended, Order: store.ByChange, Changed: store.Span{From: from}, Opened: store.Span{Until: to}},
 	} {
 		query.District = log
-		for s, err := range store.AllSummaries(ctx, o.Districts.Store, query) {
+		for s, err := range store.AllSummaries(ctx, o.Store, query) {
 			if err != nil {
 				return nil, 0, err
 			}

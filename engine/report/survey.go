@@ -82,7 +82,7 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, of *finding
 	if err != nil {
 		return nil, err
 	}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Districts.Node.Machines.Get(ctx, identity) }
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
 	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: of, common: common}
 	for _, state := range d.Continued {
 		s.others[state.District], err = c.District(ctx, state.District)
@@ -115,7 +115,7 @@ const progressInterval = 1000
 
 // surveyLog feeds one log to a survey. An auditor's survey of one procedure has its confidential cases too.
 func (c *call) surveyLog(ctx context.Context, s *survey, district string, progress func(int)) error {
-	reach, err := c.Reach(ctx, auth.OpAuditExport, district)
+	reach, err := c.Rights.Reach(ctx, auth.OpAuditExport, district)
 	if err != nil {
 		return err
 	}
@@ -158,11 +158,11 @@ func (c *call) addSurveyedCases(ctx context.Context, s *survey) (err error) {
 		if keys[k] = true; len(found.Answers) == 0 || s.journals[found.Case] != nil {
 			continue
 		}
-		d, err := c.ReadCase(ctx, k)
+		d, err := c.Read.Case(ctx, k)
 		if err != nil {
 			return err
 		}
-		if err := c.AddPrivate(ctx, d); err != nil {
+		if err := c.Read.AddPrivate(ctx, d); err != nil {
 			return err
 		}
 		s.journals[found.Case] = d.Journal()

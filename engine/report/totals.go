@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/store"
@@ -32,16 +32,16 @@ const totalsAtOnce = 200
 // It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
 // shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
-	host := feature.HostOf(eng)
+	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
 	if err != nil {
 		return t, err
 	}
-	logs, err := host.Districts.Node.Districts.Logs(ctx)
+	logs, err := host.Node.Districts.Logs(ctx)
 	if _, err = directory.Missing(err); err != nil {
 		return t, errmap.Wrap(err)
 	}
-	outlines, err := host.Districts.Node.Districts.Outlines(ctx, logs) // t.Districts shows whether some are missing
+	outlines, err := host.Node.Districts.Outlines(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, errmap.Wrap(err)
 	}
@@ -52,8 +52,8 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := directory.Gather(ctx, host.Districts.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, host.Districts.Node, names, now)
+		parts, _ := directory.Gather(ctx, host.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+			return count(ctx, host.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
 			t.Districts = t.Districts + part.Districts

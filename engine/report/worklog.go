@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -79,11 +79,11 @@ type CompletedWork struct {
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
 // month is malformed.
 func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog, err error) {
-	ctx, call, err := c.begin(ctx, feature.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := call.OfficerFor(ctx, auth.OpWorkLog, cmp.Or(officer, call.Who.Officer))
+	district, officer, err := call.Find.OfficerFor(ctx, auth.OpWorkLog, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
@@ -116,7 +116,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc WorkLog
 	doc.Officer = officer
 	doc.OfficerName = name
 	doc.Month = month
-	doc.AsOf, err = call.AsOf(ctx, district)
+	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	return doc, err
 }
 
@@ -133,7 +133,7 @@ func (c *call) completedWork(ctx context.Context, district, officer string, from
 		return nil, errmap.Wrap(err)
 	}
 	for id := range cases {
-		d, err := c.ReadCase(ctx, store.Key{District: district, Case: id})
+		d, err := c.Read.Case(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}

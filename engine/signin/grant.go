@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -119,7 +119,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		}
 	}
 	if table != kv.Session {
-		err = a.host.RecordCredential(ctx, feature.Credential{
+		err = a.host.RecordCredential(ctx, core.Credential{
 			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
@@ -186,7 +186,7 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
-	if err := a.host.Districts.Node.Health.CheckAnswering(district); err != nil {
+	if err := a.host.Node.Health.CheckAnswering(district); err != nil {
 		return grant{}, errmap.Wrap(err)
 	}
 	g, err := a.loadGrant(ctx, table, district, hash(secret))

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -17,8 +17,8 @@ import (
 //
 // frequent are kinds that are read far more often than written; every writer must name them. On a database server,
 // Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
-func newCachedItems(host *feature.Host, frequent ...string) store.Items {
-	n := &cachedItems{store: host.Districts.Store, linger: directory.CacheTTL(host.Districts.Node.Store), copies: map[itemKey]itemCopy{}}
+func newCachedItems(host *core.Engine, frequent ...string) store.Items {
+	n := &cachedItems{store: host.Store, linger: directory.CacheTTL(host.Node.Store), copies: map[itemKey]itemCopy{}}
 	if n.linger > 0 {
 		n.frequent = frequent
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -43,7 +43,7 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 // ReadOfficers returns the roster of a district, or of all reachable districts for "". An unknown
 // district has none. For "" it reads every register; [engine.Engine.DistrictTitles] is cheaper.
 func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all Officers, err error) {
-	host := feature.HostOf(e)
+	host := core.Unwrap(e)
 	ids := []string{district}
 	if district == "" {
 		lineages, err := host.Districts.AnsweringOutlines(ctx)
@@ -65,7 +65,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all O
 		if err != nil {
 			return nil, err
 		}
-		host.Districts.Node.Registers.PinEpoch(ctx, state)
+		host.Node.Registers.PinEpoch(ctx, state)
 		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.LastSignOut().ID, Zone: state.Zone()}
 	}
 	return all, nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -46,7 +46,7 @@ const (
 // share a store.
 type Access struct {
 	engine    *engine.Engine
-	host      *feature.Host
+	host      *core.Engine
 	items     store.Items
 	config    Config
 	limiter   limiter
@@ -62,7 +62,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	c.Session = cmp.Or(c.Session, DefaultSession)
 	c.Idle = cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
-	host := feature.HostOf(e)
+	host := core.Unwrap(e)
 	return &Access{engine: e, host: host, items: newCachedItems(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 

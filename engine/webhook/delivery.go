@@ -13,9 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
@@ -24,15 +25,15 @@ import (
 
 // poster posts entries to webhooks on behalf of one engine.
 type poster struct {
-	*feature.Host
+	*core.Engine
 	sender Sender
 }
 
 // scan gives each stored webhook a subscription, and ends the subscriptions of removed webhooks. If the list of
 // webhooks is incomplete, it ends none.
 func (p *poster) scan(ctx context.Context) error {
-	hooks, err := storedWebhooks(ctx, p.Host, "")
-	p.Districts.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
+	hooks, err := storedWebhooks(ctx, p.Source, "")
+	p.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
 		stored := map[string]bool{}
 		for _, hook := range hooks {
 			name := hook.subscription()
@@ -61,7 +62,7 @@ type envelope struct {
 // post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
 // has been removed.
 func (p *poster) post(ctx context.Context, hook *storedWebhook, d subscription.Delivery) error {
-	event, err := p.EventOf(ctx, d)
+	event, err := p.EventOf(ctx, d, false)
 	if err != nil {
 		return err
 	}
@@ -78,24 +79,24 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d subscription.D
 		return err
 	}
 	// Another engine may have changed or removed the webhook since the last scan, or does so while Send waits.
-	if isStored, err := kv.Webhook.Has(ctx, p.Districts.Store, hook.district, hook.id); !isStored {
+	if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored {
 		return errmap.Wrap(err)
 	}
 	return p.Districts.Send(ctx, hook.subscription(), func() error {
-		switch isSuspended, err := isSuspended(ctx, p.Host, hook); {
+		switch isSuspended, err := isSuspended(ctx, p.Source, hook); {
 		case err != nil:
 			return err
 		case isSuspended:
 			return &errs.UnreachableError{Err: errSuspended}
 		}
 		// The address is read last, because the change that ends a suspension may replace it.
-		current, isStored, err := kv.Get[storedWebhook](ctx, p.Districts.Store, kv.Webhook, hook.district, hook.id)
+		current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
 		if !isStored {
 			return errmap.Wrap(err)
 		}
 		failure := p.sender.Send(ctx, current.URL, current.Secret, event.ID, body)
 		if failure != nil {
-			if isStored, err := kv.Webhook.Has(ctx, p.Districts.Store, hook.district, hook.id); !isStored && err == nil {
+			if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored && err == nil {
 				return nil // what was stored about the failure now would never be cleaned up
 			}
 		}
@@ -112,16 +113,16 @@ var errSuspended = i18n.NewError("the webhook is suspended, because the person w
 
 // isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
 // longer change it. The operator's webhooks are never suspended.
-func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (bool, error) {
+func isSuspended(ctx context.Context, from *snapshot.Source, hook *storedWebhook) (bool, error) {
 	ctx = directory.WithRegisterCache(ctx)
-	logs, err := h.Districts.LineageLogs(ctx, hook.district)
+	logs, err := from.Districts.LineageLogs(ctx, hook.district)
 	if err != nil {
 		return false, err
 	}
 	var author engine.Identity
 	var since time.Time
 	for _, log := range logs { // a change is recorded in the district that led the lineage at the time
-		state, err := h.Districts.Register(ctx, log)
+		state, err := from.Districts.Register(ctx, log)
 		if err != nil {
 			return false, err
 		}
@@ -136,14 +137,18 @@ func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (boo
 	if district, officer, isDelegate := strings.Cut(author.Officer, ":"); isDelegate {
 		author = engine.Identity{District: district, Officer: officer}
 	}
-	home, err := h.Districts.Register(ctx, author.District)
+	home, err := from.Districts.Register(ctx, author.District)
 	if err != nil {
 		return asSuspension(err)
 	}
 	if !home.Timeline.HasServedSince(author.Officer, since) {
 		return true, nil
 	}
-	return asSuspension(h.Engine.As(author).Within(hook.district).Can(ctx, auth.OpWebhookChange, ""))
+	ctx, call, err := core.Begin(ctx, from.As(author), core.Present)
+	if err != nil {
+		return asSuspension(err)
+	}
+	return asSuspension(call.Rights.Check(ctx, auth.OpWebhookChange, hook.district, ""))
 }
 
 // asSuspension reports whether err means that a webhook's author is gone or has lost the right. It returns any other error.

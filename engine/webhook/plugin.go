@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/plugin"
 )
 
@@ -18,8 +18,8 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // Attach implements [engine.Plugin]. It writes nothing, and never fails.
 func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	if p.config.Sender != nil {
-		poster := &poster{feature.HostOf(e), p.config.Sender}
-		poster.AddHooks(plugin.Hooks{Scan: poster.scan})
+		poster := &poster{core.Unwrap(e), p.config.Sender}
+		poster.AddHooks(plugin.Hooks{Scan: poster.scan, CheckWebhook: p.config.Sender.Check})
 	}
 	return nil
 }

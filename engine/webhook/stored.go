@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
@@ -29,8 +29,8 @@ func (w *storedWebhook) subscription() string { return subscriptionPrefix + w.id
 
 // storedWebhooks returns the webhooks that a district has added, or those of all districts for "". Like
 // [districts.Service.Items], it may return some webhooks together with an error.
-func storedWebhooks(ctx context.Context, h *feature.Host, district string) (all []storedWebhook, err error) {
-	items, err := h.Districts.Items(ctx, kv.Webhook, district)
+func storedWebhooks(ctx context.Context, from *snapshot.Source, district string) (all []storedWebhook, err error) {
+	items, err := from.Districts.Items(ctx, kv.Webhook, district)
 	for _, item := range items {
 		hook, err := kv.Decode[storedWebhook](item)
 		if err != nil {

@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -85,11 +85,11 @@ type Endpoint struct {
 // engine's [Sender] refuses it, or if a procedure is unknown. It returns [engine.ErrQuota] if the district has 16
 // webhooks already.
 func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err error) {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return doc, err
 	}
-	district, err := call.DistrictFor(ctx, auth.OpWebhookChange)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpWebhookChange)
 	if err != nil {
 		return doc, err
 	}
@@ -97,17 +97,17 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 	if err != nil {
 		return doc, err
 	}
-	ends, err := call.Districts.Store.Districts(ctx, hook.Logs...)
+	ends, err := call.Store.Districts(ctx, hook.Logs...)
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	if err := call.Districts.Node.Subscriptions.SkipTo(ctx, hook.subscription(), ends); err != nil {
+	if err := call.Node.Subscriptions.SkipTo(ctx, hook.subscription(), ends); err != nil {
 		return doc, errmap.Wrap(err)
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
 		return doc, errmap.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
@@ -123,7 +123,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc Webhook, err er
 // It needs the right [auth.OpWebhookList].
 func (c Client) List(ctx context.Context) (Webhooks, error) {
 	doc := Webhooks{Webhooks: []Webhook{}}
-	ctx, call, err := c.begin(ctx, feature.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -143,7 +143,7 @@ func (c Client) List(ctx context.Context) (Webhooks, error) {
 		if w.Rejected = len(letters); len(letters) > 0 {
 			w.Rejection = new(districts.DescribeDeadLetter(slices.MinFunc(letters, func(a, b subscription.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
 		}
-		if w.IsSuspended, err = isSuspended(ctx, call.Host, &hook); err != nil {
+		if w.IsSuspended, err = isSuspended(ctx, call.Source, &hook); err != nil {
 			return doc, err
 		}
 		parked = slices.DeleteFunc(parked, func(p subscription.Parked) bool { return !p.HasFailed() })
@@ -195,12 +195,12 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc Webho
 	}
 	// No post may go to an address that is not recorded. But the record ends a suspension, and the old address must be
 	// gone by then.
-	wasSuspended, err := isSuspended(ctx, call.Host, &hook)
+	wasSuspended, err := isSuspended(ctx, call.Source, &hook)
 	if err != nil {
 		return Webhook{}, errmap.Wrap(err)
 	}
 	if wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
 			return Webhook{}, errmap.Wrap(err)
 		}
 	}
@@ -208,7 +208,7 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc Webho
 		return Webhook{}, errmap.Wrap(err)
 	}
 	if !wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Districts.Store, hook.district, hook.id, hook); err != nil {
+		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
 			return Webhook{}, errmap.Wrap(err)
 		}
 	}
@@ -234,15 +234,15 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
-	if err := kv.Webhook.Delete(ctx, call.Districts.Store, hook.district, id); err != nil {
+	if err := kv.Webhook.Delete(ctx, call.Store, hook.district, id); err != nil {
 		return 0, errmap.Wrap(err)
 	}
 	for _, log := range hook.Logs {
-		if err := call.Districts.Node.Subscriptions.Forget(ctx, log, hook.subscription()); err != nil {
+		if err := call.Node.Subscriptions.Forget(ctx, log, hook.subscription()); err != nil {
 			return 0, errmap.Wrap(err)
 		}
 	}
-	if err := kv.Pause.Delete(ctx, call.Districts.Store, kv.WholeStore, hook.subscription()); err != nil {
+	if err := kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription()); err != nil {
 		return 0, errmap.Wrap(err)
 	}
 	return dropped, call.AnnounceSubscriptions(ctx)
@@ -258,7 +258,7 @@ func (c Client) Retry(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	switch isSuspended, err := isSuspended(ctx, call.Host, &hook); {
+	switch isSuspended, err := isSuspended(ctx, call.Source, &hook); {
 	case err != nil:
 		return err
 	case isSuspended:
@@ -279,7 +279,7 @@ func (c *call) retry(ctx context.Context, hook storedWebhook) error {
 
 // beginChange starts a call that changes a webhook. It checks the right, and finds the webhook.
 func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, _ *call, hook storedWebhook, err error) {
-	ctx, call, err := c.begin(ctx, feature.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return ctx, nil, hook, err
 	}
@@ -301,10 +301,8 @@ func (c *call) checkAddress(address string) (string, error) {
 		return "", errs.New(errs.ErrInvalid, "the address of the webhook cannot be used").
 			WithHint("write it like https://portal.example/motcua, without a user or a password")
 	}
-	if p, ok := feature.PluginOf[*Plugin](c.Host); ok && p.config.Sender != nil {
-		if err := p.config.Sender.Check(address); err != nil {
-			return "", errs.Invalid(err)
-		}
+	if err := c.Hooks.CheckWebhook(address); err != nil {
+		return "", errs.Invalid(err)
 	}
 	return u.String(), nil
 }
@@ -328,7 +326,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 		return hook, err
 	}
 	for _, typed := range endpoint.Procedures {
-		name, err := c.Client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
+		name, err := c.client.Resolve(ctx, errs.NounProcedure, engine.Scope{}, typed)
 		if err != nil {
 			return hook, errmap.AsInvalid(err)
 		}
@@ -337,7 +335,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.Logs, err = c.Districts.Logs(ctx, hook.district); err != nil {
 		return hook, err
 	}
-	others, err := storedWebhooks(ctx, c.Host, hook.district)
+	others, err := storedWebhooks(ctx, c.Source, hook.district)
 	if err != nil {
 		return hook, errmap.Wrap(err)
 	}
@@ -357,7 +355,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 	if err != nil {
 		return err
 	}
-	by, err := c.AuthorIn(ctx, district)
+	by, err := c.Rights.AuthorIn(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -372,11 +370,11 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 // entriesBehind returns how many entries of its logs a webhook's subscription has not handled yet.
 func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, err error) {
 	for _, log := range hook.Logs {
-		handled, err := c.Districts.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, errmap.Wrap(err)
 		}
-		ends, err := c.Districts.Node.Districts.Logs(ctx, log)
+		ends, err := c.Node.Districts.Logs(ctx, log)
 		if err != nil {
 			return 0, errmap.Wrap(err)
 		}
@@ -407,7 +405,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (Webhook
 // webhooksFor returns the webhooks of the districts that a call is about and of their predecessors, if the caller may
 // perform op there. The webhooks of each log are sorted by age, oldest first.
 func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []storedWebhook, err error) {
-	districts, err := c.DistrictsFor(ctx, op)
+	districts, err := c.Rights.DistrictsFor(ctx, op)
 	if err != nil {
 		return nil, err
 	}
@@ -417,7 +415,7 @@ func (c *call) webhooksFor(ctx context.Context, op auth.Operation) (all []stored
 			return nil, err
 		}
 		for _, log := range logs {
-			hooks, err := storedWebhooks(ctx, c.Host, log)
+			hooks, err := storedWebhooks(ctx, c.Source, log)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
@@ -461,11 +459,11 @@ func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int,
 		note(l.District, l.Case, l.Seq)
 	}
 	for _, log := range hook.Logs {
-		handled, err := c.Districts.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Node.Subscriptions.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, err
 		}
-		for rec, err := range c.Districts.Store.Log(ctx, log, handled) {
+		for rec, err := range c.Store.Log(ctx, log, handled) {
 			if err != nil {
 				return 0, err
 			}

@@ -81,7 +81,6 @@ func check(p *pkg) (breaches []string) {
 				b.check(p.info, tree, report)
 			}
 		}
-		checkEntryPoints(p.info, file, tree, report)
 		if !in(file, itemStores) {
 			checkItems(p.info, tree, report)
 		}
@@ -128,41 +127,6 @@ func checkEngineSize(p *pkg) (breaches []string) {
 		breaches = append(breaches, fmt.Sprintf("engine: Engine and Client have %d methods, and may have at most %d", methods, maxEngineMethods))
 	}
 	return breaches
-}
-
-// checkEntryPoints reports each use of an entry point, other than its first assignment in the function init of
-// entrySetter and its calls in entryCaller.
-func checkEntryPoints(info *types.Info, file string, tree *ast.File, report reporter) {
-	allowed := map[*ast.Ident]bool{}
-	isSet := map[types.Object]bool{}
-	for _, d := range tree.Decls {
-		f, ok := d.(*ast.FuncDecl)
-		if !ok || file != entrySetter || f.Recv != nil || f.Name.Name != "init" {
-			continue
-		}
-		for _, statement := range f.Body.List {
-			assignment, ok := statement.(*ast.AssignStmt)
-			if !ok {
-				continue
-			}
-			if target, ok := assignment.Lhs[0].(*ast.SelectorExpr); ok {
-				allowed[target.Sel] = !isSet[info.Uses[target.Sel]]
-				isSet[info.Uses[target.Sel]] = true
-			}
-		}
-	}
-	for n := range ast.Preorder(tree) {
-		switch n := n.(type) {
-		case *ast.CallExpr:
-			if callee, ok := n.Fun.(*ast.SelectorExpr); ok && within(file, entryCaller) {
-				allowed[callee.Sel] = true
-			}
-		case *ast.Ident:
-			if name := qualifiedName(info.Uses[n]); slices.Contains(entryPoints, name) && !allowed[n] {
-				report(n, "may not use %s: package engine sets it once, and only package feature calls it", name)
-			}
-		}
-	}
 }
 
 // nodeMembers returns the sorted names of the fields and methods of node.Node that the features among all use.

@@ -76,7 +76,6 @@ func may(op auth.Operation) {} // knows no caller
 	"engine/planted.go": `package planted
 
 import (
-	_ "github.com/motcua/motcua/engine/internal/feature" // may not import
 	_ "github.com/motcua/motcua/engine/notification" // may not import
 	"time"
 )
@@ -85,37 +84,7 @@ var _ = time.NewTicker(time.Second) // no ticker
 `,
 	"engine/report/planted.go": `package planted
 
-import (
-	_ "github.com/motcua/motcua/engine/admin" // may not import
-	"github.com/motcua/motcua/engine/internal/plugin"
-)
-
-func init() {
-	plugin.Host = nil // may not use plugin.Host
-	plugin.Host(nil) // may not use plugin.Host
-	_ = plugin.Begin // may not use plugin.Begin
-}
-`,
-	"engine/feature.go": `package planted
-
-import "github.com/motcua/motcua/engine/internal/plugin"
-
-func init() {
-	plugin.Host = nil
-	plugin.Host = nil // may not use plugin.Host
-	plugin.Host(nil) // may not use plugin.Host
-}
-
-func later() { plugin.Begin = nil } // may not use plugin.Begin
-`,
-	"engine/internal/feature/planted.go": `package planted
-
-import "github.com/motcua/motcua/engine/internal/plugin"
-
-func init() {
-	plugin.Host = nil // may not use plugin.Host
-	_ = &plugin.Begin // may not use plugin.Begin
-}
+import _ "github.com/motcua/motcua/engine/admin" // may not import
 `,
 	"engine/signin/planted.go": `package planted
 
@@ -123,7 +92,7 @@ import _ "github.com/motcua/motcua/engine/report" // may not import
 `,
 	"engine/enginetest/planted.go": `package planted
 
-import _ "github.com/motcua/motcua/engine/internal/feature" // only features
+import _ "github.com/motcua/motcua/engine/internal/core" // unwrap a handle
 `,
 	"engine/casefile/planted.go": `package planted
 
@@ -283,9 +252,9 @@ func TestMembersOfTheNodeAreCounted(t *testing.T) {
 	p := &pkg{dir: "engine/report"}
 	err := p.add("planted.go", `package planted
 
-import "github.com/motcua/motcua/engine/internal/feature"
+import "github.com/motcua/motcua/engine/internal/core"
 
-func use(h *feature.Host) []any {
+func use(h *core.Engine) []any {
 	n := h.Districts.Node
 	return []any{n.Log, n.Cases, h.Districts.Node.Cases, h.Districts.Store}
 }

@@ -42,8 +42,13 @@ var layers = [][]string{
 	{"engine/internal/plugin", "engine/internal/errmap"},
 	{districts},
 	{"engine/internal/attachment"},
+	{"engine/internal/core/snapshot"},
+	{"engine/internal/core/authz"},
+	{"engine/internal/core/casereader"},
+	{"engine/internal/core/lookup"},
+	{"engine/internal/core/listing"},
+	{"engine/internal/core"},
 	{"engine"},
-	{"engine/internal/feature"},
 	features,
 	{"adapters/render"},
 	{"adapters/internal"},
@@ -54,7 +59,7 @@ var layers = [][]string{
 	{"cmd", "engine/examples"},
 }
 
-// features stand on package feature. Each can be read, tested or left out alone.
+// features stand on packages engine and core. Each can be read, tested or left out alone.
 var features = []string{
 	"engine/signin", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
 }
@@ -92,17 +97,8 @@ const (
 	maxEngineMethods = 52 // exported by Engine and Client together
 )
 
-// Features reach the core only through entryPoints. One file of package engine sets each of them once, in its
-// function init, and one package calls them.
-var entryPoints = []string{"plugin.Begin", "plugin.Host"}
-
-const (
-	entrySetter = "engine/feature.go"
-	entryCaller = "engine/internal/feature"
-)
-
 // maxNodeMembers is how many fields and methods of node.Node the features use. It may only fall: a new need becomes a
-// method of feature.Runner or feature.Reader.
+// method in package core or one of its parts.
 const maxNodeMembers = 16
 
 // districts reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
@@ -121,8 +117,9 @@ var bans = []ban{
 		in:   []string{"engine/internal/presenter"}, imports: []string{"context", "os", module + "engine/internal/node"},
 	},
 	{
-		rule: "only features stand on package feature",
-		in:   []string{"engine"}, except: features, imports: []string{module + "engine/internal/feature"},
+		rule: "only package engine and the features unwrap a handle",
+		in:   []string{"engine/enginetest", "engine/examples", "engine/internal"}, except: []string{"engine/internal/core"},
+		imports: []string{module + "engine/internal/core"},
 	},
 	{
 		rule: "the engine knows no front end",

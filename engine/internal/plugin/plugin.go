@@ -1,10 +1,8 @@
 // Package plugin lets a plugin take part in the engine's work, without the engine knowing the plugin.
 //
-// A plugin fills in its [Hooks] when it is attached, and adds them through package feature. The engine keeps them
+// A plugin fills in its [Hooks] when it is attached, and adds them to the engine of package core. The engine keeps them
 // in a [List], and calls them in the order in which the plugins were attached. Recurring work is not a hook, but a
 // job of package node.
-//
-// The package also declares [Begin], [Host] and [Mode], because both package engine and package feature need them.
 package plugin
 
 import (
@@ -45,7 +43,19 @@ type Hooks struct {
 	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
 	// district is approved. Administrators see the sum, so it must not count confidential cases.
 	Resends func(ctx context.Context, district string) (int, error)
+
+	// The remaining fields answer what a feature's client asks of its own plugin.
+
+	// CheckWebhook returns an error if the plugin will refuse to post to an address.
+	CheckWebhook func(url string) error
+	// RunsAudits says that the plugin runs the audits that are requested.
+	RunsAudits bool
+	// Senders says how the plugin can send notifications.
+	Senders Senders
 }
+
+// Senders says which senders of notifications are configured.
+type Senders struct{ HasMail, HasGateway bool }
 
 // List has the hooks of all plugins of an engine. It must not change once the engine is open. Each method calls the
 // function of the same name in the hooks of every plugin and, unless it says otherwise, stops at the first error.
@@ -168,4 +178,31 @@ func (l List) Resends(ctx context.Context, district string) (sum int, err error)
 		}
 	}
 	return sum, nil
+}
+
+// CheckWebhook calls [Hooks].CheckWebhook.
+func (l List) CheckWebhook(url string) error {
+	for _, hooks := range l {
+		if hooks.CheckWebhook == nil {
+			continue
+		}
+		if err := hooks.CheckWebhook(url); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RunsAudits reports whether any plugin runs audits.
+func (l List) RunsAudits() bool {
+	return slices.ContainsFunc(l, func(hooks Hooks) bool { return hooks.RunsAudits })
+}
+
+// Senders returns the senders that any plugin has.
+func (l List) Senders() (all Senders) {
+	for _, hooks := range l {
+		all.HasMail = all.HasMail || hooks.Senders.HasMail
+		all.HasGateway = all.HasGateway || hooks.Senders.HasGateway
+	}
+	return all
 }

@@ -1,0 +1,163 @@
+package authz
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// A desk receives applications for the other districts of its province. Its officers get no post in those districts,
+// so Check and Reach refuse them everything there. The exception has three conditions, which must all hold:
+//
+//   - the request has AdmitsDesks, which only some methods of package engine set;
+//   - the operation is among opsForReceivingDesks;
+//   - IsAtDeskOf accepts the officer for that very case, by today's registers.
+//
+// Within such a method, every other case of the district is hidden, as a confidential case is from a stranger.
+
+// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
+var opsForReceivingDesks = []auth.Operation{auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}
+
+// LineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
+// province, or has left the database.
+func (c *Checker) LineageInProvince(ctx context.Context, district string) (*register.State, error) {
+	lineage, org, err := c.Today.Districts.LineageOf(ctx, district)
+	if errors.Is(err, errs.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil || org.Province() == "" {
+		return nil, err
+	}
+	state, err := c.Today.Districts.Register(ctx, lineage)
+	if err != nil || state.HasLeft() {
+		return nil, err
+	}
+	return state, nil
+}
+
+// ReceiverFor returns the register of home's lineage if its desk receives for a district, and otherwise nil.
+func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*register.State, error) {
+	ours, err := c.LineageInProvince(ctx, home)
+	if ours == nil {
+		return nil, err
+	}
+	theirs, err := c.LineageInProvince(ctx, district)
+	if theirs == nil {
+		return nil, err
+	}
+	if ours.District == theirs.District || ours.Timeline.Latest().Province() != theirs.Timeline.Latest().Province() {
+		return nil, nil
+	}
+	return ours, nil
+}
+
+// IsAtDeskOf reports whether an officer of home is at the desk that took a case in or, if the case is not opened yet,
+// at a desk that may take it in.
+func (c *Checker) IsAtDeskOf(ctx context.Context, home, officer string, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	receiver, _ := f.TakenInBy()
+	if m.Confidential || !f.Started() && !m.IsReceivedAnywhere() || f.Started() && receiver == "" {
+		return false, nil
+	}
+	ours, err := c.ReceiverFor(ctx, home, f.District)
+	if ours == nil {
+		return false, err
+	}
+	org := ours.Timeline.Latest()
+	if f.Started() && receiver != ours.District && !slices.Contains(org.Continues(), receiver) {
+		return false, nil
+	}
+	return HasOpeningRole(org, m, officer), nil
+}
+
+// TookIn reports whether the caller is at the desk that took a case in, and the method admits such a desk.
+func (c *Checker) TookIn(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
+	if !c.AdmitsDesks || c.IsOperator || !f.Started() {
+		return false, nil
+	}
+	return c.IsAtDeskOf(ctx, c.Who.District, c.Who.Officer, m, f)
+}
+
+// IsOnlyDeskIn reports whether the caller can see nothing of a district's cases, except as a receiving desk.
+func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, error) {
+	if !c.AdmitsDesks {
+		return false, nil
+	}
+	reach, err := c.Reach(ctx, auth.OpCaseShow, district)
+	return reach == auth.ReachNothing, err
+}
+
+// CheckCase is Check for one case, which also passes if the caller's desk took that case in.
+func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, k store.Key) error {
+	denial := c.Check(ctx, op, k.District, "")
+	if !errors.Is(denial, errs.ErrDenied) || !c.AdmitsDesks || !slices.Contains(opsForReceivingDesks, op) {
+		return denial
+	}
+	today := c.Today
+	rows, err := today.Node.Cases.Rows(ctx, []store.Key{k})
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if rows[0].Seq == 0 {
+		return denial
+	}
+	stored, err := today.DecodeRow(ctx, &rows[0])
+	if err != nil { // the caller must not learn that a damaged case exists
+		return denial
+	}
+	tookIn, err := c.TookIn(ctx, stored.Machine, stored.Case)
+	if err != nil || tookIn {
+		return err
+	}
+	return denial
+}
+
+// OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
+// district unless home names a province.
+func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*register.Outline, error) {
+	if others, isKnown := c.provinces[home]; isKnown {
+		return others, nil
+	}
+	ours, err := c.LineageInProvince(ctx, home)
+	if ours == nil {
+		return nil, err
+	}
+	all, err := c.Today.Districts.AnsweringOutlines(ctx)
+	if err != nil {
+		return nil, err
+	}
+	province := ours.Timeline.Latest().Province()
+	others := slices.DeleteFunc(all, func(o *register.Outline) bool {
+		return o.Province != province || o.District == ours.District || o.HasLeft
+	})
+	if c.provinces == nil {
+		c.provinces = map[string][]*register.Outline{}
+	}
+	c.provinces[home] = others
+	return others, nil
+}
+
+// LogsInProvince returns the logs of OthersInProvince.
+func (c *Checker) LogsInProvince(ctx context.Context, home string) (logs []string, err error) {
+	others, err := c.OthersInProvince(ctx, home)
+	for _, o := range others {
+		logs = append(logs, o.District)
+		logs = append(logs, o.Continues...)
+	}
+	return logs, err
+}
+
+// HasOpeningRole reports whether an officer has a role that opens cases of a procedure.
+func HasOpeningRole(org *organisation.View, m *procedure.Machine, officer string) bool {
+	return slices.ContainsFunc(m.Open.By, func(role string) bool {
+		return slices.ContainsFunc(org.BoundUnits(m.Name, role), func(unit string) bool { return org.HasRole(officer, unit, role) })
+	})
+}

@@ -1,0 +1,176 @@
+package listing
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/core/authz"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// collectTakenIn collects the cases of a district that Query.TakenInBy took in.
+func (b *builder) collectTakenIn(ctx context.Context, district string) error {
+	ids, err := b.takenInIDs(ctx, district, b.receivers)
+	if err != nil {
+		return err
+	}
+	return b.collectProjected(ctx, district, ids)
+}
+
+// takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
+// If the query can match only open cases, or those opened in a period, it leaves out most of the others.
+func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) (ids []uuid.UUID, err error) {
+	filter := store.SummaryQuery{District: log, Opened: store.Span(b.q.Opened)}
+	if b.q.Open || b.q.Mine != "" {
+		filter.Status = store.Open
+	}
+	isFiltered := filter.Status == store.Open || b.q.Opened != view.TimeRange{}
+	for _, receiver := range receivers {
+		text := record.TakenInSearchText(receiver)
+		found, err := b.Store.Search(ctx, log, text, math.MaxInt32)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		if len(found) > 0 && isFiltered {
+			filter.Search.Prefixes[0] = text
+			if found, err = b.keepMatching(ctx, filter, found); err != nil {
+				return nil, err
+			}
+		}
+		ids = append(ids, found...)
+	}
+	return ids, nil
+}
+
+// keepMatching removes the cases whose summaries are current and do not match a filter. It reuses the slice.
+func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
+	changed, err := b.Node.Summaries.Unsummarised(ctx, filter.District)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	mayMatch := setOf(changed)
+	for s, err := range store.AllSummaries(ctx, b.Store, filter) {
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		mayMatch[s.Case] = true
+	}
+	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayMatch[id] }), nil
+}
+
+// asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
+func (b *builder) asksForTakenIn(logs []string) bool {
+	q := b.q
+	switch {
+	case !b.AdmitsDesks || q.Sample != nil:
+		return false
+	case q.TakenInBy != "":
+		return slices.Contains(logs, q.TakenInBy)
+	case q.Mine != "" || b.addsTakenIn:
+		return true
+	case b.IsOperator:
+		return false
+	case q.IDs != nil:
+		return len(b.loaded) < len(q.IDs)
+	}
+	return q.Text != ""
+}
+
+// collectElsewhere collects the matching cases that the desk of a query's district, or else of the caller's, took in
+// for other districts. It skips the logs that are listed already. It loads only what the index of that desk names, and
+// loading drops whatever is hidden from the caller.
+func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
+	home := cmp.Or(district, b.Who.District)
+	if home == "" {
+		return nil
+	}
+	receivers, err := b.ForLookup().Districts.Logs(ctx, home)
+	if err != nil || !b.asksForTakenIn(receivers) {
+		return err
+	}
+	if b.q.Mine != "" {
+		if isAtDesk, err := b.hasDeskInProvince(ctx, home, b.q.Mine); err != nil || !isAtDesk {
+			return err
+		}
+	}
+	logs, err := b.rights.LogsInProvince(ctx, home)
+	if err != nil {
+		return err
+	}
+	for _, log := range b.Districts.ExistingDistricts(ctx, logs) {
+		if slices.Contains(listed, log) {
+			continue
+		}
+		ids, err := b.takenInIDs(ctx, log, receivers)
+		if err != nil {
+			return err
+		}
+		if ids, err = b.narrow(ctx, log, ids); err != nil {
+			return err
+		}
+		before := len(b.loaded)
+		if err := b.collectProjected(ctx, log, ids); err != nil {
+			return err
+		}
+		if err := b.keepDesksWork(ctx, home, before); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasDeskInProvince reports whether a district names a province, and an officer opens cases of any procedure in that
+// district. The worklists of all other officers read no other district.
+func (b *builder) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
+	state, err := b.rights.LineageInProvince(ctx, district)
+	if state == nil {
+		return false, err
+	}
+	org := state.Timeline.Latest()
+	runs, err := b.Today.Districts.Procedures(ctx, org)
+	return slices.ContainsFunc(runs, func(m *procedure.Machine) bool { return authz.HasOpeningRole(org, m, officer) }), err
+}
+
+// narrow keeps those cases of a log that Query.IDs or Query.Text selects. It reuses the slice.
+func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	switch {
+	case len(ids) == 0 || b.q.Mine != "":
+		return ids, nil
+	case b.q.IDs != nil:
+		return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !slices.Contains(b.q.IDs, id.String()) }), nil
+	case b.q.Text == "":
+		return ids, nil
+	}
+	found, err := b.searchIDs(ctx, log, math.MaxInt32)
+	isFound := setOf(found)
+	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !isFound[id] }), err
+}
+
+// keepDesksWork removes from a worklist those cases of other districts, loaded from an index on, that do not wait for
+// the applicant at the desk of Query.Mine.
+func (b *builder) keepDesksWork(ctx context.Context, home string, from int) error {
+	if b.q.Mine == "" {
+		return nil
+	}
+	kept := b.loaded[:from]
+	for _, item := range b.loaded[from:] {
+		isAtDesk, err := b.rights.IsAtDeskOf(ctx, home, b.q.Mine, item.Own.Machine, item.Own.File)
+		if err != nil {
+			return err
+		}
+		if isAtDesk && deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant) && !item.View.Suspended {
+			item.View.Why = new(view.WhyWaiting)
+			kept = append(kept, item)
+		}
+	}
+	b.loaded = kept
+	return nil
+}

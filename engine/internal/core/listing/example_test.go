@@ -1,0 +1,45 @@
+package listing_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The names in a query are resolved first, which also checks the right to ask it.
+func Example() {
+	ctx := context.Background()
+	db := memory.New(memory.Config{})
+	eng := must(engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("../../../examples/first"), Language: "en"}))
+	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
+
+	ctx, call, err := core.Begin(ctx, core.Unwrap(alice), core.Query)
+	if err != nil {
+		log.Fatal(err)
+	}
+	query := &view.Query{Unit: "Front desk", Open: true, Limit: 10}
+	district := must(call.List.ResolveQuery(ctx, query))
+	page, _, err := call.List.Page(ctx, district, query)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, item := range page {
+		fmt.Println(item.View.Key, item.View.Holder.Unit)
+	}
+	// Output: PP-1 desk
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return v
+}

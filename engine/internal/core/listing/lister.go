@@ -1,0 +1,111 @@
+package listing
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/internal/core/authz"
+	"github.com/motcua/motcua/engine/internal/core/casereader"
+	"github.com/motcua/motcua/engine/internal/core/lookup"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Lister lists cases for one call. Its methods take a query that has ids, not names; see [Lister.ResolveQuery]. For
+// the district "" they list all that the caller may list.
+type Lister struct {
+	*snapshot.Snapshot
+	rights *authz.Checker
+	read   *casereader.Reader
+	find   *lookup.Finder
+}
+
+// New returns the lister of a call.
+func New(s *snapshot.Snapshot, rights *authz.Checker, read *casereader.Reader, find *lookup.Finder) Lister {
+	return Lister{Snapshot: s, rights: rights, read: read, find: find}
+}
+
+// Item is a case in a list. An item that comes from a summary has only its position until the case is read.
+type Item struct {
+	// View is the case as the list shows it. It was built from either Own or External; the other is nil.
+	View     *view.ListedCase
+	Own      *presenter.Case
+	External *presenter.ExternalCase
+
+	position
+	workload       *workload // if set, the case is listed only if it is part of this workload
+	needsTextCheck bool      // the private values must still be compared with Query.Text
+}
+
+// Key returns the key of the case, which must not be external.
+func (item *Item) Key() store.Key { return record.CaseKey(item.log, item.id) }
+
+// Page returns the cases of one page, and the cursor of the next or "".
+func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
+	b := builder{Lister: l, q: q}
+	return b.page(ctx, district)
+}
+
+// PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its register of
+// applications shows too.
+func (l *Lister) PageWithTakenIn(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
+	b := builder{Lister: l, q: q, addsTakenIn: true}
+	return b.page(ctx, district)
+}
+
+// All yields the matching cases in order, whatever the query's limit, until yield returns false.
+func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield func(Item) bool) error {
+	b := builder{Lister: l, q: q}
+	return b.list(ctx, district, yield)
+}
+
+// Load returns the items of some cases, in the given order. It omits those that are missing or hidden.
+func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
+	b := builder{Lister: l, q: new(view.Query)}
+	for _, k := range keys {
+		if err := b.collectProjected(ctx, k.District, []uuid.UUID{k.Case}); err != nil {
+			return nil, err
+		}
+	}
+	return b.loaded, nil
+}
+
+// Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It is for
+// figures, so it visits no confidential case, whoever the caller is. Exactly one of visit's arguments is not nil.
+func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit func(*presenter.Case, *presenter.ExternalCase) bool) error {
+	visited := 0
+	return l.All(ctx, district, &q, func(item Item) bool {
+		if item.Own != nil && item.Own.Machine.Confidential {
+			return true
+		}
+		visited++
+		return visit(item.Own, item.External) && visited != q.Limit
+	})
+}
+
+// CountLogs counts the cases in each group of logs from their summaries, except confidential ones, and returns the
+// counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
+func (l *Lister) CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
+	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+		return l.Node.Summaries.Count(ctx, logs, l.At, by)
+	})
+	byLog := map[string][]store.Count{}
+	all := make([][]store.Count, len(logs))
+	for _, part := range append(parts, recounted) {
+		maps.Copy(byLog, part)
+	}
+	for i := range logs {
+		for _, log := range logs[i] {
+			all[i] = append(all[i], byLog[log]...)
+		}
+	}
+	return all, errmap.Wrap(err)
+}

@@ -1,0 +1,58 @@
+package snapshot
+
+import (
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Caller is the identity behind a request.
+type Caller struct{ auth.Identity }
+
+// IsOutsider reports whether the caller is a service that acts for no officer.
+func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }
+
+// IsApplicant reports whether the caller is a service that acts for an applicant.
+func (c Caller) IsApplicant() bool { return c.IsOutsider() && c.Applicant != "" }
+
+// Actor returns the actor of the caller's commands.
+func (c Caller) Actor() string {
+	switch {
+	case c.IsApplicant():
+		return casefile.Applicant
+	case c.IsOutsider():
+		return casefile.Program
+	}
+	return c.Officer
+}
+
+// Key names the caller within their district. All applicants of a service have the same key, because
+// who they are is personal.
+func (c Caller) Key() string {
+	if c.Service == nil {
+		return c.Officer
+	}
+	return "service:" + c.Service.Name + ":" + c.Actor() // no officer's id has a colon
+}
+
+// Person names the caller apart from all others, and an officer alike through every channel. It may be personal.
+func (c Caller) Person() string {
+	if c.IsOutsider() {
+		return c.District + "/" + c.Key() + ":" + norm.NFC.String(c.Applicant)
+	}
+	return c.District + "/" + c.Officer
+}
+
+// Covers reports whether the caller's service deals with the cases of a procedure.
+func (c Caller) Covers(m *procedure.Machine) bool {
+	return slices.Contains(c.Service.Procedures, m.Name) && !m.Confidential
+}
+
+// HasTask reports whether the caller's service does a task.
+func (c Caller) HasTask(task string) bool {
+	return task != "" && slices.Contains(c.Service.Tasks, task)
+}

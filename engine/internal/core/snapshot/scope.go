@@ -1,0 +1,178 @@
+package snapshot
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// A district that does not answer must not affect the others. A query about one district reads no other, except those
+// that its response mentions. A query about many districts omits those that do not answer, and names them. A change
+// that needs all districts fails.
+
+// Scope returns the logs that a query about all districts covers, sorted: those in which the caller may have a post,
+// as far as their lineages answer.
+func (s *Snapshot) Scope(ctx context.Context) (_ []store.District, err error) {
+	if s.scoped != nil {
+		return s.scoped, nil
+	}
+	var own []string // nil for all
+	if !s.IsOperator {
+		if own, err = s.Today.onlyLogsOf(ctx, s.Who); err != nil {
+			return nil, err
+		}
+	}
+	if own != nil {
+		s.scoped, err = s.Node.Districts.Logs(ctx, own...)
+		return s.scoped, errmap.Wrap(err)
+	}
+	all, err := s.AnsweringLogs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !s.IsOperator {
+		all, err = s.logsWithPost(ctx, all)
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.scoped = all
+	return all, nil
+}
+
+// onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
+func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
+	home, org, err := s.Districts.LineageOf(ctx, who.District)
+	switch {
+	case errors.Is(err, errs.ErrNotFound):
+		return []string{who.District}, nil
+	case err != nil || districts.MayBeDelegate(org, who.Officer):
+		return nil, err
+	}
+	return append([]string{home}, org.Continues()...), nil
+}
+
+// logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
+// forgets the missing districts in which the caller had no post when they were last read.
+func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
+	home, org, err := s.Today.Districts.LineageOf(ctx, s.Who.District)
+	if err != nil {
+		return nil, err
+	}
+	hasPost := func(o *register.Outline) bool {
+		p := districts.DelegatedPost(s.Who.Officer, home, org, o.Overseers)
+		return o.District == home || p.IsAuditor || p.IsAdministrator
+	}
+	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
+		if !isMissing {
+			return false
+		}
+		last := s.Today.Node.Registers.LastOutline(name)
+		return last != nil && !hasPost(last)
+	})
+	all, err := s.Today.Districts.Outlines(ctx, logs)
+	districts := map[string]bool{}
+	lineageOf := map[string]string{}
+	for _, o := range all {
+		districts[o.District] = hasPost(o)
+		lineageOf[o.District] = cmp.Or(o.ContinuedBy, o.District)
+	}
+	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
+}
+
+// AnsweringLogs returns the logs of all lineages that answer, sorted, and records the other lineages as missing.
+func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) {
+	all, err := s.Node.Districts.Logs(ctx)
+	missing, err := directory.Missing(err)
+	if err != nil || len(missing) == 0 {
+		return all, errmap.Wrap(err)
+	}
+	s.addMissing(missing...)
+	outlines, err := s.Today.Districts.Outlines(ctx, all)
+	if err != nil {
+		return nil, err
+	}
+	var incomplete []string // the logs of lineages that lack another log
+	for _, o := range outlines {
+		logs := append([]string{o.District}, o.Continues...)
+		if o.ContinuedBy != "" {
+			logs = append(logs, o.ContinuedBy)
+		}
+		if slices.ContainsFunc(logs, func(log string) bool { _, found := slices.BinarySearch(missing, log); return found }) {
+			incomplete = append(incomplete, logs...)
+		}
+	}
+	s.addMissing(incomplete...)
+	return slices.DeleteFunc(all, func(d store.District) bool { return s.missing[d.Name] }), nil
+}
+
+// LogsInScope returns the logs of a district's lineage, as from reads them. For "" it returns the logs of [Snapshot.Scope].
+func (s *Snapshot) LogsInScope(ctx context.Context, from *Source, district string) ([]string, error) {
+	if district != "" {
+		return from.Districts.Logs(ctx, district)
+	}
+	all, err := s.Scope(ctx)
+	return from.Districts.ExistingDistricts(ctx, districts.NamesOf(all)), err
+}
+
+// DistrictsInScope returns one district for each lineage in [Snapshot.Scope].
+func (s *Snapshot) DistrictsInScope(ctx context.Context) ([]string, error) {
+	all, err := s.LogsInScope(ctx, s.Source, "")
+	if err != nil {
+		return nil, err
+	}
+	return s.Districts.LineagesAmong(ctx, all)
+}
+
+// Answers reports whether a district that a response only mentions can be read now. If not, the district is recorded
+// as missing.
+func (s *Snapshot) Answers(ctx context.Context, district string) bool {
+	if _, known := s.missing[district]; !known {
+		s.missing[district] = s.Node.Districts.Reach(ctx, district) != nil
+	}
+	return !s.missing[district]
+}
+
+func (s *Snapshot) addMissing(districts ...string) {
+	for _, name := range districts {
+		s.missing[name] = true
+	}
+}
+
+// MissingDistricts returns the districts that the response omits because they did not answer.
+func (s *Snapshot) MissingDistricts() (doc view.Missing) {
+	if s.projector != nil {
+		s.addMissing(s.projector.Missing()...)
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.missing)) {
+		if !s.missing[name] {
+			continue
+		}
+		if last := s.Today.Node.Registers.LastOutline(name); last == nil || last.ContinuedBy == "" {
+			doc = append(doc, view.MissingDistrict{District: name, Title: s.Today.Districts.LastTitle(name).In(s.Lang)})
+		}
+	}
+	return doc
+}
+
+// UnlessMissing returns an error if the call has left out a district.
+func (s *Snapshot) UnlessMissing() error {
+	var names []string
+	for _, m := range s.MissingDistricts() {
+		names = append(names, m.District)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return errmap.MissingError(names)
+}

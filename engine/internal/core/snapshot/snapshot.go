@@ -1,0 +1,132 @@
+package snapshot
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/storecopy"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Snapshot is what one call sees. It remembers what it has read, so it must not outlive the call. It is not safe for
+// concurrent use.
+type Snapshot struct {
+	// Source answers as of the call's time. Rights are checked with its field Today, because the caller's current
+	// rights apply.
+	*Source
+	Request
+	// At is the time of the response. It is zero in a call that is no query, until that call sets it.
+	At time.Time
+	// NamesAreOptional makes responses show ids if the display names cannot be read.
+	NamesAreOptional bool
+
+	described map[string]*presenter.District
+	external  map[string][]presenter.ExternalCase // by district; see ExternalCases
+	copyInfo  *store.Copy
+	scoped    []store.District // see Scope
+	missing   map[string]bool  // by district; false for one that is known to answer
+}
+
+// New returns the snapshot for a request. It shows the store as it is now, until [Snapshot.Project] or
+// [Snapshot.RewindToEntry] is called.
+func New(request Request) Snapshot {
+	return Snapshot{
+		Source:    request.source,
+		Request:   request,
+		described: map[string]*presenter.District{},
+		missing:   map[string]bool{},
+	}
+}
+
+// Project makes the snapshot that of a query. It then shows the store below as of the request's time, with everything
+// that has fallen due by then.
+func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
+	now, err := s.Districts.QueryTime(ctx)
+	if err != nil {
+		return err
+	}
+	s.At = now
+	isPast := !s.RewoundTo.IsZero() && s.RewoundTo.Before(now)
+	if isPast {
+		s.At = s.RewoundTo
+	}
+
+	s.Source = s.over(projection.NewOverlay(below, s.At, isPast), isPast)
+	s.projector = node.NewProjector(s.Node, s.At, isPast)
+
+	if district := cmp.Or(s.Within, s.Who.District); district != "" {
+		_, err = s.Node.Districts.Logs(ctx, district) // so that its register is not read unless it has grown
+	}
+	return errmap.Wrap(err)
+}
+
+// RewindToEntry is [Snapshot.Project] for the time of an entry. It hides all later entries of that case.
+func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, k store.Key, seq int64) error {
+	now, err := s.Districts.QueryTime(ctx)
+	if err != nil {
+		return err
+	}
+	projected := projection.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
+	present := s.over(projected, false).Node
+	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
+		return errmap.Wrap(err)
+	}
+
+	then, err := present.Cases.Fold(ctx, k, seq)
+	if errors.Is(err, store.ErrNotFound) || seq < 1 {
+		number := strconv.FormatInt(seq, 10)
+		return errs.New(errs.ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
+	}
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	overlay := projection.NewOverlay(projected, then.Case.At, true)
+	overlay.EndAt(k, seq)
+	s.Source = s.over(overlay, true)
+	s.At = then.Case.At
+	clear(s.described)
+	return nil
+}
+
+// UseLanguage makes the rest of the call answer in a language.
+func (s *Snapshot) UseLanguage(lang i18n.Lang) {
+	s.Request = s.In(lang)
+	clear(s.described)
+}
+
+// ForLookup returns the source in which cases are looked up. A query about the past finds them in
+// the present, so that it can say when a case was opened.
+func (s *Snapshot) ForLookup() *Source {
+	if s.IsPast {
+		return s.Today
+	}
+	return s.Source
+}
+
+// BackupInfo describes the store if it is a backup that nobody has written to since.
+func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
+	if s.copyInfo == nil {
+		info, err := storecopy.CopyInfo(ctx, s.Config.Store)
+		if err != nil {
+			return info, errmap.Wrap(err)
+		}
+		s.copyInfo = &info
+	}
+	return *s.copyInfo, nil
+}
+
+// Refused returns a refusal as an error, with its details.
+func (s *Snapshot) Refused(district, id string, refusal *casefile.Refusal) *errs.RefusedError {
+	return &errs.RefusedError{District: district, Case: id, Refusal: refusal, Detail: presenter.Refusal(refusal, s.Lang)}
+}

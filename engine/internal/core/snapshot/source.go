@@ -1,0 +1,167 @@
+package snapshot
+
+import (
+	"context"
+	"crypto/rand"
+	"io"
+	"log/slog"
+	"time"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/cache"
+	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Config is the part of an engine's configuration that the code below package engine needs. Unless a comment says
+// otherwise, a field is that of engine.Config with the same name, and has its default filled in.
+type Config struct {
+	Store       store.Store
+	Attachments store.Attachments
+	Procedures  func(name string) ([]byte, error)
+	Calendars   func(name string) (*calendar.Calendar, error)
+	Indicators  func() (*finding.Framework, error)
+	Language    i18n.Lang
+
+	// DisabledBuiltins are the built-in events that engine.Config.Builtins switches off.
+	DisabledBuiltins []string
+	OperatorChannel  auth.Channel
+
+	Now            func() time.Time
+	Skew           time.Duration
+	Lease          time.Duration
+	HandlerTimeout time.Duration
+	Random         io.Reader
+
+	Log       *slog.Logger
+	AccessLog *slog.Logger
+}
+
+// Source is a store with the services that read it, either as it is now or as one query sees it. The source of an
+// engine is safe for concurrent use.
+type Source struct {
+	// Config must not be changed.
+	Config *Config
+	// Districts reads and changes districts. Store and Node are its own, repeated here because nearly every method
+	// needs them.
+	Districts *districts.Service
+	Store     store.Store
+	Node      *node.Node
+	// Hooks are those of the engine's plugins.
+	Hooks plugin.List
+	// Today is the source of the engine, which shows the store as it is now. It may be this source itself.
+	Today *Source
+	// IsPast reports that the source shows an earlier time.
+	IsPast bool
+
+	*caches
+	projector *projection.Projector // nil unless the source serves a query
+}
+
+// caches are shared by an engine and its queries. A new epoch clears them all.
+type caches struct {
+	secrets       *cache.Cache[string, []byte] // by district
+	labels        *cache.Cache[*procedure.Machine, *presenter.Labels]
+	districtCache *cache.Cache[districtKey, *cachedDistrict]
+}
+
+// NewSource returns the source of an engine that runs on a node. above answers what package districts must ask of
+// the packages above it.
+func NewSource(n *node.Node, config *Config, above districts.Above) *Source {
+	s := &Source{Config: config, Store: config.Store, Node: n}
+	s.Today = s
+	s.caches = &caches{
+		secrets:       cache.New[string, []byte](&n.Caches),
+		labels:        cache.New[*procedure.Machine, *presenter.Labels](&n.Caches),
+		districtCache: cache.New[districtKey, *cachedDistrict](&n.Caches),
+	}
+	s.Districts = districts.New(n, districts.Config{
+		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators,
+		Random: config.Random, Above: above, Hooks: &s.Hooks,
+	})
+	return s
+}
+
+// over returns a copy of the source that reads through an overlay of its store.
+func (s *Source) over(overlay *projection.Overlay, isPast bool) *Source {
+	service := s.Districts.Over(overlay, isPast)
+	return &Source{
+		Config: s.Config, Districts: service, Store: overlay, Node: service.Node, Hooks: s.Hooks,
+		Today: s.Today, IsPast: isPast, caches: s.caches,
+	}
+}
+
+// Now returns the time at which a command would be decided.
+func (s *Source) Now(ctx context.Context) (time.Time, error) { return s.Districts.Now(ctx) }
+
+// Zone returns the time zone of a district. For "" it returns the zone of the first district
+// by id, or UTC if the store has none. An unknown district is an ErrNotFound.
+func (s *Source) Zone(ctx context.Context, district string) (calendar.Zone, error) {
+	zone, err := s.Node.Districts.Zone(ctx, district)
+	if err != nil {
+		return zone, errmap.NotFound(err, errmap.NoDistrict(district))
+	}
+	return zone, nil
+}
+
+// ProjectCase brings a case up to the time of a query. Outside a query it does nothing.
+func (s *Source) ProjectCase(ctx context.Context, k store.Key) error {
+	if s.projector == nil {
+		return nil
+	}
+	return errmap.Wrap(s.projector.Case(ctx, k))
+}
+
+// ProjectDistrict is ProjectCase for all cases of a district.
+func (s *Source) ProjectDistrict(ctx context.Context, district string) error {
+	if s.projector == nil {
+		return nil
+	}
+	return errmap.Wrap(s.projector.District(ctx, district))
+}
+
+// Secret returns a district's secret. It never changes, so it is cached.
+func (s *Source) Secret(ctx context.Context, district string) ([]byte, error) {
+	if secret, ok := s.secrets.Get(district); ok {
+		return secret, nil
+	}
+	secret, err := s.Store.Secret(ctx, district)
+	if err != nil {
+		return secret, err
+	}
+	s.secrets.Put(district, secret)
+	return secret, nil
+}
+
+// LabelsOf returns the titles of everything that a procedure declares. They are built once for each machine.
+func (s *Source) LabelsOf(m *procedure.Machine) *presenter.Labels {
+	labels, ok := s.labels.Get(m)
+	if !ok {
+		labels = presenter.NewLabels(m)
+		s.labels.Put(m, labels)
+	}
+	return labels
+}
+
+// ProjectionError returns why the query could not bring some case up to its time, or nil.
+func (s *Source) ProjectionError() error {
+	if s.projector == nil {
+		return nil
+	}
+	return errmap.Wrap(s.projector.Err())
+}
+
+// AnnounceSubscriptions makes every running engine scan its subscriptions within one poll.
+func (s *Source) AnnounceSubscriptions(ctx context.Context) error {
+	return errmap.Wrap(kv.SubscriptionsChanged.PutBytes(ctx, s.Store, kv.WholeStore, "", []byte(rand.Text())))
+}
