@@ -1,5 +1,6 @@
 // Package annex reads the annex of a decision that publishes procedures as tables of steps (quy
-// trình nội bộ), and writes each table as a procedure in the short form.
+// trình nội bộ), and writes each table as a procedure in the short form. A program that embeds the engine
+// does not need it: it serves the command line and the web editor.
 //
 //	report, err := annex.Read(content, annex.Options{Lang: i18n.VI, Decision: "1582/QĐ-UBND ngày 30/11/2025"})
 //	err = report.Save("procedures")

@@ -1,6 +1,7 @@
 // Package listfile reads the lists of cases that districts export from official systems. It reads .xlsx and .csv files,
 // and files named .xls, which may be a web page, an XML spreadsheet or a real binary workbook. Package externallist
-// analyses the lists.
+// analyses the lists. A program that embeds the engine does not need this package: it serves the command line and the
+// web pages.
 //
 // [Open] reads files and folders, and [Folder.Add] reads an uploaded file:
 //

@@ -27,9 +27,10 @@ import (
 type Folder struct {
 	Lists   []List      // sorted by day, then name
 	Skipped []FileError // files that are not lists, in the same order
-	// Siblings are files of the latest day that were not asked for. If a district uses several
+
+	// siblings are files of the latest day that were not asked for. If a district uses several
 	// systems, their cases would appear to have left the list.
-	Siblings []string
+	siblings []string
 }
 
 // FileError is a file that could not be read.
@@ -49,7 +50,7 @@ func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
 
 // Columns returns the headings of a table that is not a list of cases, and nil for any other reason.
 func (r *FileError) Columns() []string {
-	if table, ok := errors.AsType[*NoListError](r.Err); ok {
+	if table, ok := errors.AsType[*noListError](r.Err); ok {
 		return table.Columns
 	}
 	return nil
@@ -141,7 +142,7 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	if err != nil {
 		return nil, err
 	}
-	f.Siblings = missed
+	f.siblings = missed
 	if len(f.Skipped) > 0 {
 		day := slices.MaxFunc(f.Skipped, func(a, b FileError) int { return cmp.Compare(a.Day, b.Day) }).Day
 		if len(f.Lists) == 0 || f.Lists[len(f.Lists)-1].Day < day {
@@ -231,7 +232,7 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 	out := &Folder{}
 	for i, f := range files {
 		if errs[i] != nil {
-			if errors.As(errs[i], new(*NoListError)) && f.incidental {
+			if errors.As(errs[i], new(*noListError)) && f.incidental {
 				f.day = 0
 			}
 			out.Skipped = append(out.Skipped, FileError{f.name, f.day, errs[i]})
@@ -305,7 +306,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 			notes = append(notes, left.Text())
 		}
 	}
-	if siblings := strings.Join(f.Siblings, ", "); siblings != "" {
+	if siblings := strings.Join(f.siblings, ", "); siblings != "" {
 		notes = append(notes, i18n.T("the same day also has %s; pass the folder to read them together", siblings))
 	}
 	for _, l := range f.Lists {

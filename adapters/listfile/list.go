@@ -36,15 +36,15 @@ type Warning struct {
 	Text  i18n.Text
 }
 
-// NoListError means that a file has no header row of a list of cases.
-type NoListError struct {
+// noListError means that a file has no header row of a list of cases.
+type noListError struct {
 	Columns []string // the row that looks most like a header
 }
 
-func (e *NoListError) Error() string { return e.Text().EN }
+func (e *noListError) Error() string { return e.Text().EN }
 
 // Text describes what was expected and what was found.
-func (e *NoListError) Text() i18n.Text {
+func (e *noListError) Text() i18n.Text {
 	if len(e.Columns) == 0 {
 		return i18n.T("the file has no table")
 	}
@@ -84,7 +84,7 @@ type table struct {
 	layout *layout
 }
 
-// parse finds the cases in a file. The error is a *NoListError, or a hint if the
+// parse finds the cases in a file. The error is a *noListError, or a hint if the
 // codes are under another heading.
 func parse(b *officefile.Book, corrections Corrections) (*List, error) {
 	r := &parser{
@@ -101,7 +101,7 @@ func parse(b *officefile.Book, corrections Corrections) (*List, error) {
 		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
 	}
 	if r.layout == nil || empty && r.notCodes {
-		return nil, &NoListError{likelyHeadings(b)}
+		return nil, &noListError{likelyHeadings(b)}
 	}
 	if empty {
 		r.list.addColumns(r.layout)

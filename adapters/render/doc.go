@@ -1,6 +1,6 @@
 // Package render presents the responses of the engine and its features to people: as text for a terminal, as
-// SVG, as CSV and as an Excel workbook. The engine does not import it, so a program that only
-// reads responses or encodes them as JSON links none of this code.
+// SVG, as CSV and as an Excel workbook. A program that embeds the engine does not need it. The engine does not
+// import it, so a program that only reads responses or encodes them as JSON links none of this code.
 //
 //   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
 //     the same for a value of unknown type, and [ChatMessage] shortens the daily report for a chat group.

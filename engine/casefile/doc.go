@@ -1,4 +1,5 @@
-// Package casefile defines a case and the two pure functions that change it.
+// Package casefile defines a case and the two pure functions that change it. A program that embeds the engine
+// does not need it: package engine calls these functions, and package view has the responses.
 //
 // [Decide] takes a case, a command and a time. It first fires the timers that are due, then checks
 // the command. It returns new entries, and a [Refusal] if the command is not allowed. It reads only

@@ -68,12 +68,12 @@ const (
 	Conditional FieldNeed = "depends"
 )
 
-// IsMissing reports whether the field is required and not filled in.
-func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
+// isMissing reports whether the field is required and not filled in.
+func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
 // Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an
-// event, only that option is returned. An option without a Refusal will be accepted once none of
-// its fields IsMissing, if a correction then changes something and triggers no automatic move.
+// event, only that option is returned. An option without a Refusal will be accepted once all its
+// required fields are filled in, if a correction then changes something and triggers no automatic move.
 // Input that a form does not ask for is ignored here and must be left out of the real command. Only
 // the officer of a named move is always checked. The
 // actor Engine means anybody, and skips the checks of who may act.
@@ -129,7 +129,7 @@ func (f *formBuilder) fill(o *Option, cmd *Command) error {
 	d.waive = WaiveNeeds
 	d.plan = plan{}
 	if d.cal = calendarOf(f.calendars, f.c, f.now); d.cal == nil {
-		return ErrCalendar
+		return errCalendar
 	}
 	d.cmd = f.commandFor(o, cmd)
 	d.setView(f.now)
@@ -141,7 +141,7 @@ func (f *formBuilder) fill(o *Option, cmd *Command) error {
 	if err != nil {
 		return err
 	}
-	if cmd.Actor == Engine || slices.ContainsFunc(o.Fields, func(x Field) bool { return x.IsMissing() }) {
+	if cmd.Actor == Engine || slices.ContainsFunc(o.Fields, func(x Field) bool { return x.isMissing() }) {
 		return nil
 	}
 	trial := trimToForm(o, d.cmd)
@@ -274,7 +274,7 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 		o.Fields = append(o.Fields, f)
 	}
 	err := d.checkInput(e, mv)
-	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && guardsRead(mv, f.Name) }) {
+	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.isMissing() && guardsRead(mv, f.Name) }) {
 		for i := range mv.Branches {
 			for _, n := range mv.Branches[i].Needs {
 				if !d.isForParent(n.Name) && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
@@ -320,7 +320,7 @@ func (d *decider) addUnitFields(o *Option, now time.Time) error {
 			f.Need = Optional
 		}
 		o.Fields = append(o.Fields, f)
-		if f.IsMissing() {
+		if f.isMissing() {
 			return nil
 		}
 		if f.Filled {

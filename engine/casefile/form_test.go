@@ -128,11 +128,11 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 			return trimToForm(&o, cmd), o.Refusal
 		}
 		cmd = trimToForm(&o, cmd)
-		if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() }) {
+		if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.isMissing() }) {
 			return cmd, nil
 		}
 		for i := range o.Fields {
-			if f := &o.Fields[i]; f.IsMissing() || f.Need == Optional && !f.Filled && f.Name != TwinName && rapid.Bool().Draw(r, "optional") {
+			if f := &o.Fields[i]; f.isMissing() || f.Need == Optional && !f.Filled && f.Name != TwinName && rapid.Bool().Draw(r, "optional") {
 				fillIn(r, cmd, f, now)
 			}
 		}

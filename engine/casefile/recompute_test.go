@@ -96,11 +96,11 @@ func TestACorrectionTheOtherWayKeepsTheOverdue(t *testing.T) {
 func TestNobodyElseBringsAnotherCalendar(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.cal = weekdays(t, "2026-03-03")
-	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, ErrCalendar) {
+	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, errCalendar) {
 		t.Errorf("%v", err)
 	}
 	// No command brings a correction, which could otherwise hide an expiry.
-	if err := w.send(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, ErrCalendar) {
+	if err := w.send(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, errCalendar) {
 		t.Errorf("%v", err)
 	}
 }

@@ -62,7 +62,7 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 	all := make([]RecountedRun, len(r.runs))
 	for i, run := range r.runs {
 		if r.cal = cmp.Or(p.Calendar, calendars.Calendar(run.calendar)); r.cal == nil {
-			return nil, ErrCalendar
+			return nil, errCalendar
 		}
 		end := cmp.Or(run.end, now)
 		due, err := r.judge(run, end)

@@ -12,10 +12,10 @@ import (
 // TakeBackWithin is how long after a move its author may take it back, inclusive.
 const TakeBackWithin = 10 * time.Minute
 
-// ErrNeedsJournal means that a case decoded from bytes lacks the snapshot from before
+// errNeedsJournal means that a case decoded from bytes lacks the snapshot from before
 // its last move. Fold the case from its journal to take that move back, to reopen the case
 // or to call [Forms].
-var ErrNeedsJournal = errors.New("casefile: the journal is needed to restore the case to before its last move")
+var errNeedsJournal = errors.New("casefile: the journal is needed to restore the case to before its last move")
 
 // lastMove is a person's latest move, as long as nobody has acted since. The zero value
 // means none.
@@ -26,7 +26,7 @@ type lastMove struct {
 	principal string // as in Entry.For
 	isFinal   bool   // others rely on it
 	// before is the case before the move, unless the move is final, or the case before its
-	// ending. It is not encoded, because few moves are undone; see ErrNeedsJournal.
+	// ending. It is not encoded, because few moves are undone; see errNeedsJournal.
 	before *Case
 }
 
@@ -112,7 +112,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 		return withUntil(d.refuse(CodeFinal, textTooLate), d.c.fold.lastMove.at.Add(TakeBackWithin))
 	}
 	if last.before == nil || !last.before.Started() {
-		return ErrNeedsJournal
+		return errNeedsJournal
 	}
 	// Look at the case as it was before the move: has a limit run out, or its holder gone, since?
 	current := d.c

@@ -1,5 +1,6 @@
 // Package externallist analyses the daily lists of cases that an official system exports. Such a case is an external
-// case: the other system processes it, and motcua sees only its row in each day's [List].
+// case: the other system processes it, and motcua sees only its row in each day's [List]. A program that embeds the
+// engine does not need this package, unless it loads such lists with package external.
 //
 // [Read] turns lists into a [DailyReport]. The latest list shows which cases are overdue or due, and who holds them.
 // Earlier lists add which cases are new, ended, moved, returned or stalled.

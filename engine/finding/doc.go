@@ -1,6 +1,7 @@
 // Package finding detects patterns in journals that deserve a review: a case that bounces between
 // offices, a case that stalls, a clock that was stopped just before it expired. Each
-// indicator belongs to a [Family], within which one episode gives one finding.
+// indicator belongs to a [Family], within which one episode gives one finding. A program that embeds the
+// engine does not need this package: cases and reports come with their findings.
 //
 // A [Finding] is a statement about one case, with the entries that prove it, the parties concerned
 // and the working time lost. A [Framework] is data: the indicators that an authority measures by,

@@ -1,6 +1,7 @@
 // Package seal writes and reads seals, and verifies each against the previous one. A seal is a
 // signed checkpoint of one district's log and register. Once an independent witness keeps it, the
-// operator of the database can no longer rewrite what it covers without an audit noticing.
+// operator of the database can no longer rewrite what it covers without an audit noticing. A program that
+// embeds the engine does not need this package, unless it makes or checks seals with package audit.
 //
 // The operator holds the signing key, so a signature alone cannot prevent tampering. It prevents a district
 // from denying its seal, and a witness from forging one. For the format, see cmd/motcua/docs/reference/proofs.md.
