@@ -285,7 +285,7 @@ func (w *erring) checkDues(id string, doc *report.DistrictReport, seen map[strin
 }
 
 // checkListed checks that the lists and the report agree with the rows on which cases are open.
-func (w *erring) checkListed(report *report.DistrictReport) {
+func (w *erring) checkListed(doc *report.DistrictReport) {
 	var open []string
 	unsettled := 0
 	for _, id := range w.cases {
@@ -298,7 +298,7 @@ func (w *erring) checkListed(report *report.DistrictReport) {
 	if got := w.CaseIDs(engine.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
 		w.r.Fatalf("listed as open: %v, want %v", got, open)
 	}
-	if got := report.Cases.Due.Open(); got != unsettled {
+	if got := doc.Cases.Due.Open(); got != unsettled {
 		w.r.Fatalf("the report has %d open cases, want %d", got, unsettled)
 	}
 }

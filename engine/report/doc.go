@@ -7,13 +7,15 @@
 //
 // # Choosing a method
 //
-//   - [Client.Overview] gives the current figures of one district or of many. It reads stored summaries, so it is fast
-//     enough for a home page.
-//   - [Client.Report] gives the findings and counts of a period. A finding is a pattern in a journal that deserves a
-//     review, such as a case that bounces between two offices; package finding defines them.
-//   - [Client.Inspect] lists the cases behind one kind of finding, or behind a loop between two units.
-//   - [Client.WorkLog] lists the work that one officer completed in a month.
+//   - [Client.Overview] returns a [City]: the current figures of one district or of many. It reads stored summaries, so
+//     it is fast enough for a home page.
+//   - [Client.Report] returns a [Report]: the findings and counts of a period. A finding is a pattern in a journal that
+//     deserves a review, such as a case that bounces between two offices; package finding defines them.
+//   - [Client.Inspect] returns an [Inspection]: the cases behind one kind of finding, or behind a loop between two units.
+//   - [Client.WorkLog] returns a [WorkLog]: the work that one officer completed in a month.
 //   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
+//
+// Most other types of the package are parts of these responses.
 //
 // Report, Inspect and WorkLog read the cases that are open or were active in the period, so their cost does not grow with
 // the years before it. Summaries only select those cases; every figure comes from journals. The whole log is read for a
