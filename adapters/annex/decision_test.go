@@ -164,7 +164,6 @@ func TestAnAmendmentKeepsWhoDecides(t *testing.T) {
 	rows := []string{"Thẩm định;Chuyên viên", "Ký tờ trình;Giám đốc Sở Y tế", "Đóng dấu;Văn thư", "Xem xét, quyết định;UBND tỉnh"}
 	first := read(t, tableOf(title, rows...), Options{Decision: "1/QĐ"})
 	const mark = "    decides: true\n"
-	old := publish(first, mark, "", "one-stop-3", "one-stop-2")
 	corrected := publish(first, mark, "", "owner: signer@so_y_te\n", "owner: signer@so_y_te\n"+mark)
 	for name, c := range map[string]struct {
 		published Catalogue
@@ -172,7 +171,6 @@ func TestAnAmendmentKeepsWhoDecides(t *testing.T) {
 		want      int
 		isKept    bool
 	}{
-		"the older template":      {old, rows, 3, false},
 		"another row is new":      {corrected, slices.Concat([]string{"Tiếp nhận;Một cửa"}, rows), 2, true},
 		"its row is gone":         {corrected, slices.Concat(rows[:1], rows[2:]), 2, false},
 		"the proposed row is new": {corrected, slices.Concat(rows, []string{"Ký;Chủ tịch UBND tỉnh"}), 4, false},

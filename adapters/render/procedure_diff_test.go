@@ -82,7 +82,7 @@ func TestAnotherOutsideBodyIsTold(t *testing.T) {
 
 func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlevel: commune\nlegal: {basis: [Luật], decision: 12/QĐ-UBND}\n" +
-		"follows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine}}\n"
+		"follows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
 	before, _ := compile("p", []byte(file))
 	after, _ := compile("p", []byte(strings.NewReplacer("commune", "province", "12/", "34/").Replace(file)))
 	got := render.NewProcedureDiff(before, after, i18n.EN).Differences
@@ -92,8 +92,8 @@ func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 }
 
 func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
-	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
-		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét}}\n"
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
+		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét, decides: true}}\n"
 	before, _ := compile("p", []byte(file))
 	after, _ := compile("p", []byte(strings.Replace(file, "kinh_te", "van_phong", 1)))
 	differences := render.NewProcedureDiff(before, after, i18n.EN).Differences
@@ -103,15 +103,16 @@ func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 }
 
 func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
-	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine}, b: {owner: signer, duty: Submit}, c: {owner: officer@tinh, duty: Approve}}\n"
-	guessed, _ := compile("p", []byte(file))
+	decidedBy := func(duty string) []byte { return []byte(strings.Replace(file, duty, duty+", decides: true", 1)) }
+	before, _ := compile("p", decidedBy("Submit"))
 	for duty, want := range map[string][]render.Difference{
 		"Submit":  {},
 		"Approve": {{Change: render.DifferenceChanged, Path: "decides", What: "deciding step", Was: "Submit", Is: "Approve"}},
 	} {
-		named, _ := compile("p", []byte(strings.NewReplacer("one-stop-2", "one-stop-3", duty, duty+", decides: true").Replace(file)))
-		got := render.NewProcedureDiff(guessed, named, i18n.EN).Differences
+		after, _ := compile("p", decidedBy(duty))
+		got := render.NewProcedureDiff(before, after, i18n.EN).Differences
 		if !slices.Equal(got[:min(len(got), 1)], want) {
 			t.Errorf("%s: %v", duty, got)
 		}

@@ -25,11 +25,11 @@ procedure: permit
 version: 1
 title: Cấp phép nuôi ong | Beekeeping licence
 legal: {decision: 15/QĐ-UBND}
-follows: one-stop-2
+follows: one-stop-3
 within: 10 ngày
 steps:
   examine: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, within: 5 ngày, title: Trình ký, duty: Thẩm định}
-  sign: {owner: signer, within: 1 ngày, title: Ký, duty: Ký}
+  sign: {owner: signer, within: 1 ngày, title: Ký, duty: Ký, decides: true}
   seal: {owner: clerk, within: 1 ngày, title: Đã đóng dấu, duty: Đóng dấu}
 `
 

@@ -86,7 +86,7 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faultLine) bool { return f.Code == "C35" })
 		p.Warnings -= all - len(p.Faults)
 	}
-	if t.HasDecision && t.Decides == 0 {
+	if t.Decides == 0 {
 		req.askForDecidingStep(p)
 	}
 	for i := range p.Faults {

@@ -91,17 +91,17 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
 }
 
-// committeeFile is decided by its fourth step, but its template takes the second for the decision.
+// committeeFile is decided by its fourth step, but marks the second.
 const committeeFile = `language: 1
 procedure: ben-khach
 version: 1
 title: Mở bến khách | Opening a landing
 legal: {basis: [Luật]}
-follows: one-stop-2
+follows: one-stop-3
 within: 8 ngày làm việc
 steps:
   examine: {owner: officer@so, written: Chuyên viên Sở, within: 4 ngày, duty: Thẩm định | Examine}
-  submit: {owner: signer@so, written: Lãnh đạo Sở, within: 1 ngày, duty: Ký tờ trình | Sign the submission}
+  submit: {owner: signer@so, written: Lãnh đạo Sở, within: 1 ngày, duty: Ký tờ trình | Sign the submission, decides: true}
   send: {owner: clerk@so, written: Văn thư Sở, within: 1 ngày, duty: Gửi hồ sơ | Send the case}
   approve: {owner: officer@tinh, written: UBND tỉnh, within: 2 ngày, duty: Phê duyệt | Approve}
   collect: {owner: one_stop, duty: Trả kết quả | Hand over}
@@ -120,17 +120,13 @@ func TestTheDecidingStepIsChosenInTheTable(t *testing.T) {
 			t.Errorf("after %v, the checked row is %q, want %q", more, got, checked)
 		}
 	}
-	press(nil, "1", "Bước 2 quyết định hồ sơ: Lãnh đạo Sở.", "follows: one-stop-2")
-	press(url.Values{"cell.steps.decides": {"3"}}, "3", "Bước 4 quyết định hồ sơ: UBND tỉnh.", "follows: one-stop-3", "UBND tỉnh. Quyết định hồ sơ")
+	press(nil, "1", "Bước 2 quyết định hồ sơ: Lãnh đạo Sở.")
+	press(url.Values{"cell.steps.decides": {"3"}}, "3", "Bước 4 quyết định hồ sơ: UBND tỉnh.", "UBND tỉnh. Quyết định hồ sơ")
 	press(url.Values{"add": {"1"}}, "4", "Bước 4 quyết định")
 	press(url.Values{"cell.up": {"4"}}, "2", "Bước 3 quyết định hồ sơ: UBND tỉnh.")
 	press(url.Values{"cell.remove": {"1"}}, "1", "Bước 2 quyết định hồ sơ: UBND tỉnh.")
 	press(url.Values{"cell.remove": {"1"}}, "", "1 lỗi phải sửa", "Hãy chọn một bước quyết định hồ sơ.")
 	press(url.Values{"cell.steps.decides": {"0"}}, "0", "Bước 1 quyết định hồ sơ: Chuyên viên Sở.")
-
-	oldest := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
-	page = p.submit("an", "/editor", url.Values{"text": {oldest}})
-	press(url.Values{"cell.steps.decides": {"0"}}, "", "không có bước quyết định", "follows: one-stop-1")
 }
 
 func TestTheDecidingStepIsChosenWithoutScripts(t *testing.T) {

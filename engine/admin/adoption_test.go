@@ -902,11 +902,11 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
 		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
 		ask  = "  ask: {owner: one_stop, pauses: true, duty: Hỏi | Ask}\n"
-		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign}\n"
+		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign, decides: true}\n"
 	)
 	short := func(version int, steps string) engine.File {
 		return engine.File{Name: "short.yaml", Text: fmt.Appendf(nil,
-			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 5 working days\nsteps:\n%s", version, steps)}
+			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 5 working days\nsteps:\n%s", version, steps)}
 	}
 	for steps, want := range map[string]string{
 		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan

@@ -139,7 +139,6 @@ var messages = map[string]i18n.Text{
 	"C48 move":         i18n.T("a program's move must leave the state and cannot be a return; give it a to, and remove sends_back"),
 	"C48 waits":        i18n.T("a state with a task waits for its program and nothing else; remove waits_for and opens"),
 	"C49":              i18n.T("if the program never answers, a case stays in «{0}» forever; add a move with after: expiry, or one that an officer can make"),
-	"C50":              i18n.T("nobody can send a case back; give the examining step to an officer and a later step to a head or a signer, or add back_to"),
 	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
 	"L02":              i18n.T("clock «{0}» gives no warning a day before it is due, which is the deadline for sending an apology (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at: 1 working day before or earlier, or give the reason under legal.differs.timely_apology"),
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),

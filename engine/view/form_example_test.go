@@ -45,10 +45,10 @@ procedure: permit
 version: 1
 title: Permit
 legal: {basis: [Decree 1]}
-follows: one-stop-1
+follows: one-stop-3
 within: 5 working days
 data: {floors: {type: integer, title: Floors}}
-steps: {check: {owner: one_stop, duty: Check it}}
+steps: {check: {owner: one_stop, duty: Check it, decides: true}}
 `
 
 const ward = `language: 1

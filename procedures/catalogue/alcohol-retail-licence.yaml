@@ -29,7 +29,7 @@ documents:
   supply_contract: Hợp đồng hoặc thư xác nhận của nhà cung cấp | Contract or letter of a supplier
 data:
   shop_name: {type: string, title: Tên cửa hàng | Name of the shop}
-follows: one-stop-2
+follows: one-stop-3
 online: true
 within: 10 ngày làm việc
 warn_at: [50%, 1 ngày làm việc trước]
@@ -47,6 +47,7 @@ steps:
     within: 2 ngày
     title: Ký | Sign
     not_by: submit
+    decides: true
   issue:
     owner: clerk
     duty: "Cấp số, đóng dấu | Number and stamp it"

@@ -19,7 +19,7 @@ documents:
   paper: Giấy tờ sẽ ký | The paper to be signed
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
-follows: one-stop-2
+follows: one-stop-3
 within: same day cut-off 15:00
 steps:
   # It is refused if the person is not clear-minded or has no valid identity paper, or if the paper is a contract or breaks the law (Điều 25).
@@ -29,6 +29,6 @@ steps:
     duty: "Kiểm tra giấy tờ tùy thân, chứng kiến người yêu cầu ký | Check the identity, see the person sign"
     within: 45 phút
     event: submit
-  sign: {owner: signer, title: Ký chứng thực | Certify, duty: Ký chứng thực hoặc trả lại | Certify it or send it back, within: 45 phút, not_by: submit, back_to: witness}
+  sign: {owner: signer, title: Ký chứng thực | Certify, duty: Ký chứng thực hoặc trả lại | Certify it or send it back, within: 45 phút, not_by: submit, back_to: witness, decides: true}
   stamp: {owner: clerk, title: Đóng dấu | Stamp, duty: "Vào sổ, đóng dấu | Enter it in the book, stamp it", within: 15 phút, event: stamped}
   collect: {owner: one_stop, duty: "Thu phí, trả giấy tờ đã chứng thực | Take the fee, hand the paper over"}

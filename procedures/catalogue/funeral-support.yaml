@@ -27,7 +27,7 @@ data:
   requester: {type: string, personal: true, title: Họ tên người lo mai táng | Name of who arranges the funeral}
   deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased}
   bundled: {type: boolean, from_parent: true, title: Thuộc nhóm liên thông khai tử | In a death bundle} # given by earlier versions of the bundle
-follows: one-stop-2
+follows: one-stop-3
 online: true
 within: 3 ngày làm việc
 needs: [declaration, requester, deceased_number, "death_extract?", "bundled?"]
@@ -38,5 +38,5 @@ steps:
     duty: "Đối chiếu danh sách đang hưởng trợ cấp, trình quyết định | Compare with the list of those on support, submit the decision"
     within: 2 ngày
     event: submit
-  sign: {owner: signer, title: Ký | Sign, duty: Ký quyết định hoặc trả lại | Sign the decision or send it back, within: 1 ngày, not_by: submit}
+  sign: {owner: signer, title: Ký | Sign, duty: Ký quyết định hoặc trả lại | Sign the decision or send it back, within: 1 ngày, not_by: submit, decides: true}
   collect: {owner: one_stop, duty: "Trả quyết định, gửi nơi chi trả | Hand the decision over, send it to the payer"}

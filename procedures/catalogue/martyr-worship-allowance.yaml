@@ -27,7 +27,7 @@ documents:
   martyr_certificate: Bản sao Bằng Tổ quốc ghi công | Copy of the martyr's certificate
 data:
   worshipper: {type: string, personal: true, title: Họ tên người thờ cúng | Name of the worshipper}
-follows: one-stop-2
+follows: one-stop-3
 online: true
 within: 17 ngày làm việc
 warn_at: [50%, 1 ngày làm việc trước]
@@ -46,5 +46,5 @@ steps:
     within: 2 ngày
     event: send_up
     not_by: submit
-  province: {owner: signer@so_noi_vu, waits_for: agency, duty: Quyết định trợ cấp | Decide on the allowance, within: 12 ngày, event: decided}
+  province: {owner: signer@so_noi_vu, waits_for: agency, duty: Quyết định trợ cấp | Decide on the allowance, within: 12 ngày, event: decided, decides: true}
   collect: {owner: one_stop, duty: Trả quyết định trợ cấp | Hand the decision over}

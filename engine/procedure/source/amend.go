@@ -206,13 +206,9 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	for _, p := range old.pairs {
 		var keys []string
 		isDropped := !steps.hasKey(p.key.text)
-		for _, key := range []string{"examines", "action", "back_at_most", "needs", "not_by", "back_to"} {
-			isObsolete := key == "examines" || key == "action" || key == "back_at_most" // the present template has no such key
-			if value := p.value.get(key); value != nil && (isDropped || isObsolete) {
+		for _, key := range []string{"needs", "not_by", "back_to"} {
+			if value := p.value.get(key); value != nil && isDropped {
 				keys = append(keys, key+": "+value.String())
-			}
-			if isObsolete {
-				p.value.put(key, nil)
 			}
 		}
 		for _, other := range steps.pairs {
@@ -327,4 +323,11 @@ func sharedWords(a, b string) (n int) {
 		n += int(oneIf(slices.Contains(others, word)))
 	}
 	return min(n, 50)
+}
+
+func oneIf(b bool) int64 {
+	if b {
+		return 1
+	}
+	return 0
 }

@@ -79,7 +79,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 	known := map[string]map[string]mapping{
 		"procedure.schema.json": {
 			"":      slices.Concat(sections[0].mapping, shortSections[0].mapping),
-			"step":  slices.Concat(shortSections[1].mapping, (&shortForm{follows: oneStop}).stepKeys(&step{}, "")),
+			"step":  shortSections[1].mapping,
 			"legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
 			"move": sections[6].mapping, "everywhereMove": sections[7].mapping, "branch": sections[8].mapping, "child": sections[9].mapping, "policy": sections[10].mapping,
 			"guardedLimit": limit,

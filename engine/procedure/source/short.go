@@ -16,31 +16,26 @@ import (
 // The template that it follows adds the rest; see [shortForm.expand].
 type shortForm struct {
 	// def holds the keys that both forms have, and after expand the whole procedure.
-	def     *procedure.Definition
-	follows string // the template
-	online  bool
-	within  procedure.AllowanceDef
-	warnAt  []procedure.Warning
-	needs   []procedure.Need
-	steps   []step
-	rows    []Row // the steps as they are written
+	def    *procedure.Definition
+	online bool
+	within procedure.AllowanceDef
+	warnAt []procedure.Warning
+	needs  []procedure.Need
+	steps  []step
+	rows   []Row // the steps as they are written
 
-	// totalInHours is set if the total says "giờ" alone: the office counts round the clock.
-	totalInHours bool
 	// origins maps a path of the expansion to the path of the short file that it comes from.
 	origins map[string]string
 }
 
 // step is one row of the table.
 type step struct {
-	state      procedure.StateDef // its name, title, owner, duty, within and waits_for
-	move       procedure.MoveDef  // the move that ends it, without its destination
-	written    i18n.Text          // who acts, in the words of the table
-	pauses     bool
-	examines   bool
-	decides    bool
-	backTo     string
-	backAtMost int
+	state   procedure.StateDef // its name, title, owner, duty, within and waits_for
+	move    procedure.MoveDef  // the move that ends it, without its destination
+	written i18n.Text          // who acts, in the words of the table
+	pauses  bool
+	decides bool
+	backTo  string
 }
 
 // Row says who acts in one step of a short file.
@@ -49,7 +44,7 @@ type Row struct {
 	Owner     string // the role
 	Written   string // who acts, in the Vietnamese words of the published table; "" if the file does not say
 	IsOutside bool   // the role belongs to an outside body, which no district binds
-	Decides   bool   // the step decides the case, as the file says or as one-stop-2 guesses; one-stop-1 has no such step
+	Decides   bool   // the step decides the case
 }
 
 // Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
@@ -69,7 +64,7 @@ var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not 
 // readShort reads a short file into d. It returns nil if the file has an error, because faults
 // of the expansion would then only mislead.
 func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
-	s := &shortForm{def: d, follows: root.get("follows").String(), origins: map[string]string{
+	s := &shortForm{def: d, origins: map[string]string{
 		"states": "follows", "everywhere": "follows", "open": "follows", "clocks": "follows",
 		"open.needs": "needs", "clocks.legal.within": "within", "clocks.legal.warn_at": "warn_at", "clocks.legal": "within",
 		"clocks.legal.basis": "legal.basis",
@@ -80,19 +75,12 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 	if i := slices.IndexFunc(sorted.pairs, func(p pair) bool { return p.key.text == "within" }); i >= 0 {
 		total := sorted.pairs[i]
 		//i18n:keep vocabulary
-		s.totalInHours = strings.HasSuffix(strings.ToLower(total.value.text), " giờ")
-		if s.totalInHours && s.follows != oneStop {
-			s.totalInHours = false
+		if strings.HasSuffix(strings.ToLower(total.value.text), " giờ") {
 			total.value = s.inKindOfTotal(total.value)
 		}
 		sorted.pairs = slices.Insert(slices.Delete(sorted.pairs, i, i+1), 0, total)
 	}
 	s.keys().decode(r, &sorted, "")
-	for i, f := range r.faults {
-		if f.Code == "C01" && strings.HasPrefix(f.Path, "steps.") && lastKey(f.Path) == "decides" {
-			r.faults[i].Hint = i18n.T("only a file with «follows: %s» names its deciding step", oneStop3)
-		}
-	}
 	if r.faults.ErrorCount() == 0 {
 		s.check(r)
 	}
@@ -100,38 +88,10 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 		return nil
 	}
 	for _, x := range s.steps {
-		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, s.follows != oneStop && x.isOutside(), x.decides})
+		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, x.isOutside(), x.decides})
 	}
-	if s.follows == oneStop {
-		s.expand()
-	} else {
-		s.expand2()
-	}
-	s.checkSendsBack(r)
+	s.expand()
 	return s
-}
-
-// checkSendsBack warns if one role hands its work to another, and yet nobody can send a case back (C50).
-func (s *shortForm) checkSendsBack(r *reader) {
-	if s.follows == oneStop3 { // the deciding step sends back whatever work it is handed
-		return
-	}
-	sendsBack := func(x step) bool {
-		return slices.ContainsFunc(s.def.State(x.state.Name).Moves, func(m procedure.MoveDef) bool { return m.SendsBack })
-	}
-	var last string
-	for _, x := range s.steps {
-		switch rank := x.rank(); {
-		case rank == "" || rank == procedure.RankClerk || x.state.Owner == "agency":
-		case last != "" && last != x.state.Owner:
-			if !slices.ContainsFunc(s.steps, sendsBack) {
-				r.fault("C50", "steps").Warning = true
-			}
-			return
-		default:
-			last = x.state.Owner
-		}
-	}
 }
 
 // hasMove reports whether a move of the states so far passes a test.
@@ -152,11 +112,7 @@ func (s *shortForm) takeHandOver() (last step) {
 // keys returns the top-level keys of a short file.
 func (s *shortForm) keys() mapping {
 	return append(headerKeys(s.def),
-		required("follows", decodeFunc(func(r *reader, n *node, path string) {
-			if name := r.name(n, path); name != "" && name != oneStop && name != oneStop2 && name != oneStop3 {
-				r.fault("C04", path, excerpt(name), oneStop3)
-			}
-		})),
+		required("follows", decodeFunc((*reader).template)),
 		key("online", boolean(&s.online)),
 		required("within", allowance(&s.within, wantLimit)),
 		key("warn_at", with(&s.warnAt, (*reader).warnings)),
@@ -165,9 +121,25 @@ func (s *shortForm) keys() mapping {
 	)
 }
 
+// template checks the name of the template that a file follows. A file that follows a removed one is told what to write.
+func (r *reader) template(n *node, path string) {
+	name := r.name(n, path)
+	if name == "" || name == oneStop {
+		return
+	}
+
+	f := r.fault("C04", path, excerpt(name), oneStop)
+	if name == "one-stop-1" || name == "one-stop-2" {
+		f.Message = i18n.T("the template «%s» was removed; write «follows: %s», and mark the step that approves or signs the result with «decides: true»", name, oneStop)
+	}
+	if name == "one-stop-1" {
+		f.Message = i18n.T("%v; also delete the keys examines, action and back_at_most, if a step has them", f.Message)
+	}
+}
+
 func (s *shortForm) stepKeys(x *step, name string) mapping {
 	x.state.Name = name
-	keys := mapping{
+	return mapping{
 		key("title", text(&x.state.Title)),
 		required("owner", word(&x.state.Owner)),
 		required("duty", text(&x.state.Duty)),
@@ -177,7 +149,7 @@ func (s *shortForm) stepKeys(x *step, name string) mapping {
 				return
 			}
 			x.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
-			if limits := x.state.Within.Limits; s.follows != oneStop && len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute && !isInDays.MatchString(n.text) {
+			if limits := x.state.Within.Limits; len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute && !isInDays.MatchString(n.text) {
 				limits[0].Limit.Unit = calendar.WorkingMinute // the hours of a row are office hours in any language
 			}
 		})),
@@ -187,30 +159,24 @@ func (s *shortForm) stepKeys(x *step, name string) mapping {
 		key("needs", with(&x.move.Needs, (*reader).needs)),
 		key("not_by", words(&x.move.NotBy)),
 		key("back_to", word(&x.backTo)),
+		key("written", text(&x.written)),
+		key("decides", boolean(&x.decides)),
 	}
-	if s.follows == oneStop {
-		return append(keys, key("examines", boolean(&x.examines)), key("action", text(&x.move.Title)), key("back_at_most", positiveInt(&x.backAtMost)))
-	}
-	keys = append(keys, key("written", text(&x.written)))
-	if s.follows == oneStop2 {
-		return keys
-	}
-	return append(keys, key("decides", boolean(&x.decides)))
 }
 
 //i18n:keep vocabulary
 var isInDays = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
 // inKindOfTotal returns the limit of a step with the "làm việc" that tables leave out: after
-// "ngày" under a total in working time, and after "giờ" and "phút" unless the total is in plain
-// hours too. It returns any other value as it is.
+// "ngày" under a total in working time, and after "giờ" and "phút". It returns any other
+// value as it is.
 //
 //i18n:keep vocabulary
 func (s *shortForm) inKindOfTotal(n *node) *node {
 	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
 	working := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
 	if _, ok := parseLimit(n.text + " làm việc"); ok && n.kind == textNode &&
-		(unit == "ngày" && working || (unit == "giờ" || unit == "phút") && !s.totalInHours) {
+		((unit == "ngày" && working) || unit == "giờ" || unit == "phút") {
 		full := *n
 		full.text += " làm việc"
 		return &full
@@ -229,31 +195,21 @@ func (s *shortForm) check(r *reader) {
 	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, func(x step) bool { return !x.pauses && x.state.Name != collectState }) {
 		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
 	}
-	if s.follows == oneStop3 {
-		s.checkDecidingStep(r)
-	}
+	s.checkDecidingStep(r)
 	var earlier []string
-	examined := false
 	for i, x := range s.steps {
 		name := x.state.Name
 		path := "steps." + name
 		handsOver := name == collectState && i == len(s.steps)-1
 		switch {
-		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != "" || s.follows != oneStop && x.isOutside()):
+		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.backTo != "" || x.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
-		case !handsOver && slices.Contains(templateNames, name), s.follows != oneStop && isReservedIn2(name):
+		case !handsOver && isTemplateName(name):
 			r.fault("C10 reserved", path)
 		}
 		if x.backTo != "" && !slices.Contains(earlier, x.backTo) {
 			r.fault("C04", path+".back_to", x.backTo, i18n.T("the name of an earlier step").String()).Hint = didYouMean(x.backTo, earlier)
 		}
-		if x.backAtMost > 0 && s.returnOf(i) == "" {
-			r.fault("C04", path+".back_to", "back_to", wantKey)
-		}
-		if x.examines && (examined || x.pauses) {
-			r.fault("C04", path+".examines", "examines", i18n.T("only one such step, with counted time").String())
-		}
-		examined = examined || x.examines
 		earlier = append(earlier, name)
 	}
 }
@@ -296,7 +252,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	m := x.move
 	m.To = next
 	if m.Event == "" {
-		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || s.isTemplateEvent(m.Event) {
+		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || slices.Contains(templateEvents, m.Event) {
 			m.Event += "_done"
 		}
 	}
@@ -307,9 +263,4 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	}
 	m.Title = cmp.Or(m.Title, title)
 	return m
-}
-
-// isTemplateEvent reports whether the file's template has a move of that name.
-func (s *shortForm) isTemplateEvent(event string) bool {
-	return slices.Contains(templateEvents, event) || s.follows != oneStop && slices.Contains(endingEvents, event)
 }

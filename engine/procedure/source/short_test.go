@@ -3,6 +3,7 @@ package source
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -10,7 +11,7 @@ import (
 const shortFolder = "../../../procedures/testdata/short"
 
 // Stores keep short files as they were written, so a change to a .long file here would change
-// procedures that are in force. Never update one; give the new template a new number.
+// procedures that are in force. Never update one after a release; give the new template a new number.
 func TestTheTemplateNeverChanges(t *testing.T) {
 	_, schema := readSchema(t, "procedure.schema.json")
 	paths, _ := filepath.Glob(shortFolder + "/*.yaml")
@@ -49,24 +50,24 @@ func TestTheLongFormIsTheSameProcedure(t *testing.T) {
 
 // table returns a short file with a step of the officer for each limit.
 func table(total string, limits ...string) string {
-	text := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [X]}\nfollows: one-stop-1\nsteps:\n"
+	text := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [X]}\nfollows: one-stop-3\nsteps:\n"
 	for i, l := range limits {
-		text += fmt.Sprintf("  s%d: {owner: officer, duty: D, within: %q}\n", i+1, l)
+		text += fmt.Sprintf("  s%d: {owner: officer, duty: D, within: %q, decides: %t}\n", i+1, l, i == 0)
 	}
 	return text + "within: " + total + "\n"
 }
 
-func TestStepsCountAsTheirTotalDoes(t *testing.T) {
+func TestStepsCountInOfficeHours(t *testing.T) {
 	for _, x := range []struct{ total, step, want string }{
-		{"10 ngày làm việc", "07 ngày", "7 working days"},
-		{"10 ngày làm việc", "1,5 ngày", "1.5 working days (12 hours)"},
-		{"10 ngày làm việc", "7 days", "7 days"},
-		{"24 giờ làm việc", "1 ngày", "1 working day"},
-		{"10 ngày", "07 ngày", "7 days"},
-		{"10 ngày", "1,5 ngày", "36 hours"},
+		{"10 ngày làm việc", "07 ngày", "56 working hours"},
+		{"10 ngày làm việc", "1,5 ngày", "12 working hours"},
+		{"10 ngày làm việc", "7 days", "56 working hours"},
+		{"24 giờ làm việc", "1 ngày", "8 working hours"},
+		{"10 ngày", "07 ngày", "56 working hours"},
+		{"10 ngày", "1,5 ngày", "12 working hours"},
 		{"10 ngày", "1/4 ngày", "2 working hours"},
 		{"10,5 ngày", "04 giờ", "4 working hours"},
-		{"24 giờ", "04 giờ", "4 hours"},
+		{"24 giờ", "04 giờ", "4 working hours"},
 	} {
 		m, _, faults := Procedure("p.yaml", []byte(table(x.total, x.step)), nil)
 		if len(faults) > 0 {
@@ -103,7 +104,7 @@ func TestPublishedNumbersAlwaysLoad(t *testing.T) {
 func TestFaultsPointAtTheShortFile(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for _, x := range []struct{ old, new, want string }{
-		{"one-stop-1", "one-stop-4", "7:1 follows: C04"},
+		{"one-stop-3", "one-stop-4", "7:1 follows: C04"},
 		{"within: 10 ngày làm việc\n", "", "1:1 within: C04"},
 		{"within: 10 ngày làm việc", "within: 9 ngày làm việc", "8:1 within: C35"},
 		{"within: 7 ngày", "within: 7 ngay", "12:29 steps.examine.within: C04"},
@@ -111,7 +112,7 @@ func TestFaultsPointAtTheShortFile(t *testing.T) {
 		{"within: 7 ngày", "within: Giờ hành chính", "12:29 steps.examine.within: C07"},
 		{"within: 7 ngày", "within: 0,5 ngày", "12:29 steps.examine.within: C04"},
 		{"owner: clerk", "owner: clark", "15:11 steps.issue.owner: C03"},
-		{"owner: clerk", "needs: stamp, owner: clerk", "15:11 steps.issue.needs: C03"},
+		{"owner: clerk", "needs: stamp, owner: clerk", "15:11 steps.issue.needs.1: C03"},
 		{"owner: clerk", "event: sign, owner: clerk", "15:11 steps.issue.event: C05"},
 		{"owner: signer", "back_to: issue, owner: signer", "14:10 steps.sign.back_to: C04"},
 		{"  issue:", "  done:", "15:3 steps.done: C10"},
@@ -123,5 +124,29 @@ func TestFaultsPointAtTheShortFile(t *testing.T) {
 		if len(faults) == 0 || !strings.HasPrefix(faults[0].String(), "p:"+x.want) {
 			t.Errorf("%s: want %s, got\n%s", x.new, x.want, formatFaults(faults))
 		}
+	}
+}
+
+func TestAFileOfARemovedTemplateIsToldWhatToWrite(t *testing.T) {
+	good := string(readFile(t, shortFolder+"/plain.yaml"))
+	for template, keys := range map[string]string{"one-stop-1": ", examines: true, action: Trình, back_at_most: 2", "one-stop-2": ""} {
+		old := strings.NewReplacer(oneStop, template, decides, "", "duty: Thẩm định", "duty: Thẩm định"+keys).Replace(good)
+		_, _, faults := Procedure("p", []byte(old), nil)
+		if len(faults) == 0 || !strings.HasPrefix(faults[0].String(), "p:7:1 follows: C04") || faults[0].Warning {
+			t.Fatalf("%s:\n%s", template, formatFaults(faults))
+		}
+
+		advice := []string{template, "«follows: one-stop-3»", "«decides: true»"}
+		if keys != "" {
+			advice = append(advice, "examines", "action", "back_at_most")
+		}
+		for _, told := range []string{faults[0].Text().VI, faults[0].Text().EN} {
+			if slices.ContainsFunc(advice, func(part string) bool { return !strings.Contains(told, part) }) {
+				t.Errorf("%q lacks one of %q", told, advice)
+			}
+		}
+
+		mended := strings.NewReplacer(template, oneStop, "duty: Phê duyệt", "duty: Phê duyệt"+decides).Replace(old)
+		sound(t, []byte(strings.Replace(mended, keys, "", 1)))
 	}
 }

@@ -151,7 +151,7 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 // The members of an enum may have titles, which are part of the wording but not of the
 // identity.
 func TestChoicesHaveTitles(t *testing.T) {
-	permit := append(rows(oneStop2, "5 ngày", "owner: officer"), "data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
+	permit := append(rows("5 ngày", "owner: officer"+decides), "data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
 	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
 	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
 		t.Fatalf("%+v, %v", m, faults)

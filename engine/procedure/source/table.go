@@ -24,14 +24,11 @@ type Table struct {
 	Documents, Fields    []TableItem
 	// Roles are the titles of the roles of the file and of the template. File ignores them.
 	Roles []string
-	// HasDecision reports whether the file's template has a deciding step, which one-stop-1 lacks. Decider says in
-	// words who acts in that step, or is empty unless exactly one step decides. File ignores both.
-	HasDecision bool
-	Decider     string
+	// Decider says in words who acts in the deciding step, or is empty unless exactly one step decides. File ignores it.
+	Decider string
 
-	text    []byte
-	lang    i18n.Lang
-	guessed string // the deciding step of a file that follows one-stop-2
+	text []byte
+	lang i18n.Lang
 }
 
 // TableStep is a step of a [Table]. One whose cells are all empty is left out of the file.
@@ -41,8 +38,7 @@ type TableStep struct {
 	// of the second step of the file as it was read.
 	Who, Within, Duty string
 	Note              string // the annex's words for who acts, and the comment above it; File ignores it
-	// Decides marks the deciding step, which the file names or one-stop-2 guesses. Unless exactly one step has
-	// it, File leaves the choice as it was.
+	// Decides marks the deciding step. Unless exactly one step has it, File leaves the choice as it was.
 	Decides bool
 }
 
@@ -93,32 +89,23 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		}
 		t.Steps = append(t.Steps, s)
 	}
-	t.readDecision(root)
+	t.readDecider(root)
 	t.Documents = t.items(root, "documents")
 	t.Fields = t.items(root, "data")
 	return t
 }
 
-// readDecision marks the step that one-stop-2 guesses, and finds the words for who decides.
-func (t *Table) readDecision(root *node) {
-	follows := root.get("follows").String()
-	t.HasDecision = follows != oneStop
-	parsed := Read(t.text)
-	if follows == oneStop2 {
-		t.guessed = parsed.Definition.Decides
-		for i := range t.Steps {
-			t.Steps[i].Decides = t.Steps[i].Name == t.guessed
-		}
-	}
+// readDecider finds the words for who decides.
+func (t *Table) readDecider(root *node) {
 	i := t.decidingStep()
-	if i < 0 || !t.HasDecision {
+	if i < 0 {
 		return
 	}
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
 	_, body := procedure.SplitRole(owner)
 	var title string
-	for _, role := range parsed.Definition.Roles {
+	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {
 			title = role.Title.In(t.lang)
 		}

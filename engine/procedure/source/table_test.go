@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -93,9 +92,8 @@ func TestTableEdits(t *testing.T) {
 }
 
 func TestTableNamesTheDecidingStep(t *testing.T) {
-	const guessed = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps:\n" +
-		"  a: {owner: officer, duty: Xét}\n  b: {owner: signer, duty: Trình}\n  c: {owner: officer@tinh, written: UBND tỉnh, duty: Duyệt}\n"
-	named := strings.NewReplacer("one-stop-2", "one-stop-3", "Trình", "Trình, decides: true").Replace(guessed)
+	const named = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\nsteps:\n" +
+		"  a: {owner: officer, duty: Xét}\n  b: {owner: signer, duty: Trình, decides: true}\n  c: {owner: officer@tinh, written: UBND tỉnh, duty: Duyệt}\n"
 	twice := strings.Replace(named, "Xét", "Xét, decides: true", 1)
 	choose := func(x *source.Table) {
 		for i := range x.Steps {
@@ -111,24 +109,20 @@ func TestTableNamesTheDecidingStep(t *testing.T) {
 	for name, c := range map[string]struct {
 		file string
 		edit func(*source.Table)
-		want string // the template, who decides, and the number of errors
+		want string // who decides, and the number of errors
 	}{
-		"another fee keeps the template": {guessed, func(x *source.Table) { x.Fee = "1" }, "one-stop-2 Lãnh đạo 0"},
-		"a corrected guess":              {guessed, choose, "one-stop-3 UBND tỉnh 0"},
-		"a guess moves with its step":    {guessed, swap, "one-stop-3 Lãnh đạo 0"},
-		"a removed guess is not renewed": {guessed, remove, "one-stop-3  1"},
-		"another choice":                 {named, choose, "one-stop-3 UBND tỉnh 0"},
-		"a choice moves with its step":   {named, swap, "one-stop-3 Lãnh đạo 0"},
-		"a removed choice":               {named, remove, "one-stop-3  1"},
-		"an empty row cannot decide":     {named, chooseEmpty, "one-stop-3 Lãnh đạo 0"},
-		"a mistake stays":                {twice, swap, "one-stop-3  1"},
-		"until somebody chooses":         {twice, choose, "one-stop-3 UBND tỉnh 0"},
+		"another choice":               {named, choose, "UBND tỉnh 0"},
+		"a choice moves with its step": {named, swap, "Lãnh đạo 0"},
+		"a removed choice":             {named, remove, " 1"},
+		"an empty row cannot decide":   {named, chooseEmpty, "Lãnh đạo 0"},
+		"a mistake stays":              {twice, swap, " 1"},
+		"until somebody chooses":       {twice, choose, "UBND tỉnh 0"},
 	} {
 		table := source.ReadTable([]byte(c.file), i18n.VI)
 		c.edit(table)
 		file := table.File(sortRole)
 		_, _, faults := source.Procedure("", file, nil)
-		got := fmt.Sprintf("%s %s %d", regexp.MustCompile(`one-stop-\d`).Find(file), source.ReadTable(file, i18n.VI).Decider, faults.ErrorCount())
+		got := fmt.Sprintf("%s %d", source.ReadTable(file, i18n.VI).Decider, faults.ErrorCount())
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, file)
 		}
@@ -179,7 +173,7 @@ func FuzzTable(f *testing.F) {
 }
 
 func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
-	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký}}\n"
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký, decides: true}}\n"
 	for want, published := range map[string][]byte{
 		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
 		"long 7 [a draft signed]  true":                                        []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),

@@ -21,9 +21,6 @@ import (
 // removed from the keys that refer to it: back_to, not_by, needs and roles. A Who that matches no
 // role becomes a role's title; sort classifies its words as a role, or returns "". A role with a
 // body, or one that is still free, takes the title, and otherwise a role is added.
-//
-// A file that follows one-stop-2 moves to one-stop-3 when its steps change or another step is to
-// decide, so that no new guess replaces the choice that the table shows.
 func (t *Table) File(sort func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)
@@ -123,7 +120,6 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps := &node{kind: mapNode, flow: old.flow}
 	ownersBefore := ownersOf(old)
-	before := old.inline()
 	read := slices.Clone(old.pairs)
 	rows := make([]pair, len(t.Steps))
 	taken := slices.Clone(read)
@@ -163,22 +159,17 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	t.putOwners(root, rows, sort)
 	dropUnusedRoles(root, ownersBefore, steps)
 	dropReferences(steps, old.pairs)
-	t.putDecision(root, steps, rows, steps.inline() != before)
+	t.putDecision(steps, rows)
 	root.putMap("steps", steps)
 }
 
 // putDecision marks the deciding step. If that step was removed, none is marked, because only a person can choose.
-func (t *Table) putDecision(root, steps *node, rows []pair, isChanged bool) {
-	chosen := t.guessed
-	if i := t.decidingStep(); i >= 0 {
-		chosen = rows[i].key.text
-	}
-	if !t.HasDecision || chosen == "" || chosen == t.guessed && !isChanged {
+func (t *Table) putDecision(steps *node, rows []pair) {
+	i := t.decidingStep()
+	if i < 0 {
 		return
 	}
-	if root.get("follows").String() == oneStop2 {
-		putText(root, "follows", oneStop3)
-	}
+	chosen := rows[i].key.text
 	for _, p := range steps.pairs {
 		p.value.putFlag("decides", p.key.text == chosen)
 	}
@@ -225,9 +216,6 @@ func (t *Table) putOwners(root *node, rows []pair, sort func(string) string) {
 				}
 				roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 				role = sort(who)
-				if root.get("follows").String() == oneStop { // it knows no bodies
-					role, _ = procedure.SplitRole(role)
-				}
 				if role == "" || used[role] && role != deskRole && !strings.Contains(role, "@") {
 					role = nameFor(who, "role", roles.hasKey)
 				}
@@ -261,7 +249,6 @@ func dropReferences(steps *node, removed []pair) {
 		to := p.value.get("back_to").String()
 		if (&node{pairs: slices.Concat(removed, steps.pairs[i+1:])}).hasKey(to) {
 			p.value.put("back_to", nil)
-			p.value.put("back_at_most", nil)
 		}
 		p.value.putList("not_by", slices.DeleteFunc(p.value.get("not_by").texts(), func(event string) bool {
 			return slices.ContainsFunc(removed, func(r pair) bool {

@@ -10,15 +10,16 @@ import (
 )
 
 // rows returns a file of the template with a step s1, s2, … for each text of keys.
-func rows(template, total string, keys ...string) []byte {
-	text := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [X]}\nfollows: " + template + "\nwithin: " + total + "\nsteps:\n"
+func rows(total string, keys ...string) []byte {
+	text := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [X]}\nfollows: one-stop-3\nwithin: " + total + "\nsteps:\n"
 	for i, k := range keys {
 		text += fmt.Sprintf("  s%d: {duty: D, %s}\n", i+1, k)
 	}
 	return []byte(text)
 }
 
-// Published tables have their ranks in any order. Each must give a sound procedure that issues its result once.
+// Published tables have their ranks in any order, and any row may decide. Each must give a sound procedure that issues
+// its result once.
 func TestEveryOrderOfRanksExpands(t *testing.T) {
 	kinds := []string{
 		"owner: one_stop", "owner: officer@a, within: 1 ngày", "owner: head@a, within: 1 ngày", "owner: signer", "owner: clerk, within: 2 giờ",
@@ -26,19 +27,18 @@ func TestEveryOrderOfRanksExpands(t *testing.T) {
 	}
 	var try func(table []string)
 	try = func(table []string) {
-		if slices.ContainsFunc(table, func(k string) bool { return !strings.Contains(k, "pauses") }) {
-			m, _, faults := Procedure("p", rows(oneStop2, "9 ngày", table...), nil)
-			if faults = slices.DeleteFunc(faults, func(f Fault) bool { return f.Code == "C50" }); len(faults) > 0 {
-				t.Fatalf("%q:\n%s", table, formatFaults(faults))
-			}
+		isCounted := slices.ContainsFunc(table, func(k string) bool { return !strings.Contains(k, "pauses") })
+		for i := 0; isCounted && i < len(table); i++ {
+			decided := slices.Clone(table)
+			decided[i] += decides
 			issuing := 0
-			for _, s := range m.States {
+			for _, s := range sound(t, rows("9 ngày", decided...)).States {
 				for _, mv := range s.Moves {
 					issuing += int(oneIf(slices.Contains(mv.Issues, procedure.Result)))
 				}
 			}
 			if issuing != 1 {
-				t.Fatalf("%q: %d moves issue the result", table, issuing)
+				t.Fatalf("%q: %d moves issue the result", decided, issuing)
 			}
 		}
 		for i := 0; len(table) < 3 && i < len(kinds); i++ {
@@ -49,9 +49,9 @@ func TestEveryOrderOfRanksExpands(t *testing.T) {
 }
 
 func TestSendingBackFollowsRank(t *testing.T) {
-	table := []string{"owner: economy, within: 3 ngày", "owner: head, within: 1 ngày", "owner: signer, within: 1 ngày"}
+	table := []string{"owner: economy, within: 3 ngày", "owner: head, within: 1 ngày", "owner: signer, within: 1 ngày" + decides}
 	const ownRole = "roles: {economy: Chuyên viên Phòng Kinh tế}\n"
-	m, _, faults := Procedure("p", append(rows(oneStop2, "5 ngày", table...), ownRole...), nil)
+	m, _, faults := Procedure("p", append(rows("5 ngày", table...), ownRole...), nil)
 	if len(faults) > 0 {
 		t.Fatal(formatFaults(faults))
 	}
@@ -60,15 +60,11 @@ func TestSendingBackFollowsRank(t *testing.T) {
 			t.Errorf("%s does not send back to the examining step", state)
 		}
 	}
-	m, _, faults = Procedure("p", append(rows(oneStop, "5 ngày", table...), ownRole...), nil)
-	if m == nil || len(faults) != 1 || faults[0].Code != "C50" {
-		t.Errorf("the old template, where nobody can send back, must stay valid and warn:\n%s", formatFaults(faults))
-	}
 }
 
 // A leader who only assigns the work does not decide the case.
 func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
-	m, _, faults := Procedure("p", rows(oneStop2, "5 ngày", "owner: signer", "owner: officer", "owner: head"), nil)
+	m, _, faults := Procedure("p", rows("5 ngày", "owner: signer", "owner: officer", "owner: head"+decides), nil)
 	if len(faults) > 0 {
 		t.Fatal(formatFaults(faults))
 	}
@@ -79,10 +75,10 @@ func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
 
 func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
 	for want, table := range map[string][]string{
-		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer"},
-		"s1":                      {"owner: one_stop", "owner: signer"},
+		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer" + decides},
+		"s1":                      {"owner: one_stop", "owner: signer" + decides},
 	} {
-		m, d, faults := Procedure("p", rows(oneStop2, "5 ngày", table...), nil)
+		m, d, faults := Procedure("p", rows("5 ngày", table...), nil)
 		if len(faults) > 0 || m.State(signRefusalState).Move("send_back") == nil {
 			t.Fatalf("%q: the signer must sign\n%s", table, formatFaults(faults))
 		}
@@ -99,7 +95,7 @@ func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
 	}
 }
 
-func TestFaultsOfTheSecondTemplate(t *testing.T) {
+func TestFaultsOfARow(t *testing.T) {
 	for keys, want := range map[string]string{
 		"owner: officer, examines: true":                 "C01",
 		"owner: chief@a, written: Trưởng ban":            "C04",
@@ -110,14 +106,14 @@ func TestFaultsOfTheSecondTemplate(t *testing.T) {
 		"owner: officer, within: Trong giờ hành chính":   "C07",
 		"owner: officer, within: 1 ngày, not_by: absent": "C03",
 	} {
-		if _, _, faults := Procedure("p", rows(oneStop2, "5 ngày", keys), nil); len(faults) == 0 || faults[0].Code != want {
+		if _, _, faults := Procedure("p", rows("5 ngày", keys+decides), nil); len(faults) == 0 || faults[0].Code != want {
 			t.Errorf("%s: want %s, got\n%s", keys, want, formatFaults(faults))
 		}
 	}
 }
 
 func TestAShareNeedsItsTotal(t *testing.T) {
-	_, d, _ := Procedure("p", rows(oneStop2, "5 ngày", "owner: officer, within: 1 ngày"), nil)
+	_, d, _ := Procedure("p", rows("5 ngày", "owner: officer, within: 1 ngày"+decides), nil)
 	long := string(Format(d))
 	for old, wrong := range map[string]string{
 		"8 of 8 working hours": "9 of 8 working hours",
@@ -131,7 +127,7 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 }
 
 func TestATotalWithHalfADayIsShownAsPublished(t *testing.T) {
-	m, _, _ := Procedure("p", rows(oneStop2, "4,5 ngày làm việc", "owner: officer"), nil)
+	m, _, _ := Procedure("p", rows("4,5 ngày làm việc", "owner: officer"+decides), nil)
 	if text := m.Clocks[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
 		t.Error(text)
 	}

@@ -70,7 +70,7 @@ func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 	return ""
 }
 
-// sound compiles a table of one-stop-3, which must have no error and no warning.
+// sound compiles a table, which must have no error and no warning.
 func sound(t rapid.TB, text []byte) *procedure.Machine {
 	t.Helper()
 	m, _, faults := Procedure("p", text, nil)
@@ -106,7 +106,7 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 				}
 			}
 			table[decider] += decides
-			text := rows(oneStop3, "30 ngày làm việc", table...)
+			text := rows("30 ngày làm việc", table...)
 			text = append(text, rapid.SampledFrom([]string{"", "  collect: {owner: one_stop, duty: D}\n"}).Draw(t, "hand-over")...)
 			text = append(text, rapid.SampledFrom([]string{"", "online: true\n", "fee: 50000\n"}).Draw(t, "more")...)
 			m := sound(t, text)
@@ -135,14 +135,9 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 }
 
 // A department prepares a case, and the province's committee decides it.
-func TestTheGuessOfTheSecondTemplateCanBeCorrected(t *testing.T) {
-	table := []string{"owner: one_stop", "owner: officer@so", "owner: signer@so", "owner: clerk@so", "owner: officer@tinh", "owner: clerk@tinh"}
-	guessed := sound(t, rows(oneStop2, "9 ngày", table...))
-	if early := earlyDocument(guessed, "s5", ""); early != "s4 issues the result before the decision" {
-		t.Errorf("one-stop-2: %q", early)
-	}
-	table[4] += decides
-	if early := earlyDocument(sound(t, rows(oneStop3, "9 ngày", table...)), "s5", "officer@tinh"); early != "" {
+func TestAStepAfterTheOfficesSignatureCanDecide(t *testing.T) {
+	table := []string{"owner: one_stop", "owner: officer@so", "owner: signer@so", "owner: clerk@so", "owner: officer@tinh" + decides, "owner: clerk@tinh"}
+	if early := earlyDocument(sound(t, rows("9 ngày", table...)), "s5", "officer@tinh"); early != "" {
 		t.Error(early)
 	}
 }
@@ -177,14 +172,14 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 			table = append(table, "owner: "+owner)
 		}
 		short := map[string]string{"request_supplement": " ask", "refuse": " refuse", "propose_refusal": " propose", "record_refusal": " record"}
-		file := rows(oneStop3, "9 ngày", table...)
+		file := rows("9 ngày", table...)
 		sound(t, file)
 		for _, s := range Read(file).Definition.States {
 			if s.NationalStatus != 4 {
 				continue
 			}
 			text := s.Name
-			if isReservedIn2(s.Name) {
+			if isTemplateName(s.Name) {
 				text += " by " + s.Owner
 			}
 			for _, move := range s.Moves {
@@ -207,11 +202,9 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 func TestFaultsOfTheDecidingStep(t *testing.T) {
 	const officer = "owner: officer"
 	for want, text := range map[string][]byte{
-		"steps: C04 no step decides":                         rows(oneStop3, "5 ngày", officer+", decides: false"),
-		"steps.s2.decides: C04 the step «s1» decides":        rows(oneStop3, "5 ngày", officer+decides, officer+decides),
-		"steps.collect.decides: C04 the hand-over cannot":    append(rows(oneStop3, "5 ngày", officer), "  collect: {owner: one_stop, duty: D, decides: true}\n"...),
-		"C01 unknown key «decides»":                          rows(oneStop, "5 ngày", officer+decides),
-		"only a file with «follows: one-stop-3» names its d": rows(oneStop2, "5 ngày", officer+decides),
+		"steps: C04 no step decides":                      rows("5 ngày", officer+", decides: false"),
+		"steps.s2.decides: C04 the step «s1» decides":     rows("5 ngày", officer+decides, officer+decides),
+		"steps.collect.decides: C04 the hand-over cannot": append(rows("5 ngày", officer), "  collect: {owner: one_stop, duty: D, decides: true}\n"...),
 	} {
 		if _, _, faults := Procedure("p", text, nil); len(faults) != 1 || !strings.Contains(faults[0].String(), want) {
 			t.Errorf("want %s, got\n%s", want, formatFaults(faults))

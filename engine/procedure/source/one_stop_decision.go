@@ -9,11 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// oneStop3 names the template in which the file says which step decides. It shares the expansion of [oneStop2], and
-// differs only where that asks for the deciding step. It too must never change what a file expands to.
-const oneStop3 = "one-stop-3"
+// This file is the part of [oneStop] that concerns the step which decides a case.
 
-// decidingStep returns the first step with "decides: true", or -1. The earlier templates have no such step.
+// decidingStep returns the first step with "decides: true", or -1.
 func (s *shortForm) decidingStep() int {
 	return slices.IndexFunc(s.steps, func(x step) bool { return x.decides })
 }
@@ -37,10 +35,11 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 	}
 }
 
-// signerFor returns the step that signs the office's own refusals, given the deciding step. That is the step itself,
-// unless an outside body decides. Then it is the office's signature before that step, or else any signer's or head's
-// step. It returns -1 if the office has none.
-func (s *shortForm) signerFor(decides int) int {
+// ownSigner returns the step that signs the office's own refusals. That is the deciding step, unless an outside body
+// decides. Then it is the office's signature before that step, or else any signer's or head's step. It returns -1 if
+// the office has none.
+func (s *shortForm) ownSigner() int {
+	decides := s.decidingStep()
 	if !s.steps[decides].isOutside() {
 		return decides
 	}
@@ -51,6 +50,17 @@ func (s *shortForm) signerFor(decides int) int {
 		return i
 	}
 	return s.lastOf(procedure.RankHead, len(s.steps))
+}
+
+// signerBefore guesses the signature among the steps before end: that of the last signer after an officer, else that of
+// the last head after an officer, else the last signer's, else -1. A signer before all officers may only assign the work.
+func (s *shortForm) signerBefore(end int) int {
+	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
+		if i := s.lastOf(rank, end); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
+			return i
+		}
+	}
+	return s.lastOf(procedure.RankSigner, end)
 }
 
 // returnOfDecision returns the step to which the deciding step sends a case back: the nearest earlier step that examines,

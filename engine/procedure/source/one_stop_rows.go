@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the part of [oneStop2] that turns the rows of a table into steps. It must never change either.
+// This file is the part of [oneStop] that turns the rows of a table into steps.
 
 // isOutside reports whether the row is the work of a body that no district binds.
 func (x *step) isOutside() bool { return x.state.WaitsFor == procedure.WaitsForAgency }
