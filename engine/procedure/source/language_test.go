@@ -7,46 +7,42 @@ import (
 	"testing"
 )
 
-// languagePage returns the design page whose procedures must compile. It is kept outside the
-// repository.
-func languagePage(t *testing.T) string {
-	t.Helper()
-	path := os.Getenv("MOTCUA_LANGUAGE")
-	if path == "" {
-		path = "../../../../shared/design/LANGUAGE.md"
+var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
+
+// Every example of the language reference lints without an error or a warning. One that is not a whole procedure
+// belongs to a state, and is tried in the example of the long form.
+func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
+	blocks := yamlBlock.FindAllStringSubmatch(string(readFile(t, referencePath)), -1)
+	if len(blocks) != 3 {
+		t.Fatalf("%d examples in the reference, want 3", len(blocks))
 	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Skipf("SKIPPED: the design page is not here (%v); set MOTCUA_LANGUAGE to its path", err)
+	for _, block := range blocks {
+		text := block[1]
+		if !strings.HasPrefix(text, "language: 1\n") {
+			text = permitWith(t, text)
+		}
+		if m, _, faults := Procedure("example.yaml", []byte(text), lookupIn(shipped(t))); m == nil || len(faults) > 0 {
+			t.Errorf("%s\n%s", text, formatFaults(faults))
+		}
 	}
-	return string(b)
 }
 
-var wholeProcedure = regexp.MustCompile("(?s)```yaml\n(language: 1\nprocedure: .*?)```")
-
-func TestTheProceduresOfTheDesignPageLintClean(t *testing.T) {
-	found := wholeProcedure.FindAllStringSubmatch(languagePage(t), -1)
-	if len(found) != 3 {
-		t.Fatalf("%d whole procedures on the page, want 3", len(found))
-	}
-	files := shipped(t)
-	files["consultation"] = readFile(t, "../testdata/diagram/consultation.yaml") // the page's permit opens it
-	for _, f := range found {
-		name, _, _ := strings.Cut(strings.TrimPrefix(f[1], "language: 1\nprocedure: "), "\n")
-		t.Run(name, func(t *testing.T) {
-			m, _, faults := Procedure(name+".yaml", []byte(f[1]), lookupIn(files))
-			for _, x := range faults {
-				if x.Warning {
-					t.Log(x)
-				} else {
-					t.Error(x)
-				}
-			}
-			if m == nil {
-				t.Error("no machine")
-			}
-		})
-	}
+// permitWith returns the example of the long form with more keys in its first state. It adds the names and the wait
+// that the example of an opinion needs.
+func permitWith(t *testing.T, keys string) string {
+	const state = "  check:\n"
+	const consult = "  consult: {owner: office, duty: Wait, waits_for: child, within: 12 days, " +
+		"moves: {answered: {title: Answered, after: all children, to: sign}}}\n"
+	indented := "    " + strings.ReplaceAll(strings.TrimSpace(keys), "\n", "\n    ") + "\n"
+	return strings.NewReplacer(
+		state, state+indented,
+		"to: sign}", "to: consult}",
+		"  sign:\n", consult+"  sign:\n",
+		"    stops:", "    paused_in: [consult]\n    stops:",
+		"roles: {", "roles: {fire_police: Fire police, roads: Roads, ",
+		"documents: {", "documents: {application: Application, ",
+		"needs: [form,", "needs: [application, form,",
+	).Replace(example(t, "The long form"))
 }
 
 func TestTheCatalogueLintsClean(t *testing.T) {

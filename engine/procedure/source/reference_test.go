@@ -9,10 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
+const referencePath = "../../../procedures/LANGUAGE.md"
+
 // reference returns the part of the guide under a heading, up to the next heading of any level.
 func reference(t *testing.T, heading string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(string(readFile(t, "../../../procedures/LANGUAGE.md")), "# "+heading+"\n")
+	_, rest, found := strings.Cut(string(readFile(t, referencePath)), "# "+heading+"\n")
 	if !found {
 		t.Fatalf("the guide has no heading %q", heading)
 	}
@@ -50,20 +52,12 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 // Each check has an example that brings it about, in a file that is sound without the change.
 func TestTheExamplesOfTheReferenceHold(t *testing.T) {
 	lookup := lookupIn(shipped(t))
-	for _, heading := range []string{"The short form", "The long form"} {
-		if _, _, faults := Procedure(heading, []byte(example(t, heading)), lookup); len(faults) > 0 {
-			t.Fatal(formatFaults(faults))
-		}
-	}
 	permit := example(t, "The long form")
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")
 	for _, item := range strings.Split(reference(t, "The checks"), "\n- ")[1:] {
 		code, text := item[:3], permit
 		if code == "C40" { // only a store can tell
 			continue
-		}
-		if strings.Contains(item, "In the short form above") {
-			text = example(t, "The short form")
 		}
 		for _, c := range change.FindAllStringSubmatch(item, -1) {
 			if c[3] != "" {
