@@ -81,6 +81,12 @@ func check(p *pkg) (breaches []string) {
 				b.check(p.info, tree, report)
 			}
 		}
+		if p.dir == "engine" || in(p.dir, features) || in(p.dir, parts) {
+			checkNoBackDoor(p.info, tree, report)
+		}
+		if slices.Contains(embedderPackages, p.dir) {
+			checkNamesNothingInternal(p.info, tree, report)
+		}
 		if !in(file, itemStores) {
 			checkItems(p.info, tree, report)
 		}
@@ -100,43 +106,32 @@ func check(p *pkg) (breaches []string) {
 	if !p.hasExample && !in(p.dir, withoutExample) {
 		breaches = append(breaches, p.dir+": the package has no example with output")
 	}
-	if p.dir == "engine" {
-		breaches = append(breaches, checkEngineSize(p)...)
-	}
-	return breaches
+	return append(breaches, checkLimits(p)...)
 }
 
-// checkEngineSize returns the limits that package engine exceeds.
-func checkEngineSize(p *pkg) (breaches []string) {
-	if len(p.files) > maxEngineFiles {
-		breaches = append(breaches, fmt.Sprintf("engine: the package has %d files, and may have at most %d", len(p.files), maxEngineFiles))
-	}
-	methods := 0
-	for _, name := range []string{"Engine", "Client"} {
-		o := p.types.Scope().Lookup(name)
-		if o == nil {
-			return append(breaches, "engine: a rule names the type "+name+", which is gone")
-		}
-		for m := range types.NewMethodSet(types.NewPointer(o.Type())).Methods() {
-			if m.Obj().Exported() {
-				methods++
-			}
-		}
-	}
-	if methods > maxEngineMethods {
-		breaches = append(breaches, fmt.Sprintf("engine: Engine and Client have %d methods, and may have at most %d", methods, maxEngineMethods))
-	}
-	return breaches
-}
-
-// nodeMembers returns the sorted names of the fields and methods of node.Node that the features among all use.
+// nodeMembers returns the sorted names of what the features among all use of a node. A part of the node does not
+// count itself, but each of its members does, as "Cases.CaseRow".
 func nodeMembers(all []*pkg) (names []string) {
+	const node = module + "engine/internal/node"
 	for _, p := range all {
 		if !in(p.dir, features) {
 			continue
 		}
-		for selector, s := range p.info.Selections {
-			if strings.TrimPrefix(s.Recv().String(), "*") == module+"engine/internal/node.Node" {
+
+		isOfNode := func(selector *ast.SelectorExpr) bool {
+			s := p.info.Selections[selector]
+			return s != nil && strings.TrimPrefix(s.Recv().String(), "*") == node+".Node"
+		}
+		isPart := func(selector *ast.SelectorExpr) bool {
+			typ := strings.TrimPrefix(p.info.TypeOf(selector).String(), "*")
+			return isOfNode(selector) && strings.HasPrefix(typ, node+"/")
+		}
+		for selector := range p.info.Selections {
+			owner, hasOwner := selector.X.(*ast.SelectorExpr)
+			switch {
+			case hasOwner && isPart(owner):
+				names = append(names, owner.Sel.Name+"."+selector.Sel.Name)
+			case isOfNode(selector) && !isPart(selector):
 				names = append(names, selector.Sel.Name)
 			}
 		}

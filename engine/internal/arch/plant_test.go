@@ -86,6 +86,30 @@ var _ = time.NewTicker(time.Second) // no ticker
 
 import _ "github.com/motcua/motcua/engine/admin" // may not import
 `,
+	"engine/backup/planted.go": `package planted
+
+import "github.com/motcua/motcua/engine/internal/node"
+
+func init() {} // a function init
+
+var begin func(client any) any // a function variable
+
+type Result struct {
+	Node *node.Node // names something internal
+}
+
+func From(n *node.Node) {} // names something internal
+
+type Config = node.Config // names something internal
+
+const Limit = 1 // names something internal: package kv
+
+const Size = 1 // names something internal: txn.Result
+`,
+	"engine/internal/node/txn/planted.go": `package planted
+
+var OnCommit = func() {} // a function variable
+`,
 	"engine/signin/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/report" // may not import
@@ -230,24 +254,6 @@ func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
 	}
 }
 
-func TestAnOversizedEngineIsFound(t *testing.T) {
-	for _, c := range []struct{ files, methods, breaches int }{{60, 52, 0}, {61, 52, 1}, {60, 53, 1}} {
-		// Methods count whether they are declared or promoted from an embedded field.
-		code := "package engine\ntype Engine struct{ registry }\ntype registry struct{}\ntype Client struct{}\n"
-		for i := range c.methods {
-			code += fmt.Sprintf("func (*%s) M%d() {}\n", []string{"Engine", "Client", "registry"}[i%3], i)
-		}
-		files := map[string]string{"engine.go": code}
-		for len(files) < c.files {
-			files[fmt.Sprint(len(files), ".go")] = "package engine"
-		}
-		found := slices.DeleteFunc(plant(t, "engine", files), func(f string) bool { return !strings.Contains(f, "at most") })
-		if len(found) != c.breaches {
-			t.Errorf("%d files and %d methods: got %q, want %d breaches", c.files, c.methods, found, c.breaches)
-		}
-	}
-}
-
 func TestMembersOfTheNodeAreCounted(t *testing.T) {
 	p := &pkg{dir: "engine/report"}
 	err := p.add("planted.go", `package planted
@@ -256,14 +262,14 @@ import "github.com/motcua/motcua/engine/internal/core"
 
 func use(h *core.Engine) []any {
 	n := h.Districts.Node
-	return []any{n.Log, n.Cases, h.Districts.Node.Cases, h.Districts.Store}
+	return []any{n.Log, n.Cases.CaseRow, h.Districts.Node.Cases.CaseRow, h.Districts.Store}
 }
 `)
 	if err != nil {
 		t.Fatal(err)
 	}
 	load(t).typeCheck(p)
-	if got, want := nodeMembers([]*pkg{p}), []string{"Cases", "Log"}; !slices.Equal(got, want) {
+	if got, want := nodeMembers([]*pkg{p}), []string{"Cases.CaseRow", "Log"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,6 +1,6 @@
 // Package arch tests the rules of the architecture, which are the tables of this file: which
-// package may import which, what the code of each layer may not do, how large package engine may be,
-// and that packages and exported names are documented.
+// package may import which, what the code of each layer may not do, and that packages and exported
+// names are documented. The limits on the size of packages and types are in limits_test.go.
 // Each rule is shown to catch a planted breach. The package also lists the public surface, so
 // that each addition shows in a diff. It repeats nothing that gofmt, vet or staticcheck report.
 package arch
@@ -13,6 +13,7 @@ const module = "github.com/motcua/motcua/"
 // and those of lower layers, but no other group of its own layer. It belongs to the longest
 // entry that contains it.
 var layers = [][]string{
+	// values, rules and ports
 	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache", "engine/internal/concurrent"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
 	{"engine/organisation", "engine/internal/indicator"},
@@ -24,6 +25,11 @@ var layers = [][]string{
 	{"engine/internal/indicator/shipped"},
 	{"engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/batch", "engine/internal/kv", "engine/internal/record", "engine/externallist"},
+	{"engine/auth", "engine/view", "procedures"},
+	{"engine/errs"},
+	{"engine/internal/match"},
+
+	// one process
 	{"engine/internal/node/catalogue"},
 	{"engine/internal/node/directory"},
 	{"engine/internal/node/health"},
@@ -36,26 +42,35 @@ var layers = [][]string{
 	{"engine/internal/node/subscription"},
 	{"engine/internal/node/scheduler"},
 	{"engine/internal/node/projection"},
-	{"engine/auth", "engine/internal/node", "engine/view", "procedures"},
-	{"engine/errs"},
-	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/match", "engine/internal/storecopy"},
+	{"engine/internal/node"},
+
+	// districts
+	{"engine/internal/presenter", "engine/internal/replay", "engine/internal/storecopy"},
 	{"engine/internal/plugin", "engine/internal/errmap"},
 	{districts},
 	{"engine/internal/attachment"},
+
+	// one call
 	{"engine/internal/core/snapshot"},
 	{"engine/internal/core/authz"},
 	{"engine/internal/core/casereader"},
 	{"engine/internal/core/lookup"},
 	{"engine/internal/core/listing"},
 	{"engine/internal/core"},
+
+	// cases, and then features
 	{"engine"},
 	features,
+
+	// adapters, and the helpers of tests, which need a store
 	{"adapters/render"},
 	{"adapters/internal"},
 	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/listfile", "adapters/annex", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/webui"},
+
+	// programs
 	{"cmd", "engine/examples"},
 }
 
@@ -91,15 +106,9 @@ var responseUsers = map[string][]string{
 	},
 }
 
-// Package engine stays small. Code that a program does not need to move and read cases belongs in a feature.
-const (
-	maxEngineFiles   = 60 // without tests
-	maxEngineMethods = 52 // exported by Engine and Client together
-)
-
-// maxNodeMembers is how many fields and methods of node.Node the features use. It may only fall: a new need becomes a
-// method in package core or one of its parts.
-const maxNodeMembers = 16
+// maxNodeMembers is how many members of node.Node and of its parts the features use. It may only fall: a new need
+// becomes a method in package core or one of its parts.
+const maxNodeMembers = 47
 
 // districts reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
 const districts = "engine/internal/districts"
@@ -115,6 +124,13 @@ var bans = []ban{
 	{
 		rule: "responses are built from what the engine has read",
 		in:   []string{"engine/internal/presenter"}, imports: []string{"context", "os", module + "engine/internal/node"},
+	},
+	{
+		rule: "a node knows no caller, and presents nothing",
+		in:   []string{"engine/internal/node"},
+		imports: []string{
+			module + "engine/auth", module + "engine/view", module + "engine/errs", module + "engine/internal/match", module + "procedures",
+		},
 	},
 	{
 		rule: "only package engine and the features unwrap a handle",

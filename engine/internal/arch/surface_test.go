@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite testdata/surface.txt")
 func surface(all []*pkg) string {
 	var b strings.Builder
 	for _, p := range all {
-		if p.types.Name() == "main" || strings.Contains(p.dir, "/internal/") {
+		if !isPublic(p) {
 			continue
 		}
 		fmt.Fprintf(&b, "package %s\n", p.dir)
