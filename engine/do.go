@@ -111,7 +111,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(exec
 	return result, nil
 }
 
-// findCaseToChange is OwnCase for a command. An id in the client's own lineage is not looked up, because the
+// findCaseToChange is Find.OwnCase for a command. An id in the client's own lineage is not looked up, because the
 // command finds out whether the case exists.
 func (x executor) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
 	district := x.Within
@@ -132,25 +132,19 @@ func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (k store.Ke
 	return k, actor, err
 }
 
-// preparers has the events whose decision needs something from the store besides the case. Each function adds
-// that to the request.
-var preparers = map[string]func(executor, context.Context, *request) error{
-	Extend:          executor.prepareExtension,
-	Reopen:          executor.prepareCorrection,
-	ReceivedEarlier: executor.prepareCorrection,
-	Confirm:         executor.prepareCorrection,
-	Decline:         executor.prepareCorrection,
-	Void:            executor.findTwin,
-	AnswerFinding:   executor.prepareAnswer,
-}
-
-// prepareBuiltin calls the preparer of the request's event, if it has one.
+// prepareBuiltin adds to a request what the decision of its event needs from the store, besides the case.
 func (x executor) prepareBuiltin(ctx context.Context, r *request) error {
-	prepare := preparers[r.cmd.Event]
-	if prepare == nil {
-		return nil
+	switch r.cmd.Event {
+	case Extend:
+		return x.prepareExtension(ctx, r)
+	case Reopen, ReceivedEarlier, Confirm, Decline:
+		return x.prepareCorrection(ctx, r)
+	case Void:
+		return x.findTwin(ctx, r)
+	case AnswerFinding:
+		return x.prepareAnswer(ctx, r)
 	}
-	return prepare(x, ctx, r)
+	return nil
 }
 
 // prepareExtension replaces [Extend] with the move that extends the clock, if the command names a clock.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"regexp"
 	"slices"
-	"sync"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -15,9 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var subscriptionName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
-})
+// maxSubscriptionName is the most bytes in the name of a subscription.
+const maxSubscriptionName = 64
+
+var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
 // On subscribes a handler to the entries of all cases in all districts: moves, warnings, overdue
 // limits, and also take-backs and corrections, whose Entry.TakesBack names what they undo. An event
@@ -73,7 +73,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 
 func checkSubscription(name string, lacksHandler bool) error {
 	switch {
-	case !subscriptionName().MatchString(name):
+	case len(name) > maxSubscriptionName || !subscriptionName.MatchString(name):
 		return errs.New(ErrInvalid, "«%s» is not a valid name", name).
 			WithHint("use 1 to 64 letters, digits, dots, hyphens or underscores")
 	case lacksHandler:

@@ -11,7 +11,6 @@ import (
 	"errors"
 	"regexp"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -174,15 +173,13 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 }
 
 // secretPattern matches the results of secretOf.
-var secretPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
-})
+var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
 // missing or expired, if it is no token and of an earlier epoch, or if its officer has been without a post since it
 // was issued. So a grant does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
-	if !secretPattern().MatchString(secret) {
+	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")

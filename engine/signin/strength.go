@@ -63,21 +63,27 @@ func lettersOf(s string) string {
 }
 
 func isCommonWord(letters string) bool {
-	return commonWords()[letters] || slices.ContainsFunc(keyRows, func(row string) bool { return strings.Contains(row, letters) })
+	readCommonWordsOnce.Do(readCommonWords)
+	return commonWords[letters] || slices.ContainsFunc(keyRows, func(row string) bool { return strings.Contains(row, letters) })
 }
 
 var keyRows = []string{"abcdefghijklmnopqrstuvwxyz", "qwertyuiopasdfghjklzxcvbnm", "qazwsxedcrfvtgbyhnujmikolp"}
 
-// commonWords are the letters of the 7,000 most common passwords, and of some that are common here.
-var commonWords = sync.OnceValue(func() map[string]bool {
+// commonWords are the letters of the 7,000 most common passwords, and of some that are common here. They are read on
+// first use, because most runs of the program check no password.
+var (
+	commonWords         map[string]bool
+	readCommonWordsOnce sync.Once
+)
+
+func readCommonWords() {
 	var common struct{ List []string }
 	if err := json.Unmarshal(data.MustAsset("data/Passwords.json"), &common); err != nil {
 		panic(err) // the list is compiled in
 	}
 	local := "matkhau matkhaumoi motcua vietnam hanoi saigon hochiminh ubnd congchuc dichvucong anhyeuem emyeuanh khongbiet admin administrator"
-	words := map[string]bool{}
+	commonWords = map[string]bool{}
 	for _, password := range append(common.List, strings.Fields(local)...) {
-		words[lettersOf(password)] = true
+		commonWords[lettersOf(password)] = true
 	}
-	return words
-})
+}

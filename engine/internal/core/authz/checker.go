@@ -155,7 +155,7 @@ func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []st
 	return allowed, nil
 }
 
-// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the client's district
+// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the request's district
 // or, if it has none, all in which they may.
 func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.Within; district != "" {
@@ -189,7 +189,7 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 	return district, c.Check(ctx, op, district, "")
 }
 
-// DistrictsToReport is DistrictsFor for a report. As of a date before the client's district existed, it
+// DistrictsToReport is DistrictsFor for a report. As of a date before the request's district existed, it
 // returns the districts that it has continued since.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
@@ -204,7 +204,7 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	return c.Districts.LineagesAmong(ctx, logs)
 }
 
-// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
+// OneDistrict returns the district of a call that needs exactly one: the request's, or else the
 // caller's own, or else the only one of the store.
 func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.Within, c.Who.District); district != "" {

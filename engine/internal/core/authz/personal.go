@@ -90,7 +90,7 @@ func (c *Checker) MayReadExternalCase(ctx context.Context, d *presenter.External
 	})), err
 }
 
-// outsidersAccess is access for a service that acts for no officer.
+// outsidersAccess is Access for a service that acts for no officer.
 func (c *Checker) outsidersAccess(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
 	if who := c.Who; !who.IsApplicant() && !who.HasTask(f.Task(m)) {
 		return casefile.NoAccess, nil

@@ -48,7 +48,7 @@ func (r *Reader) Describe(ctx context.Context, l txn.StoredCase) (*presenter.Cas
 	return &presenter.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: r.At}, err
 }
 
-// DescribeFully is describe with what entries, forms and values need of the procedure.
+// DescribeFully is Describe with what entries, forms and values need of the procedure.
 func (r *Reader) DescribeFully(ctx context.Context, l txn.StoredCase) (*presenter.Case, error) {
 	d, err := r.Describe(ctx, l)
 	if err != nil {

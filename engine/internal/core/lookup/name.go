@@ -120,7 +120,7 @@ func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, err
 	return all.Find(errs.NounDistrict, typed)
 }
 
-// ResolveOfficer resolves an officer of the client's district, or finds the district that has the officer. An id
+// ResolveOfficer resolves an officer of the request's district, or finds the district that has the officer. An id
 // identifies a person only within a district, so a name that matches in several districts gives an ErrInvalid that
 // lists them.
 func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
