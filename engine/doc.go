@@ -2,21 +2,30 @@
 // administrative procedures, moves them and fires their timers. For any case, at any time, it reports who
 // holds the case, what they have to do, and by when.
 //
-//	eng, err := engine.Open(ctx, engine.Config{Store: s, Files: files}) // procedures, calendars, districts
-//	go eng.Run(ctx)                                                     // timers, child cases, handlers
+// A program imports this package, package view for the responses, and one store. It opens an [Engine] over that
+// store, with the YAML files that describe its procedures, its calendar and its staff:
+//
+//	db, err := sqlite.Open(ctx, sqlite.Config{Path: "cases.db", Mode: sqlite.Create})
+//	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: files, Language: "en"})
+//	go eng.Run(ctx) // fires timers and calls handlers until ctx ends
+//
+// Everything else is done through a [Client], which acts for one caller. The engine trusts the [Identity] that it is
+// given, so sign the user in first, in your own way or with package signin.
 //
 //	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
-//	opened, err := alice.OpenCase(ctx, engine.Opening{…})    // durable when it returns
-//	_, err = alice.Do(ctx, opened.Number, engine.Command{…}) // a *RefusedError says why not
-//	c, err := alice.Case(ctx, opened.Number)                 // holder, duty, due date, next moves
 //
-// An [Engine] does the background work. A [Client] acts for one caller: each method checks that caller's
-// rights, and returns a response of package view without the data that they may not read. The command line,
-// the HTTP API and the web pages only parse input, call a client and render its response. The guide is
-// cmd/motcua/docs/go.md.
+//	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+//	opened, err := alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: site})
+//	_, err = alice.Do(ctx, opened.Number, engine.Command{Event: "validate"})
 //
-// The package contains no SQL and no rules of procedures: package casefile decides each command, and package
-// calendar computes due dates. It trusts the [Identity] that it is given; package signin signs people in.
+//	c, err := alice.Case(ctx, opened.Number)                  // holder, duty, due date, next moves
+//	work, err := alice.Cases(ctx, engine.Query{Mine: "alice"}) // the most urgent first
+//
+// A command is durable when it returns. If the procedure does not allow it, a [RefusedError] says why. Each method
+// checks the caller's rights, and its response omits the data that they may not read.
+//
+// [Open], [Client.OpenCase], [Client.Do], [Client.Cases] and [Engine.On] each have an example. That of [Command]
+// commits a move together with the program's own rows. The guide is cmd/motcua/docs/go.md.
 //
 // # Terms
 //
@@ -67,10 +76,9 @@
 //   - [github.com/motcua/motcua/engine/external] loads the lists of external cases, and writes their daily report.
 //   - [github.com/motcua/motcua/engine/notification] notifies officers and applicants.
 //   - [github.com/motcua/motcua/engine/webhook] posts events to the webhooks of a district.
+//   - [github.com/motcua/motcua/engine/signin] signs officers in, and issues tokens. It begins with New, not For.
 //
 // Packages audit, notification and webhook also work in the background, so each has a [Plugin] for Config.Plugins.
-//
-// To see how a command reaches the disk, read execute in do.go.
 //
 // # The laws
 //
@@ -99,24 +107,6 @@
 //  9. A request costs what it asks for. A page, report or API call reads only the cases that are open,
 //     or that were active in the period asked for. Work on the whole history runs in the background.
 //     The exceptions cannot use summaries: a query as of a past time, and a sample of sealed entries.
-//
-// # How the laws are tested
-//
-//   - The same arguments give the same journal, byte for byte, whenever timers are processed:
-//     property tests over the patterns of the language and every shipped procedure.
-//   - An acknowledged command is durable and takes effect once: kill -9, connections cut
-//     during COMMIT, and each call of the store failed or hung in turn (./test.sh crash).
-//   - Due dates are right and proven: a naive count by minute and by day that shares
-//     no code, and a lawyer's questions as scenarios of package enginetest.
-//   - An audit names altered history: rows, columns and bytes are altered one by one.
-//     Generated rewrites of sealed history are caught, and honest ones pass. After any one stored cell
-//     is changed, the audit fails or no figure, list or history changes (./test.sh seals).
-//   - The laws hold where features meet: a simulation mixes all operations with restarts, restores and
-//     failing peers, and checks its invariants from outside (./test.sh sim).
-//   - Cost does not grow with the history: every GET route reads as many rows after four quarters as
-//     after one, and the report of a period equals one that reads the whole log.
-//   - Deliberate misconduct is found, and similar honest work is not: simulated cities
-//     (motcua-lab simulate --score).
 //
 // # Limits
 //

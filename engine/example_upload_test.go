@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A durable store, a form made of the options, and a move that is safe to send twice.
-func ExampleClient_Do() {
+// Scans are uploaded first, and a command then names them. The move that follows is safe to send twice.
+func ExampleClient_Upload() {
 	defer inEmptyFolder()()
 	ctx, stop := context.WithCancel(context.Background())
 	db, err := sqlite.Open(ctx, sqlite.Config{Path: "cases.db", Mode: sqlite.Create}) // or postgres.Open
@@ -24,7 +24,7 @@ func ExampleClient_Do() {
 	defer db.Close()
 	defer stop()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: db, Attachments: folder.NewAttachments("papers"), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Store: db, Attachments: folder.NewAttachments("attachments"), Procedures: procedures.Load, Calendars: procedures.Calendar,
 	})
 	check(err)
 	go eng.Run(ctx) // until ctx ends
@@ -47,10 +47,8 @@ func ExampleClient_Do() {
 	c, err := diep.Case(ctx, opened.Number)
 	check(err)
 
-	c.Next = c.Next[:1] // the usual move comes first
-	for _, o := range c.Next {
-		fmt.Println(o.Event, o.Title, o.Possible)
-	}
+	usual := c.Next[0] // the usual move comes first
+	fmt.Println(usual.Event, usual.Title, usual.Possible)
 	for range 2 {
 		result, err := diep.Do(ctx, c.Number, engine.Command{ID: "form 4711", Event: "submit", Base: c.Base})
 		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
