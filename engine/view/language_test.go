@@ -18,7 +18,8 @@ import (
 var userFacing = []string{
 	"engine", "engine/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view", "engine/externallist",
 	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
-	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/internal/feature",
+	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/auth",
+	"engine/internal/core", "engine/internal/core/*",
 	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
 	"adapters/webui", "adapters/listfile", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
