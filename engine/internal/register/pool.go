@@ -18,6 +18,9 @@ type Parser interface {
 
 // IsEditionOf reports whether a recorded framework is an edition of common. Anybody can record indicators under any
 // name, so the name is enough only for a program's own framework, whose editions are unknown.
+//
+// A shipped framework has one edition so far. The first change to it after a release must make this function accept
+// the released edition too, or an audit would list every district that still has it.
 func IsEditionOf(recorded, common *finding.Framework) bool {
 	name := common.Data().Name
 	if name == "standard" || name == "general" { // the shipped ones
