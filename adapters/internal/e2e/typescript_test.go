@@ -21,11 +21,17 @@ import (
 // namedFile matches a block of a guide whose first line is a comment with the name of its file.
 var namedFile = regexp.MustCompile("(?ms)^```\\w+\n((?:#|//|<!--) (\\w+\\.\\w+)(?: -->)?\n.*?)^```$")
 
-// commandBlock matches the commands of a guide, and outputBlock what they print.
-var (
-	commandBlock = regexp.MustCompile("(?ms)^```(?:sh|bash)\n(.*?)^```$")
-	outputBlock  = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
-)
+// fencedBlock matches a block of a guide, with its language.
+var fencedBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
+
+// A step is a block of commands, with the lines that it must print. … stands for any text.
+type step struct {
+	commands string
+	prints   []string
+}
+
+// endOfStep separates the output of one step from that of the next.
+const endOfStep = "\n-- end of step --\n"
 
 // plantedTypeErrors fail the check of types unless it rejects each of them.
 const plantedTypeErrors = `
@@ -69,15 +75,14 @@ func TestGuideForTypeScript(t *testing.T) {
 	}
 	files += "cat >> api.ts <<'END'\n" + plantedTypeErrors + "END\n"
 	const installed = `npm() { ln -s "$modules" node_modules; }; npx() { "$@"; }` // the packages are here already
+	steps := stepsOf(strings.ReplaceAll(guide, "http://localhost:3000", origin.URL))
+	steps = append(steps, step{
+		commands: "curl -sS " + origin.URL + "/browse -d token=$alice\nmotcua case show PP-1234567\n",
+		prints:   []string{"via the service portal; …BT123456", "Alice Archer: Validate…via a program"},
+	})
 	script := "modules=" + modules + "\n" + installed + "\n" + files
-	for _, block := range commandBlock.FindAllStringSubmatch(guide, -1) {
-		script += strings.ReplaceAll(block[1], "http://localhost:3000", origin.URL)
-	}
-	script += "curl -sS " + origin.URL + "/browse -d token=$alice\nmotcua case show PP-1234567\n"
-
-	want := []string{"via the service portal; …BT123456", "Alice Archer: Validate…via a program"}
-	for _, block := range outputBlock.FindAllStringSubmatch(guide, -1) {
-		want = append(want, strings.Split(strings.TrimSpace(block[1]), "\n")...)
+	for _, s := range steps {
+		script += s.commands + "printf '" + endOfStep + "'\n"
 	}
 	shell := guideShell(t, script)
 
@@ -91,9 +96,12 @@ func TestGuideForTypeScript(t *testing.T) {
 			t.Errorf("the guide's commands failed: %v\n%s", err, out)
 			return
 		}
-		for _, line := range want {
-			if !shows(string(out), line) {
-				t.Errorf("%q is missing from\n%s", line, out)
+		printed := strings.Split(string(out), endOfStep)
+		for i, s := range steps {
+			for _, line := range s.prints {
+				if !shows(printed[i], line) {
+					t.Errorf("%q is missing after\n%s\nwhich printed\n%s", line, s.commands, printed[i])
+				}
 			}
 		}
 	})
@@ -126,6 +134,23 @@ func TestGuideForTypeScript(t *testing.T) {
 	if failure := b.Eval("failure"); !strings.Contains(failure, "Failed to fetch") {
 		t.Errorf("a page of another origin gets: %s", failure)
 	}
+}
+
+// stepsOf returns the blocks of commands in a guide, each with the block marked text that follows it.
+func stepsOf(guide string) (steps []step) {
+	followsCommands := false
+	for _, block := range fencedBlock.FindAllStringSubmatch(guide, -1) {
+		language, text := block[1], block[2]
+		isCommands := language == "sh" || language == "bash"
+		switch {
+		case isCommands:
+			steps = append(steps, step{commands: text})
+		case language == "text" && followsCommands:
+			steps[len(steps)-1].prints = strings.Split(strings.TrimSpace(text), "\n")
+		}
+		followsCommands = isCommands
+	}
+	return steps
 }
 
 // guideShell returns a shell that runs a script with the program on its PATH and a free port in place of the guide's.
