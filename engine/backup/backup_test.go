@@ -336,6 +336,13 @@ func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
 	}
 }
 
+func TestARestoreNeedsABackup(t *testing.T) {
+	_, _, err := backup.Restore(t.Context(), VirtualCity(t).Engine, nil, backup.Options{})
+	if !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("got %v, want ErrInvalid", err)
+	}
+}
+
 func TestARestoreSaysWhyTheStoreDoesNotFit(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")

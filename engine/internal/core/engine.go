@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -31,6 +32,9 @@ type Engine struct {
 
 // Open returns an engine over a store. It writes nothing, and starts nothing.
 func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
+	if config.Store == nil {
+		return nil, errs.New(errs.ErrInvalid, "no store is configured; set Config.Store")
+	}
 	_, isVirtual, err := config.Store.Now(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
