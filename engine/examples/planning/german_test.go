@@ -13,7 +13,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -115,21 +114,31 @@ Diese Funktion ist abgeschaltet.`
 	}
 }
 
-// Each code of the reference is worded from the arguments that the reference promises for it.
+// quotedName matches the name of an argument in the reference.
+var quotedName = regexp.MustCompile("`(\\w+)`")
+
+// setString sets a field whose type is a kind of string.
+func setString[T ~string](field *T, value string) { *field = T(value) }
+
+// Each code of the reference is worded from the arguments that the reference promises for it. The tests of package
+// view check that those are the arguments which the engine gives.
 func TestEveryCodeInGerman(t *testing.T) {
 	text, err := os.ReadFile("../../../cmd/motcua/docs/reference/codes.md")
 	check(t, err)
 	sections, now, g := strings.Split(string(text), "\n## "), time.Now(), german{}
 	for i, word := range []func(code, row string) string{
-		func(code, _ string) string {
-			r := view.RefusalDetail{Code: casefile.Code(code), Args: map[string]string{}}
-			for _, key := range casefile.RefusalArgs[r.Code] {
-				r.Args[key] = "invalid"
+		func(code, row string) string {
+			r := view.RefusalDetail{Args: map[string]string{}}
+			setString(&r.Code, code)
+			columns := strings.Split(strings.TrimSuffix(row, "|"), "|")
+			for _, arg := range quotedName.FindAllStringSubmatch(columns[len(columns)-1], -1) {
+				r.Args[arg[1]] = "invalid"
 			}
 			return g.refusal(r)
 		},
 		func(kind, row string) string {
-			e := view.Entry{Kind: casefile.Kind(kind), Holder: &view.Holder{}}
+			e := view.Entry{Holder: &view.Holder{}}
+			setString(&e.Kind, kind)
 			if strings.Contains(row, "`deadline`") {
 				e.Deadline = &view.DeadlineEvent{Due: &now}
 			}
@@ -137,7 +146,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 		},
 		func(indicator, row string) string {
 			f := view.Finding{Indicator: indicator}
-			for _, arg := range regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(row, -1) {
+			for _, arg := range quotedName.FindAllStringSubmatch(row, -1) {
 				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "clock" {
 					f.Clock = new("Bescheid")
 				}
