@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func auditProveCmd(a *app) *cobra.Command {
@@ -38,13 +40,8 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 				return a.PrintJSON(proof)
 			}
 			out = cmp.Or(out, proof.Number+".proof.json")
-			text, err := json.MarshalIndent(proof, "", "  ")
-			if err != nil {
-				return cli.WriteError(out, err)
-			}
-			err = os.WriteFile(out, append(text, '\n'), 0o600) // it may have personal values
-			if err != nil {
-				return cli.WriteError(out, err)
+			if err := writeProof(out, &proof); err != nil {
+				return err
 			}
 			return a.Print(render.ProofFile{File: out, Number: proof.Number, Entries: len(proof.Entries), Values: len(proof.Values)})
 		}),
@@ -54,6 +51,41 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 	f.Add(&o.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
 	f.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
 	return c
+}
+
+// writeProof writes a proof to a file. Case numbers begin again in a new database, so the file may have the proof of
+// another case from an incompatible release, which this program could not make again.
+func writeProof(file string, proof *view.CaseProof) error {
+	if format := proofFormatOf(file); format != "" && format != proof.Format {
+		return cli.BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", file)
+	}
+
+	return cli.WriteFile(file, func(w io.Writer) error {
+		encoder := json.NewEncoder(w)
+		encoder.SetIndent("", "  ")
+		return cli.WriteError(file, encoder.Encode(proof))
+	})
+}
+
+// proofFormatOf returns the format of the proof in a file, or "" if the file has no proof.
+func proofFormatOf(file string) string {
+	info, err := os.Stat(file)
+	if err != nil {
+		return ""
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxProof {
+		return ""
+	}
+
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return ""
+	}
+	var head struct{ Format string }
+	if err := json.Unmarshal(text, &head); err != nil {
+		return ""
+	}
+	return head.Format
 }
 
 // maxProof is the most that is read of a proof, in bytes.

@@ -90,3 +90,41 @@ func TestCommandsRefuseAnIncompatibleDatabaseUntouched(t *testing.T) {
 		}
 	}
 }
+
+func TestNothingOfAnIncompatibleReleaseIsOverwritten(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.MkdirAll("old/backups", 0o700))
+	must(t, os.WriteFile("old/proof.json", []byte(`{"format": "motcua-proof-1"}`), 0o600))
+	for _, line := range []string{
+		"district load phuong-hoan-kiem",
+		"case open certified-copy --as diep --set requester=A --set copies=1 --doc original=old/proof.json --doc copy=old/proof.json",
+		"backup old/backups/motcua-2026-12-01.db",
+		"audit prove 0001 --out proof.json",
+		"audit prove 0001 --out proof.json", // a proof of this release can be made again
+	} {
+		if status, _, errs := runEnglish("", strings.Fields(line)...); status != 0 {
+			t.Fatalf("%s: exit %d: %s", line, status, errs)
+		}
+	}
+	db, err := sql.Open("sqlite", "old/backups/motcua-2026-12-01.db")
+	must(t, err)
+	_, err = db.Exec("pragma user_version = 12")
+	must(t, errors.Join(err, db.Close()))
+
+	before := digests(t, "old")
+	for line, want := range map[string]string{
+		"audit export --out old/backups/motcua-2026-12-01.db":     "is a database or a backup",
+		"audit prove 0001 --out old/backups/motcua-2026-12-01.db": "is a database or a backup",
+		"audit prove 0001 --out motcua.db":                        "is a database or a backup",
+		"audit prove 0001 --out old/proof.json":                   "is a proof from another release",
+		"district load phuong-hoan-kiem --db old/new.db":          "put the new database in another folder",
+	} {
+		status, _, errs := runEnglish("", strings.Fields(line)...)
+		if status != cli.StatusBadInput || !strings.Contains(errs, want) {
+			t.Errorf("%s: exit %d: %s", line, status, errs)
+		}
+		if diff := cmp.Diff(before, digests(t, "old")); diff != "" {
+			t.Fatalf("%s changed the folder:\n%s", line, diff)
+		}
+	}
+}

@@ -181,7 +181,7 @@ func incompatibleError(name string, cause *store.EditionError) error {
 	if cause.Release != "" {
 		release = i18n.Verbatim("motcua " + cause.Release)
 	}
-	message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with %v, or create a new database", name, release)
+	message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with %v, or create a new database in another folder", name, release)
 	return &ExitError{Status: StatusFailed, Message: message, Cause: cause}
 }
 

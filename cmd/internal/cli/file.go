@@ -128,7 +128,7 @@ func WriteError(name string, err error) error {
 // WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
 // synced and renamed if write succeeds. Only its owner can read it (0600), also if it replaces another file,
 // because it may hold personal values. A symbolic link stays a link. A pipe or device is written directly. A name that
-// ends in .gz is compressed.
+// ends in .gz is compressed. A database or a backup is never replaced.
 //
 // The error of write is returned as it is.
 func WriteFile(name string, write func(io.Writer) error) error {
@@ -136,6 +136,10 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		target = resolved
 	}
+	if isDatabaseFile(target) {
+		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
+	}
+
 	file, err := openDraft(target)
 	if err != nil {
 		if e, ok := errors.AsType[*os.PathError](err); ok {
@@ -160,6 +164,32 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		return WriteError(name, err)
 	}
 	return WriteError(name, os.Rename(path, target))
+}
+
+// sqliteMagic begins every SQLite file.
+const sqliteMagic = "SQLite format 3\x00"
+
+// isDatabaseFile reports whether a name is that of a SQLite file, whichever program or release wrote it.
+func isDatabaseFile(name string) bool {
+	info, err := os.Stat(name)
+	if err != nil {
+		return false
+	}
+	if !info.Mode().IsRegular() {
+		return false // to read a pipe would wait for a writer
+	}
+
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	start := make([]byte, len(sqliteMagic))
+	if _, err := io.ReadFull(file, start); err != nil {
+		return false
+	}
+	return string(start) == sqliteMagic
 }
 
 // openDraft creates a private file next to target, or opens target itself if it is not a regular file.

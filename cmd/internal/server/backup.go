@@ -59,7 +59,18 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
 	}
-	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
+
+	hasIncompatible := false
+	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool {
+		if errors.Is(err, store.ErrEdition) { // a restore would refuse it
+			hasIncompatible = true
+			return false
+		}
+		return f.HasData || err != nil
+	})
+	if command == "" && hasIncompatible {
+		return cli.BadInput("%q has backups of an incompatible release of motcua; put the new database in another folder, so that they stay as they are", folder)
+	}
 	if command == "" {
 		return nil
 	}
