@@ -175,7 +175,7 @@ func TestWhoeverAQuestionWasAskedForCannotAnswerIt(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "em", For: "binh"}))
 	request := a.request().ID
-	if got := a.Row("ward", request).Askers; got != "binh em" {
+	if got := a.Row("ward", request).Askers; !slices.Equal(got, []string{"binh", "em"}) {
 		t.Errorf("askers: %q", got)
 	}
 	a.mustRefuse(casefile.CodeSeparation, "ward", request, engine.Command{Event: "agree", Actor: "binh"})
@@ -197,7 +197,7 @@ func TestTheLastMoverIsTheAskerOfAnAutomaticMove(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "queue", Actor: "an"}))
 	a.advance(Monday.AddDate(0, 0, 2))
-	if got := a.Row("ward", a.request().ID).Askers; got != "an" {
+	if got := a.Row("ward", a.request().ID).Askers; !slices.Equal(got, []string{"an"}) {
 		t.Errorf("askers: %q", got)
 	}
 	a.CheckAudit()

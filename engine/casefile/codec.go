@@ -3,6 +3,7 @@ package casefile
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -64,6 +65,22 @@ func strs[T ~string](c *codec, tag uint64, list *[]T) {
 		*list = append(*list, T(s))
 		c.next = c.reader().NextTag()
 	}
+}
+
+// officerIDs codes a list of officers as one text. A space separates their ids, which cannot contain one.
+func officerIDs(c *codec, tag uint64, ids *[]string) {
+	if c.next == tag || len(*ids) > 0 {
+		officerIDsOf(c, tag, ids)
+	}
+}
+
+func officerIDsOf(c *codec, tag uint64, ids *[]string) {
+	if !c.isReading {
+		c.w.Item(tag, strings.Join(*ids, " "))
+		return
+	}
+	*ids = strings.Split(c.reader().Text(tag), " ")
+	c.next = c.reader().NextTag()
 }
 
 // num codes a number that is never negative.

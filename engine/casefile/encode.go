@@ -86,8 +86,8 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		str(c, 6, &req.Unit)
 		c.data(7, &req.Data)
 		c.documents(8, &req.Documents)
-		str(c, 9, &req.Excluded)
-		str(c, 20, &req.Askers)
+		officerIDs(c, 9, &req.Excluded)
+		officerIDs(c, 20, &req.Askers)
 		c.end()
 	}
 	for i := 0; each(c, 25, &e.Notices, i); i++ {
@@ -239,7 +239,7 @@ func (c *codec) opening(at **Opening) {
 	c.tightened(11, &o.Tightened)
 	c.predecessor(12, &o.Predecessor)
 	str(c, 13, &o.Key)
-	str(c, 20, &o.Askers)
+	officerIDs(c, 20, &o.Askers)
 }
 
 func (c *codec) question(q *Question) {
@@ -417,7 +417,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.instant(8, &pred.Since)
 		c.instant(9, &pred.Due)
 		c.instant(10, &pred.Receipt)
-		str(c, 11, &pred.Excluded)
+		officerIDs(c, 11, &pred.Excluded)
 		str(c, 12, &pred.Clock)
 		str(c, 13, &pred.EndedBy)
 		c.instant(14, &pred.Stated)
@@ -445,7 +445,7 @@ func (c *codec) stint(x *Stint) {
 	c.boolean(6, &x.IsOutside)
 	c.boolean(7, &x.IsAsked)
 	c.holder(8, &x.Asked)
-	str(c, 9, &x.Askers)
+	officerIDs(c, 9, &x.Askers)
 	c.instant(10, &x.Started)
 	c.calendarLimit(11, &x.Limit)
 	c.pauses(12, &x.Pauses)

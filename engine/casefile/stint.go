@@ -26,7 +26,7 @@ type Stint struct {
 	// in another district. Askers is as in its ChildRequest.
 	IsAsked bool
 	Asked   Holder
-	Askers  string
+	Askers  []string
 	// Started, Limit, Pauses and Due are those of the visit, or of the request if that has a limit of its own.
 	// Due is zero for a request, and Limit for a visit that lasts until a date.
 	Started time.Time

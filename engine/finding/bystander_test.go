@@ -38,7 +38,7 @@ func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
 }
 
 // newOpinion opens an opinion that is due on 7 May at 17:00.
-func newOpinion(t *testing.T, askers string) *world {
+func newOpinion(t *testing.T, askers ...string) *world {
 	w := newWorld(t, "papers", standard(t))
 	w.machine = w.machine.Opinion("second")
 	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
@@ -48,7 +48,7 @@ func newOpinion(t *testing.T, askers string) *world {
 }
 
 func TestNobodyIsBlamedForAnOpinionThatOnlyItsAskersCouldGive(t *testing.T) {
-	w := newOpinion(t, "expert expert2")
+	w := newOpinion(t, "expert", "expert2")
 	w.do("29/05/2026 09:00")
 	w.nothingBut()
 

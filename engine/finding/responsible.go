@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -98,7 +97,7 @@ func (s *search) vacancies(x *stint, from, to time.Time) []calendar.Pause {
 	if x.role == "" {
 		return nil
 	}
-	return s.Register.Organisation().Vacancies(x.unit, x.role, from, to, strings.Fields(x.askers)...)
+	return s.Register.Organisation().Vacancies(x.unit, x.role, from, to, x.askers...)
 }
 
 // afterWorkingTime returns when the whole minutes of a working time have passed outside the pauses.

@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -86,7 +85,7 @@ func (s *search) longSpan(x span, l calendar.Limit, allowedUntil time.Time, paus
 // in the holding unit could work on the case.
 func (s *search) spanVacancies(x *span, since time.Time) []calendar.Pause {
 	h := &x.state.Holder
-	return s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end, strings.Fields(s.Case.Askers)...)
+	return s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end, s.Case.Askers...)
 }
 
 // idleParty returns the unit that left a case alone for as long as a limit. Its officer

@@ -28,8 +28,8 @@ type stint struct {
 	debt debt
 	// The party is empty for an outside body, and for an asked office of another district.
 	unit, role, officer string
-	askers              string // who cannot do the work, as in casefile.Case
-	state               string // under its latest name; no real state in a gap
+	askers              []string // who cannot do the work, as in casefile.Case
+	state               string   // under its latest name; no real state in a gap
 	visit               int
 	seq                 int64 // the entry that began the stint, or that records the gap
 	from, to            time.Time

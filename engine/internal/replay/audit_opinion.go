@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -14,8 +15,8 @@ import (
 func (ca *caseAudit) auditRequest(e *casefile.Entry) error {
 	o := e.Opening
 	switch {
-	case !ca.m.IsOpinion() && o.Askers != "":
-		return ca.discrepancy(e.Seq, journal.Differs("askers", o.Askers, ""))
+	case !ca.m.IsOpinion() && len(o.Askers) > 0:
+		return ca.discrepancy(e.Seq, askersDiffer(o.Askers, nil))
 	case !ca.m.IsOpinion():
 		return nil
 	case o.Parent.District != o.District:
@@ -30,11 +31,18 @@ func (ca *caseAudit) auditRequest(e *casefile.Entry) error {
 	}
 	org := ca.state.Timeline.At(e.At)
 	// Only other registers tell whether a desk that asked from another district had merged with this one.
-	isMerged := org.ContinuedBy() != "" && strings.Contains(req.Askers, ":")
-	if want := req.AskersIn(append(org.Continues(), o.District), o.District); o.Askers != want && !isMerged {
-		return ca.discrepancy(e.Seq, journal.Differs("askers", o.Askers, want))
+	isOfOtherDistrict := func(asker string) bool { return strings.Contains(asker, ":") }
+	isMerged := org.ContinuedBy() != "" && slices.ContainsFunc(req.Askers, isOfOtherDistrict)
+	want := req.AskersIn(append(org.Continues(), o.District), o.District)
+	if !slices.Equal(o.Askers, want) && !isMerged {
+		return ca.discrepancy(e.Seq, askersDiffer(o.Askers, want))
 	}
 	return nil
+}
+
+// askersDiffer describes an opening that names the wrong askers.
+func askersDiffer(got, want []string) i18n.Text {
+	return journal.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
 // auditConsent checks that the district accepted requests for opinions when it took one. It cannot check whose, because

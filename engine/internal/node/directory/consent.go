@@ -40,13 +40,13 @@ func (rs *Registers) ConsentedFrom(ctx context.Context, asker string, req *casef
 }
 
 // AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
-func (rs *Registers) AskersOf(ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time) (string, error) {
-	if req.Askers == "" {
-		return "", nil
+func (rs *Registers) AskersOf(ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time) ([]string, error) {
+	if len(req.Askers) == 0 {
+		return nil, nil
 	}
 	successors, err := rs.successorsOf(ctx, req.District)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	return req.AskersIn(lineageAt(successors, at), parent), nil
 }
