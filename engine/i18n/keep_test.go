@@ -138,7 +138,7 @@ func needsKeep(node ast.Node) bool {
 		return n.Sel.Name == "Pairf"
 	case *ast.BasicLit:
 		text, err := strconv.Unquote(n.Value)
-		return err == nil && n.Kind == token.STRING && isVietnamese(text)
+		return err == nil && isVietnamese(text)
 	}
 	return false
 }
@@ -149,6 +149,7 @@ func TestPlantedVietnameseIsFound(t *testing.T) {
 		{"a literal", "a.go", clause + `var a = "hồ sơ"`, "a.go:2: move"},
 		{"no accents", "a.go", clause + `var a = "xem motcua case list"`, "a.go:2: move"},
 		{"capitals", "a.go", clause + "var a = `XÃ`", "a.go:2: move"},
+		{"a letter", "a.go", clause + `var a = 'đ'`, "a.go:2: move"},
 		{"an escaped accent", "a.go", clause + `var a = "xa\u0303"`, "a.go:2: move"},
 		{"a pair without accents", "a.go", clause + `var a = i18n.Pairf("xem", "see")`, "a.go:2: move"},
 		{"a comment and a decree", "a.go", clause + `var a = "Decree 61/2018/NĐ-CP" // nghị định`, ""},

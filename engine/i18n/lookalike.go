@@ -75,6 +75,7 @@ func plainRune(r rune) rune {
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch r = unicode.ToLower(plainRune(r)); {
+		//i18n:keep vocabulary
 		case r == 'đ':
 			return 'd' // Unicode has no decomposition for it
 		case r > unicode.MaxASCII && foreignLetters[r] != 0:
