@@ -113,7 +113,7 @@ func loadResultText(l admin.LoadResult, lang i18n.Lang) string {
 			p.Line("%s", p.Say("  case %s: %s → %s", r.Number, r.From.Label(), r.To.Label()))
 		}
 		for _, m := range d.MovedDues {
-			if slices.ContainsFunc(d.NoLongerLate, func(x view.RecomputedDue) bool { return x.Case == m.Case && x.Message == m.Message }) {
+			if slices.ContainsFunc(d.NoLongerLate, func(x view.RecomputedDue) bool { return isSameChange(x, m) }) {
 				continue
 			}
 			p.Line("%s", p.Say("  case %s has a new due date. %s", m.Number, m.Message))
@@ -132,4 +132,10 @@ func loadResultText(l admin.LoadResult, lang i18n.Lang) string {
 		}
 	}
 	return p.String()
+}
+
+// isSameChange reports whether a and b move the same due date of a case in the same way.
+func isSameChange(a, b view.RecomputedDue) bool {
+	isSameLimit := a.Case == b.Case && a.Clock == b.Clock
+	return isSameLimit && deref(a.From).Equal(deref(b.From)) && deref(a.To).Equal(deref(b.To))
 }

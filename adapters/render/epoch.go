@@ -34,7 +34,7 @@ func approvalText(v admin.Approval, lang i18n.Lang) string {
 	case v.IsDone:
 		p.Line("%s %s", p.Say("Approved."), v.Effects().In(lang))
 	default:
-		p.Line("%s", v.Precautions().In(lang))
+		p.Line("%s", i18n.Join(v.Precautions(), " ").In(lang))
 		p.Line("%s", v.Effects().In(lang))
 	}
 	return epochsText(backup.Epochs{Epochs: v.Epochs}, lang) + p.String()

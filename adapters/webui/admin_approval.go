@@ -2,7 +2,6 @@ package webui
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -27,8 +26,11 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 		return nil, err
 	}
 	form := &approvalForm{
-		Precautions: strings.SplitAfter(doc.Precautions().In(a.lang), ". "), Effects: doc.Effects().In(a.lang), Base: doc.Base,
+		Effects: doc.Effects().In(a.lang), Base: doc.Base,
 		Action: a.url("/admin/approval"), TokensURL: a.url("/admin/tokens"),
+	}
+	for _, precaution := range doc.Precautions() {
+		form.Precautions = append(form.Precautions, precaution.In(a.lang))
 	}
 	for _, e := range firstN(doc.Epochs, maxLossRows) {
 		d, err := a.client.Within(e.District).District(a.ctx())

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
@@ -146,7 +145,11 @@ func (req *request) auditedDistrict() (string, error) {
 
 func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: render.ShortFingerprint(verdict.Fingerprint)}
-	result.Verdict, result.Limit, _ = strings.Cut(verdict.Verdict.In(req.lang), ". ")
+	if verdict.FirstDiscrepancy == nil {
+		proved, caveats := verdict.Assurance()
+		result.Verdict = proved.In(req.lang)
+		result.Limit = caveats.In(req.lang)
+	}
 	for _, f := range verdict.Findings {
 		if f.Check != view.CheckRestore { // the page lists epochs by themselves
 			result.Findings = append(result.Findings, view.Capitalise(f.Message.In(req.lang)))

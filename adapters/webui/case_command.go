@@ -88,7 +88,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		return err
 	}
 	posted := req.r.PostForm
-	refusal := &view.RefusalDetail{Reason: strings.TrimSuffix(req.explain(cause), ".")}
+	refusal := &view.RefusalDetail{Reason: view.Capitalise(req.reasonOf(cause))}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
 	}

@@ -105,15 +105,18 @@ func isWrongCorrection(err error) bool { return isRefusal(err) || errors.Is(err,
 type effectRow struct{ Title, Old, Text, Aside string }
 
 func newEffectRow(e view.Effect) effectRow {
-	text, aside, _ := strings.Cut(e.Text, "; ")
-	row := effectRow{Title: e.Title, Text: text, Aside: view.Capitalise(aside)}
-	if old, now, isChange := strings.Cut(text, " → "); isChange {
-		row.Old, row.Text = old, now
-	}
-	return row
+	return effectRow{Title: e.Title, Old: e.Old, Text: e.Outcome, Aside: view.Capitalise(e.Aside)}
 }
 
-func oneLine(p *view.Preview) string { return fmt.Sprint(p.Effects) }
+// oneLine returns the value of [correctionForm.Previewed].
+func oneLine(p *view.Preview) string {
+	type line struct{ title, text string }
+	lines := make([]line, len(p.Effects))
+	for i, e := range p.Effects {
+		lines[i] = line{e.Title, e.Text}
+	}
+	return fmt.Sprint(lines)
+}
 
 // tryCorrection returns the option of a correction, given the input so far, or nil. Which files
 // a paper has changes no preview, so every paper that the form has or will have counts as

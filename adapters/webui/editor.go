@@ -76,6 +76,7 @@ func (req *request) newEditorState(f engine.File) editorState {
 type faultLine struct {
 	Line, Col   int
 	Code, Path  string
+	Cause       string
 	Message     string
 	Warning     bool
 	Cell, Place string // the id and the name of its cell in the table, if it has one
@@ -217,7 +218,10 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	p.Errors, p.Warnings = doc.Errors, doc.Warnings
 	for _, file := range doc.Files {
 		for _, x := range file.Faults {
-			p.Faults = append(p.Faults, faultLine{Line: x.Line, Col: x.Col, Code: x.Code, Path: x.Path, Message: sentence(x.Text.In(req.lang)), Warning: x.Warning})
+			p.Faults = append(p.Faults, faultLine{
+				Line: x.Line, Col: x.Col, Code: x.Code, Cause: x.Cause, Path: x.Path,
+				Message: sentence(x.Text.In(req.lang)), Warning: x.Warning,
+			})
 		}
 	}
 	table := source.ReadTable(f.Text, req.lang)

@@ -100,7 +100,7 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 // askForDecidingStep rewords the faults that tell the author of a file to write the key decides.
 func (req *request) askForDecidingStep(p *editorPage) {
 	for i := range p.Faults {
-		if f := &p.Faults[i]; f.Code == "C04" && strings.Contains(f.Message, "decides: true") {
+		if f := &p.Faults[i]; f.Cause == source.CauseDecidingStep {
 			f.Path = "steps"
 			f.Message = req.say("Choose the one step that decides the case.")
 		}

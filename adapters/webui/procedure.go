@@ -2,6 +2,7 @@ package webui
 
 import (
 	"cmp"
+	"fmt"
 	"html/template"
 	"maps"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -176,14 +178,28 @@ type moveRule struct {
 	OnMainPath  bool
 }
 
+// withinSameDay words a limit of the same day for a sentence that already says "within". In Vietnamese, the
+// limit's own text would repeat that word.
+func (req *request) withinSameDay(limit calendar.Limit) string {
+	day := req.say("within::same day")
+	if limit.CutOff == 0 {
+		return day
+	}
+
+	minutes := max(limit.CutOff, 0) // calendar.CutOffMidnight is negative
+	return req.say("%s, cut-off %s", day, fmt.Sprintf("%02d:%02d", minutes/60, minutes%60))
+}
+
 // describeSteps draws a procedure and describes each of its states.
 func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	m, d := doc.Machine, doc.Definition
 	g := newDiagram(m, d)
 	p := procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
-		//i18n:keep vocabulary
-		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
+		p.Within = doc.Clocks[0].Allowance.In(req.lang)
+		if limit := m.Clocks[0].Within.Limits[0].Limit; limit.Unit == calendar.SameDay {
+			p.Within = req.withinSameDay(limit.Limit)
+		}
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
 			p.Within = view.Uncapitalise(date.In(req.lang))
 			p.Dated = true

@@ -246,12 +246,15 @@ func (req *request) rejection(err error) (int, *banner) {
 
 // explain returns what went wrong as a sentence. It leaves out the engine's hint, which is
 // meant for whoever writes commands.
-func (req *request) explain(err error) string {
+func (req *request) explain(err error) string { return sentence(req.reasonOf(err)) }
+
+// reasonOf is explain as a phrase, without the capital and the full stop.
+func (req *request) reasonOf(err error) string {
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return sentence(refused.Detail.Reason)
+		return refused.Detail.Reason
 	}
 	if e, ok := errors.AsType[*engine.Error](err); ok {
-		return sentence(e.Message.In(req.lang))
+		return e.Message.In(req.lang)
 	}
-	return sentence(i18n.ErrorText(err).In(req.lang))
+	return i18n.ErrorText(err).In(req.lang)
 }

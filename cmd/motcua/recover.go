@@ -93,6 +93,6 @@ func (s *session) adviseOfApproval(ctx context.Context) {
 	if err != nil || len(doc.Epochs) == 0 { // recover approve reports the error
 		return
 	}
-	text := i18n.T("The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", doc.Precautions(), doc.Effects())
+	text := i18n.T("The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", i18n.Join(doc.Precautions(), " "), doc.Effects())
 	s.advise("%s", text)
 }

@@ -33,9 +33,15 @@ func (a Approval) Effects() i18n.Text {
 	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
 }
 
-// Precautions says what to do before the approval, in full sentences.
-func (Approval) Precautions() i18n.Text {
-	return i18n.T("Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again. Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
+// Precautions says what to do before the approval, in one sentence each.
+func (Approval) Precautions() []i18n.Text {
+	return []i18n.Text{
+		i18n.T("Approve only the one database that is in use, never a copy for testing."),
+		i18n.T("Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts."),
+		i18n.T("Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again."),
+		i18n.T("Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again."),
+		i18n.T("Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn."),
+	}
 }
 
 // Approval says what [Client.Approve] would approve, and how many messages that would cause. It changes nothing. The

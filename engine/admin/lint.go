@@ -41,6 +41,8 @@ type Fault struct {
 	Code    string    `json:"code"`    // the rule that is broken
 	Warning bool      `json:"warning"` // whether it is only a warning, which does not prevent publishing
 	Text    i18n.Text `json:"text"`    // the problem and its remedy
+
+	Cause string `json:"-"` // as in [procedure.Fault]
 }
 
 // In formats the error or warning in one language, as "file:line:col path: code problem; remedy".
@@ -84,7 +86,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 func (l *Lint) add(f LintFile, faults source.Faults) {
 	f.Faults = []Fault{}
 	for _, x := range faults {
-		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text()})
+		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause})
 	}
 	l.Files = append(l.Files, f)
 	l.Errors += faults.ErrorCount()

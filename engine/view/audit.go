@@ -266,13 +266,25 @@ func (v Audit) Claim() i18n.Text {
 		return i18n.T("LOST: %v. What remains is consistent.", v.unacceptedLosses())
 	case v.FirstDiscrepancy != nil:
 		return i18n.T("MISMATCH: %v", v.FirstDiscrepancy.Text())
-	case v.InUse:
-		v.InUse = false
-		return i18n.T("%v The database was in use, so stray rows were not checked; audit a copy for those.", v.Claim())
-	case v.Seals != nil:
-		return v.Seals.claim()
 	}
-	return i18n.T("Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
+	proved, caveats := v.Assurance()
+	return i18n.Join([]i18n.Text{proved, caveats}, ". ")
+}
+
+// Assurance returns the two parts of the verdict of an audit without a discrepancy: what it has proved, as a
+// sentence without its full stop, and the sentences that say what it could not prove.
+func (v Audit) Assurance() (proved, caveats i18n.Text) {
+	proved = i18n.T("Consistent: every entry follows from the rules")
+	caveats = i18n.T("Without seals, a rewritten history cannot be ruled out.")
+	if v.Seals != nil {
+		proved = v.Seals.proved()
+		caveats = v.Seals.caveats()
+	}
+
+	if v.InUse {
+		caveats = i18n.T("%v The database was in use, so stray rows were not checked; audit a copy for those.", caveats)
+	}
+	return proved, caveats
 }
 
 // unacceptedLosses describes every loss that the auditor has not accepted.
@@ -286,14 +298,20 @@ func (v Audit) unacceptedLosses() i18n.Text {
 	return i18n.Join(texts, "; ")
 }
 
-func (c *SealCover) claim() i18n.Text {
+// proved says since when the seals show the history to be unchanged.
+func (c *SealCover) proved() i18n.Text {
 	date := formatTime(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	parts := []i18n.Text{i18n.T("Unchanged since %s, according to %s", date, i18n.T("%d {seal|seals}", c.Count))}
 	if c.Gone > 0 {
 		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {sealed entry|sealed entries}", c.Gone)))
 	}
+	return i18n.Join(parts, "")
+}
+
+// caveats says what the seals do not cover.
+func (c *SealCover) caveats() i18n.Text {
 	gap := describeGap(time.Duration(c.LongestGap) * time.Second)
-	parts = append(parts, i18n.T(". Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer)))
+	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
 		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))

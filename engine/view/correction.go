@@ -78,6 +78,9 @@ type MovedDue struct {
 type Effect struct {
 	Title string `json:"title"` // the subject of the line, such as a time limit
 	Text  string `json:"text"`  // how the correction affects that subject
+
+	// The parts of Text, for a reader that sets them apart: "Old → Outcome; Aside". Old and Aside may be empty.
+	Old, Outcome, Aside string `json:"-"`
 }
 
 // String returns the effects, one in each line.

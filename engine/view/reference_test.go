@@ -169,6 +169,9 @@ var notInJSON = map[string]string{
 	"Progress.Now":          "as_of",
 	"Entry.Brief":           "it is a wording of the entry's other fields",
 	"RefusalDetail.Machine": "the response of Client.Procedure",
+	"Effect.Old":            "text",
+	"Effect.Outcome":        "text",
+	"Effect.Aside":          "text",
 }
 
 func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {

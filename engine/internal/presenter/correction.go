@@ -169,7 +169,9 @@ func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 func (c *Case) preview(o *casefile.Option) *view.Preview {
 	p := o.Preview
 	doc := &view.Preview{Dues: []view.MovedDue{}, Ends: p.After.Ended() && !c.File.Ended(), Confirmers: mapSlice(p.Confirmers, c.person), Alone: p.Alone}
-	say := func(title, text string) { doc.Effects = append(doc.Effects, view.Effect{Title: title, Text: text}) }
+	say := func(title, outcome, aside string) {
+		doc.Effects = append(doc.Effects, newEffect(title, outcome, aside))
+	}
 	due := func(at time.Time) string {
 		if at.IsZero() {
 			return c.say("no due date")
@@ -181,37 +183,42 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		if was == nil || !is.Active && was.Due.Equal(is.Due) {
 			continue
 		}
-		text := due(was.Due) + " → " + due(is.Due)
+		before := due(was.Due)
+		after := due(is.Due)
 		if was.Due.Equal(is.Due) {
 			if !is.Due.IsZero() || was.Limit == is.Limit {
 				continue
 			}
-			text = was.Limit.Text().In(c.Lang) + " → " + is.Limit.Text().In(c.Lang) // a pause holds both dues off
+			// A pause holds both dues off.
+			before = was.Limit.Text().In(c.Lang)
+			after = is.Limit.Text().In(c.Lang)
 		}
 		doc.Dues = append(doc.Dues, view.MovedDue{Clock: is.Name, Old: timeOrNull(was.Due), New: timeOrNull(is.Due)})
 		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
 		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
-		say(c.limitTitle(is.Name), text+textIf(isLate, c.missedNote(!p.After.IsStepTimer(is.Name))))
+		after += textIf(isLate, c.missedNote(!p.After.IsStepTimer(is.Name)))
+		doc.Effects = append(doc.Effects, newReplacement(c.limitTitle(is.Name), before, after))
 	}
-	version := c.versionEffect(o)
+	version, versionAside := c.versionEffect(o)
 	if !version.IsZero() {
-		say(c.say("Procedure"), version.In(c.Lang))
+		say(c.say("Procedure"), version.In(c.Lang), versionAside.In(c.Lang))
 	}
 	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {
 	case p.Event == casefile.EventReopen:
-		say(c.say("label::Case"), c.reopening(p))
+		outcome, aside := c.reopening(p)
+		say(c.say("label::Case"), outcome, aside)
 		c.previewRelatives(p.After, say)
 	case p.Twin != "":
 		say(c.say("label::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.Twin)+
-			textIf(isOverdue, c.say(", although it is overdue")))
+			textIf(isOverdue, c.say(", although it is overdue")), "")
 	case doc.Ends && isOverdue:
-		say(c.say("label::Case"), c.say("Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
+		say(c.say("label::Case"), c.say("Voided"), c.say("it is overdue and stays late, unless it is a duplicate or another case follows it"))
 	case doc.Ends:
-		say(c.say("label::Case"), c.say("Voided and counted in no rate; a case that follows it keeps the time of receipt"))
+		say(c.say("label::Case"), c.say("Voided and counted in no rate"), c.say("a case that follows it keeps the time of receipt"))
 	case len(doc.Dues) == 0:
-		say(c.say("Time limits"), c.say("Unchanged")+
-			textIf(isOverdue, c.say("; a due date that has passed is never moved later")))
+		say(c.say("Time limits"), c.say("Unchanged"),
+			textIf(isOverdue, c.say("a due date that has passed is never moved later")))
 	}
 	onReceipt := func(d casefile.Datum) bool {
 		return d.Name == c.ApplicantField() || slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
@@ -221,7 +228,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	}))
 	if doc.Reprint {
 		say(c.say("Receipt"), c.say("Print it again")+textIf(len(p.Confirmers) > 0 && o.Event != casefile.EventConfirm,
-			c.say(" once this is confirmed")))
+			c.say(" once this is confirmed")), "")
 	}
 	if p.Event == casefile.EventCorrect {
 		c.previewReach(p.After, say)
@@ -229,65 +236,79 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	switch who := c.say("Confirmed by"); {
 	case o.Event == casefile.EventConfirm, o.Event == casefile.EventDecline:
 	case p.Alone:
-		say(who, c.say("Nobody is above you; the journal will say that you acted alone"))
+		say(who, c.say("Nobody is above you"), c.say("the journal will say that you acted alone"))
 	case len(p.Confirmers) == 0:
-		say(who, c.say("Not needed"))
+		say(who, c.say("Not needed"), "")
 	default:
-		until := c.say("; nothing changes until then")
+		until := c.say("nothing changes until then")
 		if !version.IsZero() && p.After.Version == c.File.Version {
-			until = c.say("; until then the time limits count from when the case was entered")
+			until = c.say("until then the time limits count from when the case was entered")
 		}
-		say(who, joinMapped(p.Confirmers, c.say(" or "), c.officer)+until)
+		say(who, joinMapped(p.Confirmers, c.say(" or "), c.officer), until)
 	}
 	return doc
 }
 
+// newEffect returns a line of a preview. aside is a remark on the outcome, or "".
+func newEffect(title, outcome, aside string) view.Effect {
+	text := outcome + textIf(aside != "", "; "+aside)
+	return view.Effect{Title: title, Text: text, Outcome: outcome, Aside: aside}
+}
+
+// newReplacement returns the line of a preview in which one value takes the place of another.
+func newReplacement(title, before, after string) view.Effect {
+	return view.Effect{Title: title, Text: before + " → " + after, Old: before, Outcome: after}
+}
+
 // versionEffect says what stating, confirming or declining an earlier receipt means for the version of the
-// case. It returns the zero text if it means nothing.
-func (c *Case) versionEffect(o *casefile.Option) i18n.Text {
+// case. It returns zero texts if it means nothing.
+func (c *Case) versionEffect(o *casefile.Option) (outcome, aside i18n.Text) {
 	v := o.Preview.After.Version
 	declines := o.Event == casefile.EventDecline
 	switch {
 	case v != c.File.Version && declines:
-		return i18n.T("Migrates to version %d, which applies without the stated time", v)
+		return i18n.T("Migrates to version %d, which applies without the stated time", v), i18n.Text{}
 	case v != c.File.Version:
-		return i18n.T("Migrates to version %d, which was in force then", v)
+		return i18n.T("Migrates to version %d, which was in force then", v), i18n.Text{}
 	case o.Preview.Event != casefile.EventReceivedEarlier || !c.File.HasVersionOfStatedReceipt(c.Register.Timeline):
-		return i18n.Text{}
+		return i18n.Text{}, i18n.Text{}
 	case declines:
-		return i18n.T("Stays on version %d, because it cannot migrate; the case will say that its version is in doubt", v)
+		return i18n.T("Stays on version %d, because it cannot migrate", v),
+			i18n.T("the case will say that its version is in doubt")
 	}
-	return i18n.T("Follows version %d, which was in force then, from the start; it may keep that version's steps and time limits only if this time is confirmed", v)
+	return i18n.T("Follows version %d, which was in force then, from the start", v),
+		i18n.T("it may keep that version's steps and time limits only if this time is confirmed")
 }
 
 // previewReach says how far new values reach: to which relatives, and not into the past.
-func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) {
+func (c *Case) previewReach(after *casefile.Case, say func(title, outcome, aside string)) {
 	changed := casefile.Entry{Seq: after.Seq, Rules: casefile.RulesEdition}
 	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool { return slices.Contains(c.File.Data, d) })
 	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
 	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }) {
-		say(c.say("Past steps"), c.say("They remain valid; no step is repeated, and no child case is opened or closed"))
+		say(c.say("Past steps"), c.say("They remain valid"), c.say("no step is repeated, and no child case is opened or closed"))
 	}
 	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, func(n procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == n.Name })
 	}) {
-		say(c.say("Parent case"), c.say("It keeps the old value; ask its desk to correct the value there, which also corrects all its child cases"))
+		say(c.say("Parent case"), c.say("It keeps the old value"), c.say("ask its desk to correct the value there, which also corrects all its child cases"))
 	}
 	for _, p := range casefile.PassOn(c.Machine, after, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == p.To.Case })
 		if i < 0 {
 			continue
 		}
-		text := c.say("Corrected too; its time limits stay")
-		if !c.File.Children[i].Open() {
-			text = c.say("Ended with the old value; ask its office to correct it")
+		title := c.say("Child case ") + c.Child(i).Number
+		if c.File.Children[i].Open() {
+			say(title, c.say("Corrected too"), c.say("its time limits stay"))
+		} else {
+			say(title, c.say("Ended with the old value"), c.say("ask its office to correct it"))
 		}
-		say(c.say("Child case ")+c.Child(i).Number, text)
 	}
 }
 
-// reopening says where a reopened case would stand.
-func (c *Case) reopening(preview *casefile.Preview) string {
+// reopening says where a reopened case would stand, and what becomes of the time or the moves since.
+func (c *Case) reopening(preview *casefile.Preview) (outcome, aside string) {
 	after, text := preview.After, c.say("Back in step «")
 	if preview.MovesOn {
 		text = c.say("Restored, and moves on at once to «")
@@ -298,23 +319,23 @@ func (c *Case) reopening(preview *casefile.Preview) string {
 		text += c.say(", due ") + c.FormatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.missedNote(!after.IsStepTimer(status.LimitTimer)))
 	}
 	if p := c.File.Pending; p != nil && p.Child != "" {
-		return text + c.say("; the moves and slips since it left the wait are cancelled") +
+		return text, c.say("the moves and slips since it left the wait are cancelled") +
 			textIf(c.File.Ended(), c.say(", and so is its ending «")+casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)+"»")
 	}
-	return text + c.say("; the time since its ending counts")
+	return text, c.say("the time since its ending counts")
 }
 
 // previewRelatives says what a reopening does to the parent and the children of the case.
-func (c *Case) previewRelatives(after *casefile.Case, say func(title, text string)) {
+func (c *Case) previewRelatives(after *casefile.Case, say func(title, outcome, aside string)) {
 	if c.File.Parent.Case != "" && c.File.Ended() {
-		say(c.say("Parent case"), c.say("It waits for this case again; if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait"))
+		say(c.say("Parent case"), c.say("It waits for this case again"), c.say("if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait"))
 	}
 	for i := range c.File.Children {
 		switch was, is := &c.File.Children[i], &after.Children[i]; {
 		case is.IsDropped && !was.IsDropped:
-			say(c.say("Child case ")+c.Child(i).Number, c.say("It no longer counts, and is recalled if it is still open"))
+			say(c.say("Child case ")+c.Child(i).Number, c.say("It no longer counts, and is recalled if it is still open"), "")
 		case is.Open() && !was.Open():
-			say(c.say("Child case ")+c.Child(i).Number, c.say("Reopened too; its time limits stay"))
+			say(c.say("Child case ")+c.Child(i).Number, c.say("Reopened too"), c.say("its time limits stay"))
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package presenter
 
 import (
-	"cmp"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -210,8 +209,10 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	}
 	what = c.Labels.Events[e.Event].In(c.Lang)
 	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
-		_, what, _ = strings.Cut(": "+doc.Message, doc.By+": ")
-		return cmp.Or(what, doc.Message), ""
+		if doc.By == "" {
+			return doc.Message, ""
+		}
+		return c.messageWithoutActor(e), ""
 	}
 	switch h := doc.Handover; {
 	case e.Assigns():

@@ -16,6 +16,14 @@ import (
 
 // message describes an entry in a sentence.
 func (c *Case) message(e *casefile.Entry) string {
+	if namesActor(e) {
+		return c.actor(e) + ": " + c.messageWithoutActor(e)
+	}
+	return c.messageWithoutActor(e)
+}
+
+// messageWithoutActor describes the action of an entry and its details.
+func (c *Case) messageWithoutActor(e *casefile.Entry) string {
 	parts := []string{c.action(e)}
 	switch e.Channel {
 	case casefile.ChannelToken:
@@ -159,27 +167,36 @@ func (c *Case) written(field, text string) string {
 	return c.title(c.Labels.Choices[field], text)
 }
 
-// action describes who did what, or what happened automatically.
+// namesActor reports whether the message of an entry begins with its actor. The others say only what happened.
+func namesActor(e *casefile.Entry) bool {
+	switch e.Kind {
+	case casefile.Supplied, casefile.ChildEnded, casefile.ChildReopened, casefile.Notified, casefile.NotTaken,
+		casefile.Recomputed, casefile.Reorganised, casefile.Lifted, casefile.Expired, casefile.Warned, casefile.TargetMissed:
+		return e.Correction != nil
+	}
+	return true
+}
+
+// action describes what was done, or what happened automatically.
 func (c *Case) action(e *casefile.Entry) string {
 	event := c.title(c.Labels.Events, e.Event)
-	who := c.actor(e) + ": "
 	if e.Correction != nil {
-		return who + c.correctionAction(e)
+		return c.correctionAction(e)
 	}
 	childLabel, child := c.childOf(e)
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
-		return who + event + " → " + c.titleOfTarget(e.Seq, e.To)
+		return event + " → " + c.titleOfTarget(e.Seq, e.To)
 	case casefile.Assigned:
-		return who + event + " → " + c.OfficerAt(e.Holder.Officer, e.At)
+		return event + " → " + c.OfficerAt(e.Holder.Officer, e.At)
 	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
-		return who + event + " → " + cmp.Or(c.OfficerAt(e.Officer, e.At), c.holderTitle(e))
+		return event + " → " + cmp.Or(c.OfficerAt(e.Officer, e.At), c.holderTitle(e))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
-		return who + event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"
+		return event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"
 	case casefile.Forwarded:
-		return who + event + " → " + c.holderTitle(e)
+		return event + " → " + c.holderTitle(e)
 	case casefile.Suspended:
-		return who + event + c.say("of_case:: (suspended)")
+		return event + c.say("of_case:: (suspended)")
 	case casefile.Supplied:
 		return c.say("all requested documents received; next: ") + event
 	case casefile.ChildEnded:
@@ -198,26 +215,26 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.NotTaken:
 		return event + c.say(" not taken: ") + notTakenTexts[e.Deadline.Reason].In(c.Lang)
 	case casefile.RefusedByPolicy:
-		return who + event + c.say(" refused by the limit on returns")
+		return event + c.say(" refused by the limit on returns")
 	case casefile.Recomputed:
 		return c.say("due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
 	case casefile.Migrated:
-		return who + i18n.T("migrated from version %d to version %d of the procedure", e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
+		return i18n.T("migrated from version %d to version %d of the procedure", e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
 			textIf(e.Migration.ForReceipt, c.say(", which was in force when the case was received"))
 	case casefile.Reorganised:
 		return c.say("the organisation changed") + c.heldBy(e)
 	case casefile.Erased:
-		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
+		return event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
 	case casefile.Answered:
-		return who + event + " (" + view.Citations(questionCites(e)).In(c.Lang) + ")"
+		return event + " (" + view.Citations(questionCites(e)).In(c.Lang) + ")"
 	case casefile.TakenBack:
-		return who + event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
+		return event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
 	case casefile.Lifted:
 		return c.say("cancels entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return c.deadline(e)
 	}
-	return who + event
+	return event
 }
 
 func (c *Case) actor(e *casefile.Entry) string {

@@ -83,6 +83,7 @@ type changeDescriber struct {
 	at                time.Time                     // of the change that is being described
 	names             map[int64]register.NameChange // by position
 	calendarParts     []string                      // of the last change of the calendar
+	addition          string                        // the last message without its closing "before: none", or "" if it ends otherwise
 	zone              calendar.Zone
 }
 
@@ -125,6 +126,7 @@ func (d *District) newChangeDescriber(changes []register.Change, runs []*procedu
 
 func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	r.at = ch.At
+	r.addition = ""
 	switch ch.Kind {
 	case register.NamesKind:
 		return r.names[ch.Position].Text().In(r.Lang), nil
@@ -252,7 +254,7 @@ func (r *changeDescriber) lines(ch *register.Change, message string) (lines []st
 		message = register.NameChange{Replaced: named(names.Replaced), Erased: names.Erased}.Text().In(r.Lang)
 	}
 	if message != "" {
-		lines = append(lines, strings.TrimSuffix(message, r.Say("; before: none")))
+		lines = append(lines, cmp.Or(r.addition, message))
 	}
 	return lines
 }
@@ -275,14 +277,22 @@ func describeAs[T any](ch *register.Change, describe func(key string, old, now *
 
 // nowAndBefore describes a change of value. An empty string means no value.
 func (r *changeDescriber) nowAndBefore(what, old, now string) string {
-	was := r.Say("; before: ")
-	switch {
-	case old == "":
-		return what + ": " + now + was + r.Say("none")
-	case now == "":
-		return what + r.Say(": removed") + was + old
+	if old == "" {
+		return r.added(what + ": " + now)
 	}
-	return what + ": " + now + was + old
+
+	r.addition = ""
+	was := r.Say("; before: ") + old
+	if now == "" {
+		return what + r.Say(": removed") + was
+	}
+	return what + ": " + now + was
+}
+
+// added completes the description of something that had no value before.
+func (r *changeDescriber) added(text string) string {
+	r.addition = text
+	return text + r.Say("; before: none")
 }
 
 // titleList lists the titles of names, or returns "" for nil.
@@ -337,7 +347,7 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	}
 	switch {
 	case old == nil:
-		return r.Say("leave of %s %s added%s; before: none", r.officer(now.Officer), when(now), substitute(now))
+		return r.added(r.Say("leave of %s %s added%s", r.officer(now.Officer), when(now), substitute(now)))
 	case now == nil:
 		return r.Say("leave of %s %s%s: removed", r.officer(old.Officer), when(old), substitute(old))
 	}
@@ -384,8 +394,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		for _, o := range now.Officers {
 			parts = append(parts, r.officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
-		return r.Say("unit %s added", title) +
-			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; before: none")
+		return r.added(r.Say("unit %s added", title) + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")))
 	}
 	var parts []string
 	differs := func(msg i18n.Msg, was, is string) {
@@ -402,11 +411,18 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	differs("telephone", old.Phone, now.Phone)
 	differs("address", old.Address, now.Address)
 	differs("succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
-	parts = append(parts, r.officers(old.Officers, now.Officers)...)
+	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
+		parts = append(parts, staff...)
+		r.addition = ""
+	}
 	what := titleOf(r.units, id)
 	r.units[id] = title
 	if len(parts) == 0 { // only the other language or an ordering changed
 		return what + r.Say(": wording changed")
+	}
+	if r.addition != "" { // so far it is only the last part
+		earlier := slices.Clone(parts[:len(parts)-1])
+		r.addition = what + ": " + strings.Join(append(earlier, r.addition), "; ")
 	}
 	return what + ": " + strings.Join(parts, "; ")
 }

@@ -16,11 +16,16 @@ func (s *shortForm) decidingStep() int {
 	return slices.IndexFunc(s.steps, func(x step) bool { return x.decides })
 }
 
+// CauseDecidingStep is the cause of the faults whose remedy is to mark exactly one step with "decides: true".
+const CauseDecidingStep = "deciding_step"
+
 // checkDecidingStep reports a file that does not name exactly one deciding step, or that names the hand-over.
 func (s *shortForm) checkDecidingStep(r *reader) {
 	first := s.decidingStep()
 	if first < 0 {
-		r.fault("C04", "steps", "decides", "true").Message = i18n.T("no step decides the case; write «decides: true» in the step that approves or signs the result")
+		f := r.fault("C04", "steps", "decides", "true")
+		f.Cause = CauseDecidingStep
+		f.Message = i18n.T("no step decides the case; write «decides: true» in the step that approves or signs the result")
 		return
 	}
 	for i, x := range s.steps {
@@ -30,7 +35,9 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		case x.state.Name == collectState:
 			r.fault("C04", path, "decides", "false").Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
 		case i > first:
-			r.fault("C04", path, "decides", "false").Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only", s.steps[first].state.Name)
+			f := r.fault("C04", path, "decides", "false")
+			f.Cause = CauseDecidingStep
+			f.Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only", s.steps[first].state.Name)
 		}
 	}
 }

@@ -130,6 +130,7 @@ func (r *reader) template(n *node, path string) {
 
 	f := r.fault("C04", path, excerpt(name), oneStop)
 	if name == "one-stop-1" || name == "one-stop-2" {
+		f.Cause = CauseDecidingStep
 		f.Message = i18n.T("the template «%s» was removed; write «follows: %s», and mark the step that approves or signs the result with «decides: true»", name, oneStop)
 	}
 	if name == "one-stop-1" {
