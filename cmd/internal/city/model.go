@@ -194,8 +194,11 @@ type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
 // advances matches the main move.
 func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv == at.mainMove(s) }
 
-// returnsCase matches a return for rework by the holder.
+// returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is none.
 func returnsCase(_ site, s *procedure.State, mv *procedure.Move) bool {
+	if s.WaitsFor == procedure.WaitsForAgency {
+		return false
+	}
 	return sendsBack(mv) && (slices.Contains(mv.By, procedure.ByHolder) || slices.Contains(mv.By, s.Owner))
 }
 

@@ -336,6 +336,8 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 		return 100
 	case to != "" && p.isFailing[v.State] && p.direction(to, v.State) == onward:
 		return 100 // a refusal needs its reason at every step
+	case v.WaitsFor == procedure.WaitsForAgency && sendsBack(mv):
+		return 0 // the simulated outside bodies always answer, and return nothing for rework
 	case (v.WaitsFor != "" || p.hasSupplement(v)) && to != "" && p.direction(to, v.State) == backward:
 		return 100 // the wait is over
 	case v.WaitsFor == "" && (p.mainPathOnly || p.movesMade[mv.Event] || p.parent != nil && p.leadsToWait(p.State(v.State), mv)):
