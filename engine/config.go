@@ -95,7 +95,7 @@ type Config struct {
 	Now func() time.Time
 	// Skew is how far those two clocks may differ before the engine refuses to decide; the default is DefaultSkew. If
 	// it is negative, Now decides and is always trusted: the store's clock is ignored, and a jump of the clock never
-	// causes a hold.
+	// makes the clock untrusted.
 	Skew time.Duration
 	// Log receives the failures that no caller sees, such as those of Run. The engine gives it no
 	// personal data, but a handler's error is logged as it is. If Log is nil, failures are discarded.

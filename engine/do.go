@@ -321,7 +321,7 @@ func (r *request) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 	if r.base.Seq == 0 || r.newCase != nil {
 		return 0, nil
 	}
-	if holds, err := tx.Holds(ctx, r.base); !holds {
+	if holds, err := tx.HasEntry(ctx, r.base); !holds {
 		return math.MaxInt64, err
 	}
 	return r.base.Seq, nil

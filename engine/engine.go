@@ -69,8 +69,8 @@ func (e *Engine) Language() i18n.Lang { return e.core.Config.Language }
 
 // Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
 // wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
-// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
-// hold it returns the last trusted time; see Hold of package admin.
+// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. While the clock is
+// untrusted, it returns the last trusted time; see UntrustedClock of package admin.
 func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.core.Now(ctx) }
 
 // Zone returns the time zone of a district. For "" it returns the zone of the first district

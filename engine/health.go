@@ -19,9 +19,9 @@ type Health struct {
 	// only through [Engine.Advance] and commands that carry a time.
 	Now       time.Time
 	IsVirtual bool
-	// Hold describes the clock hold, during which the engine rejects commands because the system clock has jumped. It
-	// is nil if there is no hold.
-	Hold *view.ClockHold
+	// UntrustedClock says that the engine rejects commands because the system clock has jumped. It
+	// is nil if the clock is trusted.
+	UntrustedClock *view.UntrustedClock
 	// Missing are the districts that [Engine.Run] could not read when it last tried, sorted.
 	Missing []string
 	// Failures counts the failures of the background work of [Engine.Run], including its jobs.
@@ -51,7 +51,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
-	if h.Hold, err = e.core.Districts.Hold(ctx); err != nil {
+	if h.UntrustedClock, err = e.core.Districts.UntrustedClock(ctx); err != nil {
 		return h, err
 	}
 	if h.Backup, err = storecopy.CopyInfo(ctx, e.core.Store); err != nil {

@@ -60,7 +60,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		p.Detail = i18n.ErrorText(err).In(c.lang)
 		return p
 	}
-	if web.IsHold(err) || code == web.CodeUnapproved {
+	if web.IsClockUntrusted(err) || code == web.CodeUnapproved {
 		p.Detail = i18n.ErrorText(err).In(c.lang)
 		return p
 	}

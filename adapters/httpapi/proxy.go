@@ -55,7 +55,7 @@ var plainID = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 })
 
-// isProxy reports whether the server believes what a machine says about a request.
+// isProxy reports whether the server trusts what a machine says about a request.
 func (s *server) isProxy(a netip.Addr) bool {
 	if a = a.Unmap().WithZone(""); len(s.TrustedProxies) == 0 {
 		return a.IsLoopback()

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 )
 
-func TestOnlyATrustedProxyIsBelieved(t *testing.T) {
+func TestForwardedHeadersCountOnlyFromATrustedProxy(t *testing.T) {
 	office := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24")}
 	for _, c := range []struct {
 		trusted                 []netip.Prefix

@@ -17,7 +17,7 @@ import (
 // Response lists the types that have a text.
 type Response interface {
 	view.Answer | view.AsOf | view.Audit | view.CaseDetail | view.CaseDues | view.Cases | view.Catalogue |
-		view.ClockHold | view.DailyReport | view.Districts | view.Due | view.Epoch | view.Event | view.Invitation |
+		view.UntrustedClock | view.DailyReport | view.Districts | view.Due | view.Epoch | view.Event | view.Invitation |
 		view.Migration | view.Missing | view.Options | view.PersonalValues | view.Procedure | view.ProofCheck |
 		view.Reassignment | view.ReceiptCode | view.RegisterHistory | view.Rights | view.Slip | view.Token |
 		view.Tokens |
@@ -60,8 +60,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 		return casesText(v, lang), true
 	case view.Catalogue:
 		return catalogueText(v, lang), true
-	case view.ClockHold:
-		return clockHoldText(v, lang), true
+	case view.UntrustedClock:
+		return untrustedClockText(v, lang), true
 	case view.DailyReport:
 		return dailyReportText(v, lang), true
 	case view.Districts:

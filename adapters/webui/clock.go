@@ -20,7 +20,7 @@ func (req *request) showClock() error {
 	if err := req.client.Within("").Can(req.ctx(), auth.OpClockConfirm, ""); err != nil {
 		return err
 	}
-	if req.hold == nil {
+	if req.untrustedClock == nil {
 		return req.redirect("/")
 	}
 	return req.renderClock(http.StatusOK, nil)

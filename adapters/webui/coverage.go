@@ -110,7 +110,7 @@ func (req *request) cancelAdoption() error {
 	if err == nil {
 		return req.redirect("/coverage")
 	}
-	if !errors.Is(err, engine.ErrNotFound) && !web.IsHold(err) {
+	if !errors.Is(err, engine.ErrNotFound) && !web.IsClockUntrusted(err) {
 		return err
 	}
 	return req.renderCoverage(req.rejection(err))

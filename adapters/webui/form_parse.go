@@ -135,5 +135,5 @@ func (req *request) storeFile(part *multipart.Part) string {
 // isRefusal reports whether an error refuses a form that can be shown again with its input.
 func isRefusal(err error) bool {
 	return errors.As(err, new(*engine.RefusedError)) || errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict) ||
-		errors.Is(err, engine.ErrQuota) || web.IsHold(err)
+		errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
 }

@@ -23,7 +23,7 @@ type layout struct {
 	Day, Clock      string
 	SearchText      string // the content of the search box
 	OtherLanguages  []languageLink
-	Hold            string // says that the clock is in doubt
+	UntrustedClock  string // says that the clock is in doubt
 	MayConfirmClock bool
 	Epoch           string    // says that work was lost lately, or that the district has moved away
 	AwaitsApproval  bool      // the user's district sends nothing until an administrator approves it
@@ -87,8 +87,8 @@ func (req *request) newLayout(title, tab string) layout {
 		Title: title, ClockBar: req.newClockBar(), Missing: render.Text(req.missing, req.lang),
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
-	if req.hold != nil {
-		l.Hold = render.Text(*req.hold, req.lang)
+	if req.untrustedClock != nil {
+		l.UntrustedClock = render.Text(*req.untrustedClock, req.lang)
 		l.MayConfirmClock = req.can(auth.OpClockConfirm, "")
 	}
 	l.Epoch = req.epochNotice()

@@ -51,7 +51,7 @@ func (req *request) reassign() error {
 		return req.render(http.StatusOK, "reassign.html", p)
 	}
 	doc, err := req.client.Reassign(req.ctx(), r)
-	if errors.Is(err, engine.ErrInvalid) || web.IsHold(err) {
+	if errors.Is(err, engine.ErrInvalid) || web.IsClockUntrusted(err) {
 		status, notice := req.rejection(err)
 		p.Notice = notice
 		return req.render(status, "reassign.html", p)

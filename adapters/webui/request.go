@@ -27,12 +27,12 @@ type request struct {
 	lang i18n.Lang
 	user engine.Identity
 	// client asks as the user, in their language. In a trial run it is the trial's operator.
-	client  *engine.Client
-	now     time.Time
-	hold    *view.ClockHold    // nil unless the clock is in doubt
-	home    view.District      // the user's district
-	cal     *calendar.Calendar // of home
-	missing view.Missing       // the districts that the page lacks
+	client         *engine.Client
+	now            time.Time
+	untrustedClock *view.UntrustedClock // nil unless the clock is in doubt
+	home           view.District        // the user's district
+	cal            *calendar.Calendar   // of home
+	missing        view.Missing         // the districts that the page lacks
 	// withheld, if not nil, is why the posted form is shown again instead of being executed.
 	withheld error
 }
@@ -47,7 +47,7 @@ func (req *request) load() (err error) {
 	if req.now, err = req.engine.Now(req.ctx()); err != nil {
 		return err
 	}
-	if req.hold, err = admin.Hold(req.ctx(), req.engine); err != nil {
+	if req.untrustedClock, err = admin.UntrustedClock(req.ctx(), req.engine); err != nil {
 		return err
 	}
 	if req.home, err = req.client.District(req.ctx()); err != nil {

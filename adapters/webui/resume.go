@@ -19,14 +19,14 @@ import (
 
 // Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
 const (
-	heldFormLife     = time.Hour
-	maxHeldBytes     = 4 * maxOwnHeldBytes
-	maxOwnHeldBytes  = maxFileBytes + maxTextBytes
-	maxOwnHeldForms  = 16
-	heldFormReadTime = time.Minute
+	savedFormLife     = time.Hour
+	maxSavedBytes     = 4 * maxOwnSavedBytes
+	maxOwnSavedBytes  = maxFileBytes + maxTextBytes
+	maxOwnSavedForms  = 16
+	savedFormReadTime = time.Minute
 )
 
-// resumers show a withheld form again, by the route to which it was sent. Other forms are not held.
+// resumers show a withheld form again, by the route to which it was sent. Other forms are not saved.
 var resumers = map[string]func(*request) error{
 	"POST /reception":            (*request).postReception,
 	"POST /cases/{case}":         (*request).postCommand,
@@ -40,8 +40,8 @@ var resumers = map[string]func(*request) error{
 	"POST /editor/file":          (*request).checkFile,
 }
 
-// heldForm is a form that was sent after its session had ended.
-type heldForm struct {
+// savedForm is a form that was sent after its session had ended.
+type savedForm struct {
 	owner, contentType string
 	route, path, query string
 	ref                string // the case, if the route has one
@@ -50,17 +50,17 @@ type heldForm struct {
 	at                 time.Time
 }
 
-// heldForms keeps such forms, in this process's memory only, under tokens that cannot be guessed.
+// savedForms keeps such forms, in this process's memory only, under tokens that cannot be guessed.
 // It takes a form only from a browser in which an officer has been signed in, and returns it to
 // nobody else.
-type heldForms struct {
+type savedForms struct {
 	key     []byte // signs ownerCookie
 	mu      sync.Mutex
-	byToken map[string]*heldForm
+	byToken map[string]*savedForm
 }
 
-func newHeldForms() *heldForms {
-	return &heldForms{key: []byte(rand.Text()), byToken: map[string]*heldForm{}}
+func newSavedForms() *savedForms {
+	return &savedForms{key: []byte(rand.Text()), byToken: map[string]*savedForm{}}
 }
 
 // ownerCookie says who was last signed in in a browser. It is signed, so a stranger can neither
@@ -68,26 +68,26 @@ func newHeldForms() *heldForms {
 const ownerCookie = "owner"
 
 // ownerOf returns the value of ownerCookie for an officer. It does not reveal who they are.
-func (h *heldForms) ownerOf(who engine.Identity) string {
+func (h *savedForms) ownerOf(who engine.Identity) string {
 	id := h.sign("officer " + who.District + "/" + who.Officer)
 	return id + "." + h.sign("cookie "+id)
 }
 
-func (h *heldForms) sign(text string) string {
+func (h *savedForms) sign(text string) string {
 	mac := hmac.New(sha256.New, h.key)
 	mac.Write([]byte(text))
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
 // markOwner gives ownerCookie to the browser of a signed-in officer.
-func (h *heldForms) markOwner(w http.ResponseWriter, r *http.Request, who engine.Identity) {
+func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who engine.Identity) {
 	if owner := h.ownerOf(who); h.sender(r) != owner {
 		setCookie(w, ownerCookie, owner, "/", 0)
 	}
 }
 
 // sender returns the ownerCookie of a request, or "" if it has none that is genuine.
-func (h *heldForms) sender(r *http.Request) string {
+func (h *savedForms) sender(r *http.Request) string {
 	c, err := r.Cookie(ownerCookie)
 	if err != nil {
 		return ""
@@ -98,21 +98,21 @@ func (h *heldForms) sender(r *http.Request) string {
 	return c.Value
 }
 
-// hold keeps the form of a request without a session, and returns the address to visit after
+// save keeps the form of a request without a session, and returns the address to visit after
 // signing in. If the form cannot be kept, that page says so.
-func (h *heldForms) hold(w http.ResponseWriter, r *http.Request) string {
+func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
 		return r.URL.RequestURI()
 	}
 	token := rand.Text()
-	f := &heldForm{
+	f := &savedForm{
 		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, query: r.URL.RawQuery,
 		ref: r.PathValue("case"), size: r.ContentLength, at: time.Now(),
 	}
 	if f.owner == "" || f.size < 0 || !h.reserve(token, f) {
 		return "/resume/lost"
 	}
-	_ = http.NewResponseController(w).SetReadDeadline(f.at.Add(heldFormReadTime)) // not every connection supports deadlines
+	_ = http.NewResponseController(w).SetReadDeadline(f.at.Add(savedFormReadTime)) // not every connection supports deadlines
 	body := make([]byte, f.size)
 	_, err := io.ReadFull(r.Body, body)
 	h.mu.Lock()
@@ -124,17 +124,17 @@ func (h *heldForms) hold(w http.ResponseWriter, r *http.Request) string {
 }
 
 // reserve makes room for a form before its body is read, and reports whether there was any.
-func (h *heldForms) reserve(token string, f *heldForm) bool {
+func (h *savedForms) reserve(token string, f *savedForm) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	maps.DeleteFunc(h.byToken, func(_ string, old *heldForm) bool { return time.Since(old.at) > heldFormLife })
+	maps.DeleteFunc(h.byToken, func(_ string, old *savedForm) bool { return time.Since(old.at) > savedFormLife })
 	var all, own, ownForms int64
 	for _, old := range h.byToken {
 		if all += old.size; old.owner == f.owner {
 			own, ownForms = own+old.size, ownForms+1
 		}
 	}
-	if f.size > maxHeldBytes-all || f.size > maxOwnHeldBytes-own || ownForms >= maxOwnHeldForms {
+	if f.size > maxSavedBytes-all || f.size > maxOwnSavedBytes-own || ownForms >= maxOwnSavedForms {
 		return false
 	}
 	h.byToken[token] = f
@@ -142,20 +142,20 @@ func (h *heldForms) reserve(token string, f *heldForm) bool {
 }
 
 // take removes and returns the form under a token, or returns nil if an officer has none there.
-func (h *heldForms) take(token string, who engine.Identity) *heldForm {
+func (h *savedForms) take(token string, who engine.Identity) *savedForm {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f := h.byToken[token]
-	if f == nil || f.owner != h.ownerOf(who) || time.Since(f.at) > heldFormLife {
+	if f == nil || f.owner != h.ownerOf(who) || time.Since(f.at) > savedFormLife {
 		return nil
 	}
 	delete(h.byToken, token)
 	return f
 }
 
-// resumeForm shows a held form as it was sent, with its files. It records nothing.
+// resumeForm shows a saved form as it was sent, with its files. It records nothing.
 func (req *request) resumeForm() error {
-	f := req.held.take(req.r.PathValue("token"), req.user)
+	f := req.savedForms.take(req.r.PathValue("token"), req.user)
 	if f == nil {
 		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}

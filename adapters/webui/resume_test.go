@@ -121,20 +121,20 @@ func TestEveryFormOutlivesItsSession(t *testing.T) {
 }
 
 // A form is held only for the browser of an officer, and only a few of them.
-func TestAStrangerCannotHaveAFormHeld(t *testing.T) {
+func TestAStrangerCannotHaveAFormSaved(t *testing.T) {
 	act := newFixture(t)
-	isHeld := func(cookies ...*http.Cookie) bool {
+	isSaved := func(cookies ...*http.Cookie) bool {
 		return act.sendSignedOut(act.upload("/reception", url.Values{"procedure": {"permit"}}, scan()), cookies...) != "/resume/lost"
 	}
-	if isHeld() || isHeld(&http.Cookie{Name: "owner", Value: "a.b"}) || isHeld(newFixture(t).cookiesOf("an")...) {
+	if isSaved() || isSaved(&http.Cookie{Name: "owner", Value: "a.b"}) || isSaved(newFixture(t).cookiesOf("an")...) {
 		t.Error("a form without a genuine cookie is held")
 	}
-	an, held := act.cookiesOf("an"), 0
-	for held < 100 && isHeld(an...) {
-		held++
+	an, saved := act.cookiesOf("an"), 0
+	for saved < 100 && isSaved(an...) {
+		saved++
 	}
-	if held == 0 || held == 100 || !isHeld(act.cookiesOf("binh")...) {
-		t.Errorf("An has %d forms held, or Binh none", held)
+	if saved == 0 || saved == 100 || !isSaved(act.cookiesOf("binh")...) {
+		t.Errorf("An has %d forms held, or Binh none", saved)
 	}
 	act.expect(act.get("an", "/resume/lost"), http.StatusUnprocessableEntity, "không còn được giữ")
 }

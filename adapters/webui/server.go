@@ -63,8 +63,8 @@ type Config struct {
 // server is the state that requests share.
 type server struct {
 	Config
-	engine *engine.Engine
-	held   *heldForms
+	engine     *engine.Engine
+	savedForms *savedForms
 	// intakes maps a district and an officer to the [intake] that was last counted for them.
 	intakes sync.Map
 }
@@ -81,7 +81,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		}
 	}
 	c.Log = web.Logger(c.Log)
-	s := &server{Config: c, engine: eng, held: newHeldForms()}
+	s := &server{Config: c, engine: eng, savedForms: newSavedForms()}
 	mux := http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
 	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go; needs no sign-in
@@ -159,7 +159,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 			http.Redirect(w, r, s.entranceURL(w, r), http.StatusSeeOther)
 			return
 		}
-		s.held.markOwner(w, r, req.user)
+		s.savedForms.markOwner(w, r, req.user)
 		if err := req.load(); err != nil {
 			req.renderError(err)
 			return
@@ -176,7 +176,7 @@ func (s *server) entranceURL(w http.ResponseWriter, r *http.Request) string {
 	if s.DemoStory != nil && r.URL.Path == "/" {
 		return "/demo"
 	}
-	return "/sign-in?next=" + url.QueryEscape(s.held.hold(w, r))
+	return "/sign-in?next=" + url.QueryEscape(s.savedForms.save(w, r))
 }
 
 // handlePublic adapts the handler of a page that needs no sign-in.
@@ -218,7 +218,7 @@ func (req *request) describeError(err error) (status int, message string) {
 	}
 	_, status = web.Classify(err)
 	message = req.say("The server failed, and nothing was recorded. Please try again.")
-	if status < http.StatusInternalServerError || web.IsHold(err) {
+	if status < http.StatusInternalServerError || web.IsClockUntrusted(err) {
 		message = req.explain(err)
 	} else {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)

@@ -166,7 +166,7 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 	if err != nil {
 		return nil, err
 	}
-	if hold, _ := admin.Hold(ctx, s.engine); hold == nil { // else the command itself says so; RunOnce reports any error again
+	if untrusted, _ := admin.UntrustedClock(ctx, s.engine); untrusted == nil { // else the command itself says so; RunOnce reports any error again
 		s.warnUnsettled(s.engine.RunOnce(ctx))
 	}
 	return s, nil
@@ -187,8 +187,8 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 		s.close()
 		return nil, err
 	}
-	if health.Hold != nil {
-		fmt.Fprint(a.Err, render.Text(*health.Hold, a.Lang))
+	if health.UntrustedClock != nil {
+		fmt.Fprint(a.Err, render.Text(*health.UntrustedClock, a.Lang))
 	}
 	s.isPast = asOf != "" || !health.Backup.At.IsZero()
 	return s, nil

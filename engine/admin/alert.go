@@ -99,10 +99,10 @@ var stallAlerts = map[health.Work]view.Alert{
 
 // storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
 func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []view.Alert, err error) {
-	hold, err := host.Districts.Hold(ctx)
-	if hold != nil {
+	untrusted, err := host.Districts.UntrustedClock(ctx)
+	if untrusted != nil {
 		all = append(all, view.Alert{
-			What: "clock", Left: view.AtOnce, Err: errors.New(hold.Doubt().EN),
+			What: "clock", Left: view.AtOnce, Err: errors.New(untrusted.Doubt().EN),
 			Cause:  i18n.T("The system clock has jumped, so nothing is recorded for now."),
 			Remedy: i18n.T("Correct the clock. If it is right, confirm the date and time."),
 		})

@@ -24,30 +24,30 @@ type ClockConfirmed struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// Hold returns the engine's current hold, or nil if the engine trusts the system clock. A hold keeps a wrong clock from
-// firing timers and dating entries. It begins
+// UntrustedClock returns the times that disagree, or nil if the engine trusts the system clock. A wrong clock must be kept from
+// firing timers and dating entries, so the engine stops trusting it
 //
 //   - if the system clock and the elapsed time drift five minutes apart while the engine runs;
 //   - if, at start-up, the clock is five minutes behind the time at which the store was last in use, or more than ten
 //     working days ahead of it.
 //
-// During a hold no timer fires, changes fail with [engine.ErrUnavailable], and queries answer as of the last trusted
-// time. The hold ends when the clock is corrected, or with [Client.ConfirmClock].
+// Meanwhile no timer fires, changes fail with [engine.ErrUnavailable], and queries answer as of the last trusted
+// time. The clock is trusted again when it is corrected, or with [Client.ConfirmClock].
 //
 // The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
-// clock if Config.Skew is negative. Hold returns an error only if the store fails.
-func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
-	return core.Unwrap(e).Districts.Hold(ctx)
+// clock if Config.Skew is negative. UntrustedClock returns an error only if the store fails.
+func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock, error) {
+	return core.Unwrap(e).Districts.UntrustedClock(ctx)
 }
 
-// ConfirmClock ends a [Hold] that real downtime has caused. stated is the date and time that a person has read from
+// ConfirmClock makes the engine trust its clock again after real downtime. stated is the date and time that a person has read from
 // another clock. The register of every district records the gap and who confirmed it. Timers then fire with the times
-// at which they were due, so a hold hides no lateness.
+// at which they were due, so an untrusted clock hides no lateness.
 //
 // An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
 // unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
-// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
+// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if the clock is trusted, if
 // stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (ClockConfirmed, error) {
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
@@ -57,11 +57,11 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 	if err := call.Rights.Check(ctx, auth.OpClockConfirm, "", ""); err != nil {
 		return ClockConfirmed{}, err
 	}
-	hold, err := call.Districts.Hold(ctx)
+	untrusted, err := call.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return ClockConfirmed{}, err
 	}
-	if err := call.checkStated(ctx, hold, stated); err != nil {
+	if err := call.checkStated(ctx, untrusted, stated); err != nil {
 		return ClockConfirmed{}, err
 	}
 	if backUp != nil {
@@ -69,30 +69,30 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 			return ClockConfirmed{}, err
 		}
 	}
-	return ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, call.recordConfirmation(ctx, hold)
+	return ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}, call.recordConfirmation(ctx, untrusted)
 }
 
-// checkStated checks that there is a hold, that the stated time agrees with the system clock, and that no entry is
+// checkStated checks that the clock is untrusted, that the stated time agrees with the system clock, and that no entry is
 // later.
-func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
-	if hold == nil {
+func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, stated time.Time) error {
+	if untrusted == nil {
 		return errs.New(errs.ErrInvalid, "the system clock has not jumped, so there is nothing to confirm")
 	}
-	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
-	if stated.Sub(hold.Seen).Abs() >= clock.MaxLeap {
-		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(hold.Seen), format(stated))
+	format := func(t time.Time) string { return view.FormatTime(t, untrusted.Zone) }
+	if stated.Sub(untrusted.Seen).Abs() >= clock.MaxJump {
+		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(untrusted.Seen), format(stated))
 	}
 	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {
-		if d.Last.After(hold.Seen) {
+		if d.Last.After(untrusted.Seen) {
 			return errs.New(errs.ErrInvalid, "the journal has an entry of %s, which is later; if a wrong clock made it, restore an earlier backup", format(d.Last))
 		}
 	}
 	return errmap.Wrap(err)
 }
 
-// recordConfirmation writes the gap of a hold into every register, and then ends the hold.
-func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) error {
+// recordConfirmation writes the gap in time into every register, and then trusts the clock again.
+func (c *call) recordConfirmation(ctx context.Context, untrusted *view.UntrustedClock) error {
 	districts, err := c.Store.Districts(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
@@ -102,14 +102,14 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 		if err != nil {
 			return err
 		}
-		_, err = c.Districts.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
-			return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
+		_, err = c.Districts.AppendAt(ctx, d.Name, untrusted.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
+			return s.RecordsForGap(register.Gap{From: untrusted.Trusted, To: untrusted.Seen}, by, at)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	now, err := c.Districts.Hold(ctx) // a backup may have taken minutes
+	now, err := c.Districts.UntrustedClock(ctx) // a backup may have taken minutes
 	if now == nil {
 		return err
 	}

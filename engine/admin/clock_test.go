@@ -51,7 +51,7 @@ func (m *machine) now() time.Time {
 	return Monday.Add(time.Since(m.began) + time.Duration(m.wrong.Load()))
 }
 
-func (m *machine) leap(by time.Duration) { m.wrong.Add(int64(by)) }
+func (m *machine) jump(by time.Duration) { m.wrong.Add(int64(by)) }
 
 // start opens a new engine, as a new process does.
 func (m *machine) start() *City {
@@ -70,11 +70,11 @@ func (m *machine) run() (c *City, stop func()) {
 	return c, func() { cancel(); synctest.Wait() }
 }
 
-func holds(c *City) bool {
+func isUntrusted(c *City) bool {
 	c.T.Helper()
-	hold, err := admin.Hold(c.T.Context(), c.Engine)
+	untrusted, err := admin.UntrustedClock(c.T.Context(), c.Engine)
 	Must(c.T, err)
-	return hold != nil
+	return untrusted != nil
 }
 
 func claim(c *City, id string) error {
@@ -82,40 +82,40 @@ func claim(c *City, id string) error {
 	return err
 }
 
-func TestALeapEndsNoCaseAndMakesNobodyLate(t *testing.T) {
+func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 	for _, by := range []time.Duration{365 * day, 2 * day, 6 * time.Minute, -time.Hour, -365 * day} {
 		synctest.Test(t, func(t *testing.T) {
 			m, id := newMachine(t, Monday)
 			c, stop := m.run()
-			m.leap(by)
+			m.jump(by)
 			time.Sleep(3 * time.Minute)
 			if err := claim(c, id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
 			list, err := c.Cases(t.Context(), engine.Query{})
-			if err != nil || list.AsOf.Hold == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
+			if err != nil || list.AsOf.UntrustedClock == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
 				t.Errorf("%v: a query: %+v, %v", by, list, err)
 			}
-			if seq := c.Row("ward", id).Seq; seq != 1 || !holds(m.start()) {
-				t.Errorf("%v: entry %d is written, or another process believes the clock", by, seq)
+			if seq := c.Row("ward", id).Seq; seq != 1 || !isUntrusted(m.start()) {
+				t.Errorf("%v: entry %d is written, or another process trusts the clock", by, seq)
 			}
-			m.leap(-by)
+			m.jump(-by)
 			time.Sleep(2 * time.Minute)
 			Must(t, claim(c, id))
 			stop()
-			if log := m.log.String(); strings.Count(log, "clock has jumped") != 1 || strings.Count(log, "\n") != 2 || holds(m.start()) {
+			if log := m.log.String(); strings.Count(log, "clock has jumped") != 1 || strings.Count(log, "\n") != 2 || isUntrusted(m.start()) {
 				t.Errorf("%v: it still holds, or the log is:\n%s", by, log)
 			}
 		})
 	}
 }
 
-func TestWhatHoldsAtStart(t *testing.T) {
+func TestWhichClocksAreUntrustedAtStart(t *testing.T) {
 	beforeTet := time.Date(2026, time.February, 6, 3, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
-		start time.Time
-		gap   time.Duration
-		holds bool
+		start       time.Time
+		gap         time.Duration
+		isUntrusted bool
 	}{
 		"a weekend":           {Monday, 3 * day, false},
 		"ten working days":    {Monday, 14 * day, false},
@@ -127,13 +127,13 @@ func TestWhatHoldsAtStart(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m, _ := newMachine(t, c.start)
-			m.leap(c.gap)
+			m.jump(c.gap)
 			city := m.start()
-			if holds(city) != c.holds {
-				t.Errorf("%s: holds: %v", name, !c.holds)
+			if isUntrusted(city) != c.isUntrusted {
+				t.Errorf("%s: holds: %v", name, !c.isUntrusted)
 			}
-			m.leap(-c.gap)
-			if time.Sleep(2 * time.Second); c.holds && holds(city) {
+			m.jump(-c.gap)
+			if time.Sleep(2 * time.Second); c.isUntrusted && isUntrusted(city) {
 				t.Errorf("%s: it holds although the clock was put right", name)
 			}
 		})
@@ -148,11 +148,11 @@ func TestAServerWithoutWorkIsNotDown(t *testing.T) {
 		_, stop := m.run()
 		for range 4 { // small corrections of the clock add up to nothing
 			time.Sleep(4 * day)
-			m.leap(4 * time.Minute)
+			m.jump(4 * time.Minute)
 		}
 		time.Sleep(2 * time.Minute)
-		if stop(); holds(m.start()) || m.log.Len() > 0 {
-			t.Errorf("it holds:\n%s", &m.log)
+		if stop(); isUntrusted(m.start()) || m.log.Len() > 0 {
+			t.Errorf("the clock is untrusted:\n%s", &m.log)
 		}
 	})
 }
@@ -172,13 +172,13 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 			t.Errorf("another day: %v", err)
 		}
 		full := errors.New("the disk is full")
-		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !holds(server) {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !isUntrusted(server) {
 			t.Errorf("without a backup: %v", err)
 		}
 		_, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
 		Must(t, err)
 		time.Sleep(2 * time.Minute)
-		if v := server.CaseOf("ward", id); holds(server) || backups != 1 || !v.Overdue || server.Row("ward", id).Seq != v.Seq {
+		if v := server.CaseOf("ward", id); isUntrusted(server) || backups != 1 || !v.Overdue || server.Row("ward", id).Seq != v.Seq {
 			t.Errorf("%d backups; %+v", backups, v.Case)
 		}
 		history, err := admin.For(c.Client).DistrictHistory(t.Context())

@@ -97,7 +97,7 @@ func TestARestoreUnderAWrongClock(t *testing.T) {
 	is := AnotherNode(t, restored, clock)
 	wantEpochs(is, "restore")
 	now = Monday.AddDate(0, 0, 2)
-	time.Sleep(time.Second) // a hold is not checked more often
+	time.Sleep(time.Second) // an untrusted clock is not checked more often
 	o := PermitOpening("")
 	o.At = time.Time{}
 	if a, err := is.OpenCase(t.Context(), o); err != nil || !markedNumber.MatchString(a.Number) {

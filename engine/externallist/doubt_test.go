@@ -29,7 +29,7 @@ func TestDoubts(t *testing.T) {
 		"due before filing":     {"17: A-261210-0001 kt/L x 9; A-261210-0002 kt/L x 10", "due", "overdue A-261210-0002(5)"},
 		"a due falls back":      {"16: a kt/L x 30\n17: a kt/L x 15", "due", ""},
 		"and is restored":       {"15: a kt/L x 14\n16: a kt/L x 300\n17: a kt/L x 14", "", "overdue a(3)"},
-		"a due leaps a year":    {"16: a kt/L x 15\n17: a kt/L x 380", "due", ""},
+		"a due jumps a year":    {"16: a kt/L x 15\n17: a kt/L x 380", "due", ""},
 		"5 January is 1 May":    {"16: a kt/L x 36\n17: a kt/L x 152", "due", ""},
 		"an extension":          {"16: a kt/L x 15\n17: a kt/L x 30", "", ""},
 		"files of a day agree":  {"17: a kt/L x 15; b kt/L x 30\n17: a kt/L x 15", "", "overdue a(2)"},

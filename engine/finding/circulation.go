@@ -116,7 +116,7 @@ func (s *search) undoesPushUp(h chain, i int) bool {
 	if !s.isPushedUpTo(h, i-1) || h[i].Holder != h[i-2].Holder {
 		return false
 	}
-	first := slices.IndexFunc(h, func(x history.Hold) bool { return x.Holder == h[i-1].Holder })
+	first := slices.IndexFunc(h, func(x history.HoldingPeriod) bool { return x.Holder == h[i-1].Holder })
 	return s.isPushedUpTo(h, first)
 }
 

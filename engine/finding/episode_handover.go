@@ -17,7 +17,7 @@ type evidence struct {
 // eachHandover calls look for each handover at a level, with the chain up to the receiver, and collects what it
 // finds. If the search includes designed rounds and look finds nothing, it is called again with all set.
 func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) (list []evidence) {
-	h := chain(s.Holds[l])
+	h := chain(s.HoldingPeriods[l])
 	for end := 1; end < len(h); end++ {
 		f, found := look(h[:end+1], false)
 		if !found && s.designed {

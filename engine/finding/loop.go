@@ -151,7 +151,7 @@ func (s *search) blockedReturns() (list []evidence) {
 // rally is the ping-pong that ends with one handover.
 type rally struct {
 	count   int  // the number of returns; 0 if there is no rally
-	first   int  // the index of the hold that its first handover began
+	first   int  // the index of the holding period that its first handover began
 	sentOut bool // the last handover sent the case out again
 }
 
@@ -237,7 +237,7 @@ func (h chain) rallyLength(back, all bool) (n int) {
 
 // countReturns returns the number of the return that ends the chain, or 0 if it does not
 // end with one. A return is a move marked sends_back between two holders whose previous
-// handover went the other way. first is the index of the hold from which the first
+// handover went the other way. first is the index of the holding period from which the first
 // return came.
 func (h chain) countReturns() (n, first int) {
 	if !h[len(h)-1].Route.IsReturn() {

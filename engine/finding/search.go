@@ -230,19 +230,19 @@ func atMost(e *history.Entry) int {
 }
 
 // chain is the sequence of a case's holders at one level.
-type chain []history.Hold
+type chain []history.HoldingPeriod
 
 // unitsBefore returns the units that held the case before an entry.
 func (s *search) unitsBefore(before int64) chain {
-	h := chain(s.Holds[history.Units])
+	h := chain(s.HoldingPeriods[history.Units])
 	for len(h) > 0 && h[len(h)-1].Seq >= before {
 		h = h[:len(h)-1]
 	}
 	return h
 }
 
-// entryOf returns the entry that began a hold.
-func (s *search) entryOf(h *history.Hold) *history.Entry { return &s.Entries[h.Seq-1] }
+// entryOf returns the entry that began a holding period.
+func (s *search) entryOf(h *history.HoldingPeriod) *history.Entry { return &s.Entries[h.Seq-1] }
 
 // isIdle reports whether the case made no progress during hold i, which must not be the
 // last.
@@ -253,7 +253,7 @@ func (h chain) isDeflectedTo(i int) bool { return h[i].Route.IsDeflection() && h
 
 // has reports whether a holder occurs in the chain.
 func (h chain) has(holder string) bool {
-	return slices.ContainsFunc(h, func(x history.Hold) bool { return x.Holder == holder })
+	return slices.ContainsFunc(h, func(x history.HoldingPeriod) bool { return x.Holder == holder })
 }
 
 // cites returns the entries that handed the case to holder i and to all later ones.
@@ -277,8 +277,8 @@ func (h chain) passedOn(i int) Finding {
 	return f
 }
 
-// party returns the holder of h, a hold at level l, as a party.
-func party(l history.Level, part Part, h *history.Hold) Party {
+// party returns the holder of h, a holding period at level l, as a party.
+func party(l history.Level, part Part, h *history.HoldingPeriod) Party {
 	if l == history.Officers {
 		return Party{Part: part, Unit: h.Unit, Officer: h.Holder}
 	}

@@ -120,13 +120,13 @@ func (d improperSupplement) findLate(s *search, e *history.Entry) {
 		return
 	}
 	asker := s.actor(e)
-	hadItInTime := func(h history.Hold) bool { return h.Holder == asker.Unit && h.At.Before(due) }
+	hadItInTime := func(h history.HoldingPeriod) bool { return h.Holder == asker.Unit && h.At.Before(due) }
 	f := Finding{Condition: askedLate, Cites: []int64{1, e.Seq, proof.Seq}, From: received, To: asked, Parties: []Party{asker}}
 	switch {
 	case s.Calendar.Between(received, opened) > s.Calendar.Between(opened, asked):
 		f.Condition = askedAfterLateEntry
 		f.Parties = []Party{earlier}
-	case asker.Unit == e.Before.Holder.Unit && !slices.ContainsFunc(s.Holds[history.Units], hadItInTime):
+	case asker.Unit == e.Before.Holder.Unit && !slices.ContainsFunc(s.HoldingPeriods[history.Units], hadItInTime):
 		f.Condition = askedAfterLateArrival
 	}
 	s.report(&s.Entries[max(e.Seq, proof.Seq)-1], f)

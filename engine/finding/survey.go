@@ -175,8 +175,8 @@ func (s *Survey) selects(h *History) bool {
 	if s.Procedure != "" && h.Case.Procedure != s.Procedure {
 		return false
 	}
-	isOfUnit := func(x history.Hold) bool { return x.Holder == s.Unit && !x.At.After(s.To) }
-	return s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], isOfUnit)
+	isOfUnit := func(x history.HoldingPeriod) bool { return x.Holder == s.Unit && !x.At.After(s.To) }
+	return s.Unit == "" || slices.ContainsFunc(h.HoldingPeriods[history.Units], isOfUnit)
 }
 
 // endedCase is a case that entry seq ended, and that may be reopened until an instant.
@@ -304,8 +304,8 @@ func (s *Survey) finishCase(h *history.History) error {
 		s.count(h)
 	}
 	had := s.selects(h)
-	if holds := h.Holds[history.Units]; had && len(holds) > 0 {
-		s.finished[h.Case.ID] = unitKey{h.Case.District, holds[len(holds)-1].Holder}
+	if periods := h.HoldingPeriods[history.Units]; had && len(periods) > 0 {
+		s.finished[h.Case.ID] = unitKey{h.Case.District, periods[len(periods)-1].Holder}
 	}
 	if had && s.Sum.addWork(h) {
 		s.addAccount(h)

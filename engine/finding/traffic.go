@@ -16,13 +16,13 @@ type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 // Add counts the handovers of a case.
 func (t *Traffic) Add(h *History) {
 	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
-		holds := chain(h.Holds[l])
+		periods := chain(h.HoldingPeriods[l])
 		g.Begin()
-		for i := range holds {
-			if i > 0 && (holds[i-1].Seq == 1 || !holds.isIdle(i-1)) { // opening a case is work
+		for i := range periods {
+			if i > 0 && (periods[i-1].Seq == 1 || !periods.isIdle(i-1)) { // opening a case is work
 				g.Work()
 			}
-			g.Enter(g.index(holds[i].Holder, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Route.IsDeflection())
+			g.Enter(g.index(periods[i].Holder, h.Entries[periods[i].Seq-1].Holder.Role), periods[i].Route.IsDeflection())
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		}
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.runRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },

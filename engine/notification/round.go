@@ -49,9 +49,9 @@ func (r *round) begin(ctx context.Context) (context.Context, error) {
 	return ctx, err
 }
 
-// hold holds the round, unless another engine is holding one for the district. A district that is closed at this hour,
+// run holds the round, unless another engine is holding one for the district. A district that is closed at this hour,
 // or that has merged into another, sends only alerts.
-func (r *round) hold(ctx context.Context) error {
+func (r *round) run(ctx context.Context) error {
 	ctx, err := r.begin(ctx)
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil

@@ -27,9 +27,9 @@ type schedule struct {
 // failures are the first and the last of the failed attempts in a row.
 type failures struct{ first, last time.Time }
 
-// holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
-// trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
-func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
+// runRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
+// trusted. On a virtual clock the rounds run one after the other, so that a scenario runs the same way every time.
+func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	now, err := nf.Node.Clock.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
@@ -55,7 +55,7 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 		rounds.Go(func() {
 			defer func() { <-nf.roundSlots }()
 			r := &round{notifier: nf, districtID: district, next: *running}
-			if err := r.hold(ctx); err != nil {
+			if err := r.run(ctx); err != nil {
 				r.next = now.Add(time.Minute)
 				failures[i] = fmt.Errorf("%s: %w", district, err)
 			}

@@ -183,22 +183,22 @@ type roundFinder struct {
 // add looks at the history of a case up to the end of a period that began at from.
 func (r *roundFinder) add(h *history.History, from time.Time) {
 	round := caseRound{district: h.Case.District, caseID: h.Case.ID, machine: h.Machine}
-	holds := h.Holds[history.Units]
+	periods := h.HoldingPeriods[history.Units]
 	hasSent := map[string]bool{}
 	isDetour := false
-	for i := 1; i < len(holds); i++ {
-		sender, hold := holds[i-1].Holder, &holds[i]
-		if r.between != [2]string{sender, hold.Holder} && r.between != [2]string{hold.Holder, sender} {
+	for i := 1; i < len(periods); i++ {
+		sender, period := periods[i-1].Holder, &periods[i]
+		if r.between != [2]string{sender, period.Holder} && r.between != [2]string{period.Holder, sender} {
 			continue
 		}
-		if hasSent[hold.Holder] && !hold.At.Before(from) {
+		if hasSent[period.Holder] && !period.At.Before(from) {
 			round.returns++
 		}
 		hasSent[sender] = true
-		isDetour = isDetour || hold.Route.IsDetour()
-		round.entries = append(round.entries, hold.Seq)
-		round.from = cmp.Or(round.from, hold.At)
-		round.to = hold.At
+		isDetour = isDetour || period.Route.IsDetour()
+		round.entries = append(round.entries, period.Seq)
+		round.from = cmp.Or(round.from, period.At)
+		round.to = period.At
 	}
 	if round.returns > 0 && (isDetour || r.designed) {
 		r.found = append(r.found, round)

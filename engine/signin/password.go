@@ -189,14 +189,14 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
-	hold, err := a.host.Districts.Hold(ctx)
+	untrusted, err := a.host.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return "", err
 	}
 	source := codeSource{string(acc.Salt), in.Device}
 	clock := now
-	if hold != nil { // the trusted time stands still, so no delay would end
-		clock = hold.Seen
+	if untrusted != nil { // the trusted time stands still, so no delay would end
+		clock = untrusted.Seen
 	}
 	if !a.limiter.takeCode(clock, source) {
 		return "right password, too soon after wrong codes", nil

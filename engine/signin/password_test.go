@@ -404,7 +404,7 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	factor := o.accept("gam", "with a code")
 	now = now.AddDate(0, 2, 0)
 	o = officeOver(t, engine.Config{Store: st, Now: clock})
-	if hold, err := admin.Hold(t.Context(), o.engine); hold == nil {
+	if untrusted, err := admin.UntrustedClock(t.Context(), o.engine); untrusted == nil {
 		t.Fatal("the engine does not hold:", err)
 	}
 	in := signin.Credentials{District: "ward", Login: "gam", Password: password, Code: signin.Code(factor, now)}

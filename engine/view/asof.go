@@ -12,9 +12,9 @@ type AsOf struct {
 	Positions map[string]int64 `json:"positions"` // the last position read in each district's log, by district id
 	// ForAudit reports whether the database is an audit copy, which lacks personal values, reasons and attachments.
 	ForAudit bool `json:"for_audit,omitempty"`
-	// Hold is set while the system clock is not trusted. At is then no later than the last trusted time, and no command is
+	// UntrustedClock is set while the system clock is not trusted. At is then no later than the last trusted time, and no command is
 	// accepted.
-	Hold *ClockHold `json:"clock_hold,omitempty"`
+	UntrustedClock *UntrustedClock `json:"untrusted_clock,omitempty"`
 	// Missing are the districts that the response covers or mentions, but that could not be read.
 	Missing Missing `json:"missing,omitempty"`
 	// Unsettled is the error of the cases that could not be brought up to At, or nil. The

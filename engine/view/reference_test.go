@@ -164,7 +164,7 @@ var notInJSON = map[string]string{
 	"CaseDetail.Ending":     "documents, decided, and what the entries of journal have issued",
 	"Progress.Calendar":     "zone",
 	"AsOf.Zone":             "zone",
-	"ClockHold.Zone":        "zone",
+	"UntrustedClock.Zone":   "zone",
 	"AsOf.Unsettled":        "only the command line shows it",
 	"Progress.Now":          "as_of",
 	"Entry.Brief":           "it is a wording of the entry's other fields",

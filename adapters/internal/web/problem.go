@@ -146,9 +146,9 @@ func Status(code string) int {
 // Title returns the short name of a code, or the zero Text if the code is unknown.
 func Title(code string) i18n.Text { return kinds[code].title }
 
-// IsHold reports whether a change failed because the engine doubts the clock. Unlike other
+// IsClockUntrusted reports whether a change failed because the engine doubts the clock. Unlike other
 // failures of the server, it is explained to the caller.
-func IsHold(err error) bool {
+func IsClockUntrusted(err error) bool {
 	e, ok := errors.AsType[*engine.Error](err)
 	return ok && e.Noun == errs.NounTime
 }

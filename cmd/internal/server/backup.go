@@ -175,13 +175,13 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 	return b.Write(ctx, filepath.Join(b.Folder, time.Now().Format(BeforeConfirmLayout)))
 }
 
-// run makes backups until ctx ends. A backup that is named after a leap of the clock would pass for the newest, so it
-// goes by the trusted instant while the engine holds.
+// run makes backups until ctx ends. A backup that is named after a jump of the clock would pass for the newest, so it
+// goes by the trusted instant while the clock is untrusted.
 func (b *Backups) run(ctx context.Context) {
 	for b.Folder != "" && ctx.Err() == nil {
 		now := time.Now()
-		if hold, _ := admin.Hold(ctx, b.Engine); hold != nil { // if the clock cannot be read, the backup fails and says so
-			now = hold.Trusted.Local()
+		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil { // if the clock cannot be read, the backup fails and says so
+			now = untrusted.Trusted.Local()
 		}
 		if err := b.Ensure(ctx, now); err != nil && ctx.Err() == nil {
 			b.Log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)

@@ -91,8 +91,8 @@ func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (r Readines
 	case err != nil:
 		s.Log.Error("the store is unavailable", "error", err)
 		r.Error = errStoreDown.Error()
-	case health.Hold != nil:
-		r.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", health.Hold.Doubt()).EN
+	case health.UntrustedClock != nil:
+		r.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", health.UntrustedClock.Doubt()).EN
 	case stop >= 0: // no district can write
 		r.Error = alerts[stop].Cause.EN
 	}

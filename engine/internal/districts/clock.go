@@ -12,35 +12,35 @@ import (
 )
 
 // Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
-// system clock, from the store's clock if the store is on another machine, or from the store's virtual clock.
-// During a hold it is the last trusted time; see [Service.Hold]. It returns ErrUnavailable if the clocks of this
-// machine and the store differ by more than the node's Skew.
+// system clock, from the store's clock if the store is on another machine, or from the store's virtual clock. While the
+// clock is untrusted, it is the last trusted time; see [Service.UntrustedClock]. It returns ErrUnavailable if the
+// clocks of this machine and the store differ by more than the node's Skew.
 func (svc *Service) Now(ctx context.Context) (time.Time, error) {
 	now, err := svc.Node.Clock.Trusted(ctx)
 	return now, errmap.Wrap(err)
 }
 
-// Hold returns nil unless the engine has stopped trusting the system clock. A hold begins
+// UntrustedClock returns nil unless the engine has stopped trusting the system clock. That happens
 //
 //   - if the clock and the elapsed time drift five minutes apart while the engine runs;
 //   - if, at start, the clock is five minutes behind the last time at which the store was in use, or more than ten
 //     working days ahead of that time.
 //
-// During a hold no timer fires, nothing can be changed, and queries answer as of the last trusted time. The hold
-// ends when the clock is corrected, or when an administrator confirms the time. There is never a hold on a virtual
-// clock, on a clock that agrees with a database server on another machine, or if the node's Skew is negative.
-func (svc *Service) Hold(ctx context.Context) (*view.ClockHold, error) {
+// Meanwhile no timer fires, nothing can be changed, and queries answer as of the last trusted time. That
+// ends when the clock is corrected, or when an administrator confirms the time. The engine always trusts a virtual
+// clock, a clock that agrees with a database server on another machine, and any clock if the node's Skew is negative.
+func (svc *Service) UntrustedClock(ctx context.Context) (*view.UntrustedClock, error) {
 	if svc.IsVirtual {
 		return nil, nil
 	}
 	_, err := svc.Node.Clock.Now(ctx)
-	if hold, ok := errors.AsType[*clock.HoldError](err); ok {
-		return &view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}, nil
+	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
+		return &view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}, nil
 	}
 	return nil, errmap.Wrap(err)
 }
 
-// CheckClock returns ErrUnavailable if the clock cannot be used for a change, as during a hold.
+// CheckClock returns ErrUnavailable if the clock cannot be used for a change, as when it is untrusted.
 func (svc *Service) CheckClock(ctx context.Context) error {
 	if svc.IsVirtual {
 		return nil

@@ -28,13 +28,13 @@ func Wrap(err error) error {
 	_, isError := errors.AsType[*errs.Error](err)
 	_, isRefusal := errors.AsType[*errs.RefusedError](err)
 	skew, isSkew := errors.AsType[*clock.SkewError](err)
-	hold, isHeld := errors.AsType[*clock.HoldError](err)
+	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 	switch {
 	case isError || isRefusal:
 		return err
-	case isHeld:
-		return errHeld(hold)
+	case isUntrusted:
+		return errUntrustedClock(untrusted)
 	case errors.Is(err, register.ErrLeft):
 		return errLeft(err)
 	case isSkew:
@@ -87,10 +87,10 @@ func WrapFileError(err error) error {
 	return errs.Invalid(err)
 }
 
-// errHeld returns the error for a change during a hold.
-func errHeld(hold *clock.HoldError) *errs.Error {
+// errUntrustedClock returns the error for a change while the clock is untrusted.
+func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 	return &errs.Error{
-		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
+		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}.Doubt(),
 		Hint: i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
 		Err:  errors.New("a program confirms them with ConfirmClock of package admin"),
 	}

@@ -180,10 +180,10 @@ const (
 	NumLevels // the number of levels
 )
 
-// Hold is a period in which one officer, unit or division had a case. It ends where the
+// HoldingPeriod is a period in which one officer, unit or division had a case. It ends where the
 // next hold begins.
-type Hold struct {
-	// Seq is the entry that began the hold, At the instant at which that entry took effect.
+type HoldingPeriod struct {
+	// Seq is the entry that began the holding period, At the instant at which that entry took effect.
 	Seq int64
 	At  time.Time
 	// Holder is the id of the officer, unit or division. Unit is the holding unit, and
@@ -206,7 +206,7 @@ type handover struct {
 	route Route
 }
 
-// trackHolders updates Holds for an entry that has not been applied yet.
+// trackHolders updates HoldingPeriods for an entry that has not been applied yet.
 func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
@@ -215,7 +215,7 @@ func (h *History) trackHolders(e *Entry) {
 		h.beginTakeOver(e)
 	}
 	if e.IsArrival() {
-		h.beginHolds(e)
+		h.beginHoldingPeriods(e)
 	}
 	// A case that stays with the officer who moved it was handed to nobody, so its next officer gets it by that move.
 	staysWithMover := e.Holder.Returned && e.Holder.Officer == e.HeldBy
@@ -228,26 +228,26 @@ func (h *History) trackHolders(e *Entry) {
 	}
 }
 
-// beginTakeOver begins the hold of an officer who moves a colleague's returned case, as if they had claimed it first.
+// beginTakeOver begins the holding period of an officer who moves a colleague's returned case, as if they had claimed it first.
 // The move is then theirs, and not the colleague's.
 func (h *History) beginTakeOver(e *Entry) {
 	was := &e.Before.Holder
-	x := Hold{Seq: e.Seq, At: e.EffectiveAt(), Holder: e.HeldBy, Unit: was.Unit, UnitLevel: was.Level, HandoverSeq: e.Seq, ProgressSeq: h.progressSeq}
+	x := HoldingPeriod{Seq: e.Seq, At: e.EffectiveAt(), Holder: e.HeldBy, Unit: was.Unit, UnitLevel: was.Level, HandoverSeq: e.Seq, ProgressSeq: h.progressSeq}
 	if h.pool.seq > 0 {
 		x.Route, x.HandoverSeq = h.pool.route, h.pool.seq
 	}
-	h.Holds[Officers] = append(h.Holds[Officers], x)
+	h.HoldingPeriods[Officers] = append(h.HoldingPeriods[Officers], x)
 }
 
-// beginHolds begins a hold at each level at which the entry names a new holder.
-func (h *History) beginHolds(e *Entry) {
-	x := Hold{
+// beginHoldingPeriods begins a holding period at each level at which the entry names a new holder.
+func (h *History) beginHoldingPeriods(e *Entry) {
+	x := HoldingPeriod{
 		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, UnitLevel: e.Holder.Level,
 		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.progressSeq,
 	}
 	for l, holder := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
-		holds := h.Holds[l]
-		if holder == "" || len(holds) > 0 && holds[len(holds)-1].Holder == holder {
+		periods := h.HoldingPeriods[l]
+		if holder == "" || len(periods) > 0 && periods[len(periods)-1].Holder == holder {
 			continue
 		}
 		next := x
@@ -258,6 +258,6 @@ func (h *History) beginHolds(e *Entry) {
 				next.Route, next.HandoverSeq = h.pool.route, h.pool.seq
 			}
 		}
-		h.Holds[l] = append(holds, next)
+		h.HoldingPeriods[l] = append(periods, next)
 	}
 }

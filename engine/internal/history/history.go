@@ -7,7 +7,7 @@
 // whether or not a sweep has written them yet.
 //
 //	h, err := history.Of(register, machine, entries, until)
-//	for _, hold := range h.Holds[history.Units] {
+//	for _, period := range h.HoldingPeriods[history.Units] {
 //		fmt.Println(hold.Holder, "had it since", hold.At)
 //	}
 //
@@ -49,8 +49,8 @@ type History struct {
 	Calendar *calendar.Calendar
 	// Entries are the journal's entries. Entries[i] has sequence number i+1.
 	Entries []Entry
-	// Holds lists the successive holders of the case at each level.
-	Holds [NumLevels][]Hold
+	// HoldingPeriods lists the successive holders of the case at each level.
+	HoldingPeriods [NumLevels][]HoldingPeriod
 	// Recounts lists the runs that a corrected calendar gave more time afterwards, in the order of the journal.
 	Recounts []Recount
 
@@ -153,7 +153,7 @@ func (h *History) takeBack(e *casefile.Entry) error {
 		}
 		*x = Entry{Entry: &blank, Before: before, Machine: x.Machine, DayCalendar: x.DayCalendar}
 	}
-	h.Holds = [NumLevels][]Hold{}
+	h.HoldingPeriods = [NumLevels][]HoldingPeriod{}
 	h.Settled = time.Time{}
 	h.progressSeq = 0
 	h.pool = handover{}
@@ -321,19 +321,19 @@ func (h *History) Observe(o Observation) error {
 	case h.Case.Wait != "" && !o.WaitsForApplicant:
 		e.Actor = casefile.Applicant
 	}
-	if holds := h.Holds[Units]; len(holds) > 1 && holds[len(holds)-2].Holder == o.Holder.Unit {
-		e.Handover = casefile.Handover{From: holds[len(holds)-1].Holder, To: o.Holder.Unit}
-		e.Handover.ReturnNumber = returnCount(holds, e.Handover) + 1
+	if periods := h.HoldingPeriods[Units]; len(periods) > 1 && periods[len(periods)-2].Holder == o.Holder.Unit {
+		e.Handover = casefile.Handover{From: periods[len(periods)-1].Holder, To: o.Holder.Unit}
+		e.Handover.ReturnNumber = returnCount(periods, e.Handover) + 1
 	}
 	return h.Append(e)
 }
 
 // returnCount returns the number of returns between two units so far.
-func returnCount(holds []Hold, between casefile.Handover) int {
-	for i := len(holds) - 1; i > 0; i-- {
-		from, to := holds[i-1].Holder, holds[i].Holder
-		if holds[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
-			return holds[i].Return
+func returnCount(periods []HoldingPeriod, between casefile.Handover) int {
+	for i := len(periods) - 1; i > 0; i-- {
+		from, to := periods[i-1].Holder, periods[i].Holder
+		if periods[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
+			return periods[i].Return
 		}
 	}
 	return 0

@@ -116,7 +116,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 				r.Fatal(err)
 			}
 			for l, who := range []string{c.Holder.Officer, c.Holder.Unit, c.Holder.Division} {
-				if had := last(h.Holds[l], int64(i+1)); who != "" && had != who {
+				if had := last(h.HoldingPeriods[l], int64(i+1)); who != "" && had != who {
 					r.Fatalf("after entry %d %q had it, not %q", i+1, who, had)
 				}
 			}
@@ -147,7 +147,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 }
 
 // last returns the holder after an entry, or "".
-func last(line []history.Hold, seq int64) (who string) {
+func last(line []history.HoldingPeriod, seq int64) (who string) {
 	for _, h := range line {
 		if h.Seq <= seq {
 			who = h.Holder

@@ -8,14 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Holds is a table's rule for erasure. It says whose personal data the table's items hold, and how
+// ErasureRule is a table's rule for erasure. It says whose personal data the table's items hold, and how
 // to find those items. The ids of officers and cases do not count as personal data here, because
 // they stay in the journals. The zero value is not a rule.
-type Holds int
+type ErasureRule int
 
 const (
 	// Nobody means that the items hold no personal data.
-	Nobody Holds = iota + 1
+	Nobody ErasureRule = iota + 1
 	// OfficerByID means that an item is named by the id of the officer whose data it holds. [ForgetOfficer]
 	// deletes that item.
 	OfficerByID
@@ -45,7 +45,7 @@ type Eraser func() (found bool, err error)
 // error is store.ErrInvalid.
 func ForgetOfficer(ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser) (found bool, err error) {
 	for _, t := range tables {
-		if t.holds != OfficerInValue {
+		if t.erasureRule != OfficerInValue {
 			continue
 		}
 		if erasers[t] == nil {
@@ -65,9 +65,9 @@ func ForgetOfficer(ctx context.Context, s store.Items, districts []string, offic
 		var deletions []store.Item
 		for _, t := range tables {
 			switch {
-			case t.holds == OfficerByID:
+			case t.erasureRule == OfficerByID:
 				deletions = append(deletions, t.Deletion(officer))
-			case t.holds == DerivedFromNames && hasName:
+			case t.erasureRule == DerivedFromNames && hasName:
 				deletions = append(deletions, t.Deletion(""))
 			}
 		}
@@ -84,7 +84,7 @@ func ForgetOfficer(ctx context.Context, s store.Items, districts []string, offic
 func EraseCase(ctx context.Context, s store.Items, k store.Key) error {
 	var deletions []store.Item
 	for _, t := range tables {
-		if t.holds != CaseByPrefix {
+		if t.erasureRule != CaseByPrefix {
 			continue
 		}
 		items, err := t.Items(ctx, s, k.District)

@@ -69,7 +69,7 @@ func TestATableNeedsBothRulesAndAKindOfItsOwn(t *testing.T) {
 					t.Errorf("%+v was declared", faulty)
 				}
 			}()
-			declare(faulty.kind, faulty.copy, faulty.holds)
+			declare(faulty.kind, faulty.copy, faulty.erasureRule)
 		}()
 	}
 }

@@ -16,20 +16,20 @@ const WholeStore = "*"
 // Table is one kind of stored item, with its rules for backup and erasure. Only this package can
 // declare one. Tables are comparable.
 type Table struct {
-	kind  string
-	copy  Copy
-	holds Holds
+	kind        string
+	copy        Copy
+	erasureRule ErasureRule
 }
 
 // tables are all declared tables, in the order of their declarations.
 var tables []Table
 
 // declare adds a table to the list. It panics if the kind is taken or a rule is missing.
-func declare(kind string, copyRule Copy, holds Holds) Table {
-	if _, isTaken := tableOf(kind); isTaken || copyRule == 0 || holds == 0 {
+func declare(kind string, copyRule Copy, erasureRule ErasureRule) Table {
+	if _, isTaken := tableOf(kind); isTaken || copyRule == 0 || erasureRule == 0 {
 		panic("kv: table " + kind + " is declared twice or lacks a rule")
 	}
-	t := Table{kind, copyRule, holds}
+	t := Table{kind, copyRule, erasureRule}
 	tables = append(tables, t)
 	return t
 }
@@ -126,7 +126,7 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 		// Items about a case are replaced all day. Their copies go when the values of the case are erased.
-		items[i].IsErasure = t.holds != Nobody && t.holds != CaseByPrefix
+		items[i].IsErasure = t.erasureRule != Nobody && t.erasureRule != CaseByPrefix
 	}
 	return s.PutItems(ctx, district, items)
 }

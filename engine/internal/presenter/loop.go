@@ -26,9 +26,9 @@ func (c *Case) IsCirculating() bool {
 // Sent and Returned are set, and none of them if there are no such units. It needs History.
 func (c *Case) Loop() (worst view.Loop) {
 	var loops []view.Loop
-	holds := c.History.Holds[history.Units]
-	for i := 1; i < len(holds); i++ {
-		loops = AddLoop(loops, view.Loop{Units: [2]string{holds[i-1].Holder, holds[i].Holder}, Sent: 1})
+	periods := c.History.HoldingPeriods[history.Units]
+	for i := 1; i < len(periods); i++ {
+		loops = AddLoop(loops, view.Loop{Units: [2]string{periods[i-1].Holder, periods[i].Holder}, Sent: 1})
 	}
 	for _, l := range loops {
 		if l.Cases = 1; l.Returned > worst.Returned && slices.ContainsFunc(c.Found(), func(f finding.Finding) bool {

@@ -327,9 +327,9 @@ func limitForApplicants(l procedure.Limit) i18n.Text {
 // held the case.
 func (c *Case) handovers() (rows []view.SlipHandover) {
 	h := c.History
-	holds := h.Holds[history.Units]
-	for i := 1; i < len(holds); i++ {
-		from, to := &holds[i-1], &holds[i]
+	periods := h.HoldingPeriods[history.Units]
+	for i := 1; i < len(periods); i++ {
+		from, to := &periods[i-1], &periods[i]
 		e := &h.Entries[to.Seq-1]
 		x := view.SlipHandover{
 			From: c.UnitTitleAt(from.Holder, to.At), To: c.UnitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
@@ -337,8 +337,8 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 		if e.ByOfficer() {
 			x.Giver = c.OfficerAt(e.Actor, e.At)
 		}
-		for _, o := range h.Holds[history.Officers] {
-			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(holds) || o.At.Before(holds[i+1].At)) {
+		for _, o := range h.HoldingPeriods[history.Officers] {
+			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(periods) || o.At.Before(periods[i+1].At)) {
 				x.Taker = c.OfficerAt(o.Holder, o.At)
 				break
 			}

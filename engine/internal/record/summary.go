@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// LowestSummaryEdition is the lowest edition that this program writes; no query believes a summary below it. Its high
+// LowestSummaryEdition is the lowest edition that this program writes; no query trusts a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
 const LowestSummaryEdition = 9 << 40

@@ -88,7 +88,7 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	if err := c.run(ctx); err != nil {
 		return nil, err
 	}
-	if hasOthers && !owner.Virtual && c.result.At.Sub(now) >= clock.MaxLeap {
+	if hasOthers && !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump {
 		return nil, ErrAhead
 	}
 	if err := Verify(ctx, c.to.Store, c.result, c.districts...); err != nil {

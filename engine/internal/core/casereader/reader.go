@@ -136,7 +136,7 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		return view.AsOf{}, err
 	}
 	doc := view.AsOf{At: r.At, Positions: map[string]int64{}, ForAudit: info.ForAudit}
-	if doc.Hold, err = r.Today.Districts.Hold(ctx); err != nil {
+	if doc.UntrustedClock, err = r.Today.Districts.UntrustedClock(ctx); err != nil {
 		return doc, err
 	}
 	var all []store.District

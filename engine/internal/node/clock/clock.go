@@ -2,7 +2,7 @@
 //
 // All nodes of a store use the store's clock, and a node whose own clock differs too much decides nothing: see
 // [SkewError]. If the time jumps, or is implausible at a start, the node rejects commands and pauses timers until the
-// clock is corrected or confirmed: see [HoldError].
+// clock is corrected or confirmed: see [UntrustedClockError].
 //
 // The package fires no timer; that is package scheduler. Working time and due dates are in package calendar.
 package clock
@@ -87,7 +87,7 @@ func (c *Clock) Parallelism(limit int) int {
 }
 
 // Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
-// It returns a *HoldError if the clock is not believed.
+// It returns an *UntrustedClockError if the clock is not trusted.
 func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 	if c.virtual {
 		now, _, err := c.store.Now(ctx)
@@ -98,7 +98,7 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if c.isDoubted() {
-		if err := c.believe(ctx, now); err != nil {
+		if err := c.checkTrust(ctx, now); err != nil {
 			return time.Time{}, err
 		}
 	}
@@ -114,8 +114,8 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 // another node, so it asks the store's, which is behind none. A query thus sees every command acknowledged before it.
 func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	now, err := c.Now(ctx)
-	if hold, ok := errors.AsType[*HoldError](err); ok {
-		return hold.Trusted, nil
+	if untrusted, ok := errors.AsType[*UntrustedClockError](err); ok {
+		return untrusted.Trusted, nil
 	}
 	if err != nil || c.virtual || c.source.wall == nil {
 		return now, err
@@ -124,11 +124,11 @@ func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	return calendar.Later(now, calendar.Truncate(storeTime)), err
 }
 
-// Trusted is [Clock.Now] for reading. During a hold it returns the trusted instant.
+// Trusted is [Clock.Now] for reading. While the clock is untrusted, it returns the trusted instant.
 func (c *Clock) Trusted(ctx context.Context) (time.Time, error) {
 	now, err := c.Now(ctx)
-	if hold, ok := errors.AsType[*HoldError](err); ok {
-		return hold.Trusted, nil
+	if untrusted, ok := errors.AsType[*UntrustedClockError](err); ok {
+		return untrusted.Trusted, nil
 	}
 	return now, err
 }

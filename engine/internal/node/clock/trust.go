@@ -18,45 +18,45 @@ import (
 )
 
 const (
-	// MaxLeap is how far the clock may step, or be behind at start, and still be believed.
-	MaxLeap = 5 * time.Minute
+	// MaxJump is how far the clock may step, or be behind at start, and still be trusted.
+	MaxJump = 5 * time.Minute
 	// maxDowntime is how many working days may lie between the last trusted instant and a start.
 	maxDowntime = 10
 	// trustInterval is how often a running node records that it trusts its clock.
 	trustInterval = time.Minute
-	// holdRecheck is how often a node that holds looks for a confirmation.
-	holdRecheck = time.Second
+	// confirmationInterval is how often a node with an untrusted clock looks for a confirmation.
+	confirmationInterval = time.Second
 )
 
 // trustItem is the value of the item of [kv.Clock].
 type trustItem struct {
 	At time.Time `json:"at"`
-	// LeaptTo is what the clock showed when a running node stopped believing it. It keeps a restart,
-	// or another process, from believing the same clock.
-	LeaptTo time.Time `json:"leapt_to,omitzero"`
+	// JumpedTo is what the clock showed when a running node stopped trusting it. It keeps a restart,
+	// or another process, from trusting the same clock.
+	JumpedTo time.Time `json:"jumped_to,omitzero"`
 }
 
-// HoldError reports that the clock is not believed, so that nothing may be decided. One machine
-// cannot tell a leap of its clock from downtime, and an entry that is dated in the future can
+// UntrustedClockError reports that the clock is not trusted, so that nothing may be decided. One machine
+// cannot tell a jump of its clock from downtime, and an entry that is dated in the future can
 // never be undone. It matches store.ErrUnavailable.
-type HoldError struct {
-	// Seen is what the clock shows. Trusted is the last instant that was believed, plus the time
+type UntrustedClockError struct {
+	// Seen is what the clock shows. Trusted is the last instant that was trusted, plus the time
 	// that this process has measured since.
 	Seen, Trusted time.Time
 	// Zone is the local time for messages.
 	Zone calendar.Zone
 }
 
-func (e *HoldError) Error() string {
+func (e *UntrustedClockError) Error() string {
 	return fmt.Sprintf("the clock shows %s, but the last trusted time is %s", e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
 }
 
 // Is matches store.ErrUnavailable, because the clock can be corrected or confirmed.
-func (e *HoldError) Is(target error) bool { return target == store.ErrUnavailable }
+func (e *UntrustedClockError) Is(target error) bool { return target == store.ErrUnavailable }
 
-// IsHold reports whether an error is a *HoldError.
-func IsHold(err error) bool {
-	_, ok := errors.AsType[*HoldError](err)
+// IsUntrusted reports whether an error is an *UntrustedClockError.
+func IsUntrusted(err error) bool {
+	_, ok := errors.AsType[*UntrustedClockError](err)
 	return ok
 }
 
@@ -77,34 +77,34 @@ func (a anchor) now() time.Time {
 
 // explains reports whether elapsed time accounts for a reading of the clock.
 func (a anchor) explains(seen time.Time) bool {
-	return seen.Sub(a.at.Add(time.Since(a.set))).Abs() < MaxLeap || seen.Sub(a.now()).Abs() < MaxLeap
+	return seen.Sub(a.at.Add(time.Since(a.set))).Abs() < MaxJump || seen.Sub(a.now()).Abs() < MaxJump
 }
 
-// trust is what a node believes about its clock.
+// trust is what a node knows about its clock.
 type trust struct {
 	mu        sync.RWMutex
 	state     trustState
 	anchor    anchor    // the last trusted instant
-	checkedAt time.Time // when a hold was last checked against the store
+	checkedAt time.Time // when an untrusted clock was last checked against the store
 }
 
 type trustState int
 
 const (
-	unjudged    trustState = iota
-	trusting               // the clock is believed as long as the anchor explains it
-	heldAtStart            // the clock has never been believed
-	heldSinceLeap
+	unjudged         trustState = iota
+	trusting                    // the clock is trusted as long as the anchor explains it
+	untrustedAtStart            // the clock has never been trusted
+	untrustedSinceJump
 	witnessed // the clock agrees with that of another machine, which is proof enough
 )
 
-// believe returns a *HoldError unless a reading of the clock is to be believed.
-func (c *Clock) believe(ctx context.Context, seen time.Time) error {
+// checkTrust returns an *UntrustedClockError unless a reading of the clock is to be trusted.
+func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	t := &c.trust
 	t.mu.RLock()
-	isBelieved := t.state == witnessed || t.state == trusting && t.anchor.explains(seen)
+	isTrusted := t.state == witnessed || t.state == trusting && t.anchor.explains(seen)
 	t.mu.RUnlock()
-	if isBelieved {
+	if isTrusted {
 		return nil
 	}
 	t.mu.Lock()
@@ -112,9 +112,9 @@ func (c *Clock) believe(ctx context.Context, seen time.Time) error {
 	if err := c.judge(ctx, seen); err != nil {
 		return err
 	}
-	if t.state == heldAtStart || t.state == heldSinceLeap {
+	if t.state == untrustedAtStart || t.state == untrustedSinceJump {
 		zone, _ := c.districts.Zone(ctx, "") // UTC will do for a message
-		return &HoldError{Seen: seen, Trusted: t.anchor.now(), Zone: zone}
+		return &UntrustedClockError{Seen: seen, Trusted: t.anchor.now(), Zone: zone}
 	}
 	return nil
 }
@@ -125,8 +125,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	switch t.state {
 	case witnessed:
 		return nil
-	case trusting, heldSinceLeap:
-		if t.state = heldSinceLeap; t.anchor.explains(seen) {
+	case trusting, untrustedSinceJump:
+		if t.state = untrustedSinceJump; t.anchor.explains(seen) {
 			t.state = trusting
 			return nil
 		}
@@ -140,7 +140,7 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 			}
 		}
 	}
-	if t.state != unjudged && time.Since(t.checkedAt) < holdRecheck {
+	if t.state != unjudged && time.Since(t.checkedAt) < confirmationInterval {
 		return nil
 	}
 	item, last, err := c.readTrust(ctx)
@@ -148,18 +148,18 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		return err
 	}
 	t.checkedAt = time.Now()
-	// Somebody has confirmed the clock, or another node sees the same and believes it.
-	isBelieved := item.LeaptTo.IsZero() && seen.Sub(item.At).Abs() < MaxLeap
-	if t.state != heldSinceLeap && !isBelieved {
-		if isBelieved, err = c.mayStart(ctx, seen, item, last); err != nil {
+	// Somebody has confirmed the clock, or another node sees the same and trusts it.
+	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
+	if t.state != untrustedSinceJump && !isTrusted {
+		if isTrusted, err = c.mayStart(ctx, seen, item, last); err != nil {
 			return err
 		}
 	}
 	switch {
-	case isBelieved:
+	case isTrusted:
 		t.state, t.anchor = trusting, newAnchor(seen)
 	case t.state == unjudged:
-		t.state, t.anchor = heldAtStart, newAnchor(item.At)
+		t.state, t.anchor = untrustedAtStart, newAnchor(item.At)
 	}
 	return nil
 }
@@ -196,13 +196,13 @@ func (c *Clock) readTrust(ctx context.Context) (item trustItem, last store.Distr
 	return item, last, nil
 }
 
-// mayStart reports whether a process that has measured no time yet may believe the clock. Downtime
+// mayStart reports whether a process that has measured no time yet may trust the clock. Downtime
 // is counted in the calendar of the district last.
 func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
 	switch gap := seen.Sub(item.At); {
 	case item.At.IsZero():
 		return true, nil
-	case gap <= -MaxLeap, item.LeaptTo.After(item.At) && !seen.Before(item.LeaptTo):
+	case gap <= -MaxJump, item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo):
 		return false, nil
 	case gap <= maxDowntime*24*time.Hour:
 		return true, nil
@@ -219,7 +219,7 @@ func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
 	return kv.Clock.Put(ctx, c.store, kv.WholeStore, "", item)
 }
 
-// Trust ends a hold, here and in every node of the store, because somebody has confirmed that
+// Trust makes the clock trusted again, here and in every node of the store, because somebody has confirmed that
 // the clock was right when it showed seen.
 func (c *Clock) Trust(ctx context.Context, seen time.Time) error {
 	if err := c.writeTrust(ctx, trustItem{At: seen}); err != nil {
@@ -238,19 +238,19 @@ func (c *Clock) Distrust() {
 	c.trust.state = unjudged
 }
 
-// Watch records the trusted instant each minute, and logs and records a hold, until ctx ends.
+// Watch records the trusted instant each minute, and logs and records an untrusted clock, until ctx ends.
 // It looks at the clock once in every poll.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
-	var recordedAt, loggedAt time.Time // loggedAt is zero unless the node holds
+	var recordedAt, loggedAt time.Time // loggedAt is zero while the clock is trusted
 	for c.isDoubted() && ctx.Err() == nil {
 		now, err := c.Now(ctx)
-		hold, isHeld := errors.AsType[*HoldError](err)
+		untrusted, isUntrusted := errors.AsType[*UntrustedClockError](err)
 		switch {
-		case isHeld && time.Since(loggedAt) >= health.LogRepeatInterval:
+		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
 			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
-				"clock", hold.Seen, "trusted", hold.Trusted)
+				"clock", untrusted.Seen, "trusted", untrusted.Trusted)
 			if loggedAt.IsZero() {
-				c.recordLeap(ctx, hold)
+				c.recordJump(ctx, untrusted)
 			}
 			loggedAt, recordedAt = time.Now(), time.Time{}
 		case err == nil && time.Since(recordedAt) >= trustInterval:
@@ -264,7 +264,7 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	}
 }
 
-// renewTrust moves the anchor to a believed reading, so that a clock may be corrected in small
+// renewTrust moves the anchor to a trusted reading, so that a clock may be corrected in small
 // steps, and records the reading.
 func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	c.trust.mu.Lock()
@@ -275,19 +275,19 @@ func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	}
 }
 
-// recordLeap records a hold that began while the node ran.
-func (c *Clock) recordLeap(ctx context.Context, hold *HoldError) {
+// recordJump records a jump of the clock that happened while the node ran.
+func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) {
 	c.trust.mu.RLock()
-	hasLeapt := c.trust.state == heldSinceLeap
+	hasJumped := c.trust.state == untrustedSinceJump
 	c.trust.mu.RUnlock()
-	if !hasLeapt {
+	if !hasJumped {
 		return
 	}
-	if err := c.writeTrust(ctx, trustItem{At: hold.Trusted, LeaptTo: hold.Seen}); err != nil {
+	if err := c.writeTrust(ctx, trustItem{At: untrusted.Trusted, JumpedTo: untrusted.Seen}); err != nil {
 		health.LogError(ctx, c.log, "cannot record that the system clock has jumped", "", err)
 	}
 }
 
-// isDoubted reports whether the node can hold at all. A virtual clock is not doubted, nor one
+// isDoubted reports whether the clock can become untrusted at all. A virtual clock is not doubted, nor one
 // that the configuration says to follow blindly.
 func (c *Clock) isDoubted() bool { return !c.virtual && c.skew >= 0 }

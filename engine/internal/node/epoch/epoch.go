@@ -24,9 +24,9 @@ import (
 // the cause is Joined or Reopened; for the others those mean Restored.
 //
 // While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
-// the trusted instant, which ends sessions and suspends tokens, and others follow when the hold ends.
+// the trusted instant, which ends sessions and suspends tokens, and others follow when it is trusted again.
 func (k *Keeper) beginEpochs(ctx context.Context, s store.Store, e register.Epoch, names ...string) error {
-	now, isHeld, err := k.instantIn(ctx, s)
+	now, isUntrusted, err := k.instantIn(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -34,11 +34,11 @@ func (k *Keeper) beginEpochs(ctx context.Context, s store.Store, e register.Epoc
 	if err != nil {
 		return err
 	}
-	if isHeld {
+	if isUntrusted {
 		if err := WriteRestoreItem(ctx, s, e); err != nil {
 			return err
 		}
-		e.Occasion = holdOccasion
+		e.Occasion = untrustedClockOccasion
 	}
 	var errs concurrent.Errors
 	machines := catalogue.New(s)
@@ -60,30 +60,30 @@ func (k *Keeper) beginEpochs(ctx context.Context, s store.Store, e register.Epoc
 	if err != nil {
 		return err
 	}
-	if !isHeld && names == nil {
+	if !isUntrusted && names == nil {
 		if err := kv.Restore.Delete(ctx, s, kv.WholeStore, ""); err != nil {
 			return err
 		}
 	}
-	k.isOwed.Store(isHeld)
+	k.isOwed.Store(isUntrusted)
 	return nil
 }
 
 // opensDistrict reports whether a cause is one for a district that has left.
 func opensDistrict(c register.Cause) bool { return c == register.Joined || c == register.Reopened }
 
-// holdOccasion is the Occasion of an epoch that begins while the clock is in doubt.
-const holdOccasion = "hold"
+// untrustedClockOccasion is the Occasion of an epoch that begins while the clock is in doubt.
+const untrustedClockOccasion = "untrusted-clock"
 
 // maxParallelEpochs is in how many districts an epoch is begun at a time.
 const maxParallelEpochs = 4
 
 // instantIn returns the instant at which to date a record of s. It reads nothing but s, because the
 // node's own store may be closed.
-func (k *Keeper) instantIn(ctx context.Context, s store.Store) (now time.Time, isHeld bool, err error) {
+func (k *Keeper) instantIn(ctx context.Context, s store.Store) (now time.Time, isUntrusted bool, err error) {
 	now, err = k.clock.Of(s).Now(ctx)
-	if hold, ok := errors.AsType[*clock.HoldError](err); ok {
-		return hold.Trusted, true, nil
+	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
+		return untrusted.Trusted, true, nil
 	}
 	return now, false, err
 }
@@ -133,7 +133,7 @@ func (k *Keeper) beginEpoch(
 			e.Since, e.LastNumber = last.Since, last.LastNumber
 		case last.Cause == register.Promoted && e.Cause == register.Declared && last.Position == e.Position && last.Record == state.Position:
 			e.Since = last.Since // a restore looked like a promotion, and nothing has been written since
-		case opensDistrict(e.Cause) && !state.HasLeft() && last.Occasion != holdOccasion:
+		case opensDistrict(e.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
 			e.Cause = register.Restored
 		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
 			e.Cause, e.Since = register.Reopened, last.At

@@ -77,7 +77,7 @@ type loop struct {
 // leaves out the districts in which that achieved nothing; they are tried again in the next.
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	todo, next, err := l.plan(ctx, summaryPause)
-	if !clock.IsHold(err) { // the clock logs a hold
+	if !clock.IsUntrusted(err) { // the clock logs that it is untrusted
 		l.health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
 	}
 	for _, w := range todo {

@@ -79,7 +79,7 @@ func (dp *Dispatcher) follow(ctx context.Context, s *subscriber, started func(),
 // prepare reads the cursor and the lease, and reports whether there is work and the lease can be taken.
 func (p *session) prepare(ctx context.Context, started func()) (ok bool, err error) {
 	now, err := p.dispatcher.clock.Now(ctx)
-	if clock.IsHold(err) {
+	if clock.IsUntrusted(err) {
 		return false, nil
 	}
 	if err != nil {

@@ -69,7 +69,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 	return slices.SortedFunc(maps.Keys(cases), record.CompareIDs), err
 }
 
-// Cursors returns the positions of a district's log and register up to which queries believe the summaries.
+// Cursors returns the positions of a district's log and register up to which queries trust the summaries.
 // The second is 0 as long as summaries of an older program may remain.
 func Cursors(ctx context.Context, s store.Cursors, district string) (log, register int64, err error) {
 	all, err := s.Cursors(ctx, district)

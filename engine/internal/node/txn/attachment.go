@@ -79,7 +79,7 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 	if last := cs.attachmentsSweptAt.Load(); cs.attachments == nil || last != nil && now.Sub(*last) < attachmentSweepInterval {
 		return false, nil
 	}
-	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has leapt would expire every upload
+	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped would expire every upload
 		return false, nil
 	}
 	cs.attachmentsSweptAt.Store(&now)

@@ -119,9 +119,9 @@ func (tx *Txn) Decide(cmd *casefile.Command) {
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
-// Holds reports whether the journal of the loaded case has the entry that base names. That includes the entries of
+// HasEntry reports whether the journal of the loaded case has the entry that base names. That includes the entries of
 // timers that are due, because a query shows them before they are stored. Call it before Decide.
-func (tx *Txn) Holds(ctx context.Context, base record.Base) (bool, error) {
+func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
 	c := tx.Loaded
 	if base.Seq < c.Case.Seq {
 		for rec, err := range tx.cases.store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {

@@ -22,8 +22,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// After a leap every door says what the server saw, and an administrator confirms the clock on a page.
-func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
+// After a jump every door says what the server saw, and an administrator confirms the clock on a page.
+func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -82,7 +82,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	const doubt = "the last trusted time"
 	ahead.Store(int64(48 * time.Hour))
 	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua recover clock")
-	expect("an", "/api/v1/cases", "", http.StatusOK, `"clock_hold"`)
+	expect("an", "/api/v1/cases", "", http.StatusOK, `"untrusted_clock"`)
 	expect("an", "/api/v1/cases", `{"procedure": "permit"}`, http.StatusServiceUnavailable, doubt)
 	if strings.Contains(expect("an", "/", "", http.StatusOK, doubt), `href="/clock"`) {
 		t.Error("an officer is invited to confirm the clock")

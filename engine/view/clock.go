@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ClockHold says that the system clock has jumped, so the engine rejects commands and fires no timers.
-type ClockHold struct {
+// UntrustedClock says that the system clock has jumped, so the engine rejects commands and fires no timers.
+type UntrustedClock struct {
 	Seen    time.Time `json:"seen"`    // the time that the system clock shows
 	Trusted time.Time `json:"trusted"` // the last trusted time; responses are as of this time
 
@@ -17,6 +17,6 @@ type ClockHold struct {
 }
 
 // Doubt gives both times and the consequence, as a clause.
-func (h ClockHold) Doubt() i18n.Text {
+func (h UntrustedClock) Doubt() i18n.Text {
 	return i18n.T("the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// clockHoldText returns one line that also says what the answers are as of.
-func clockHoldText(h view.ClockHold, lang i18n.Lang) string {
+// untrustedClockText returns one line that also says what the answers are as of.
+func untrustedClockText(h view.UntrustedClock, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", p.Say("Note: %s. Everything is shown as of that trusted time.", h.Doubt().In(lang)))
 	return p.String()
