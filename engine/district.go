@@ -137,7 +137,7 @@ func (c call) districtResponse(ctx context.Context, name string) (doc view.Distr
 	return doc, err
 }
 
-// Procedures returns every published version in its latest wording, sorted by procedure and
+// Procedures returns every published version with its latest texts, sorted by procedure and
 // version, with the districts that open new cases under it. A client that was confined by
 // [Client.Within] reads only its own district.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
@@ -151,7 +151,7 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return q.Read.Catalogue(ctx)
 }
 
-// Procedure returns a published version of a procedure in its latest wording, with its file, or
+// Procedure returns a published version of a procedure with its latest texts, with its file, or
 // ErrNotFound. Version 0 means the highest.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx, core.Present)
@@ -166,7 +166,7 @@ func (c *Client) Procedure(ctx context.Context, name string, version int) (doc v
 		return doc, err
 	}
 	doc = view.NewProcedure(p.Machine, p.Definition)
-	file, err := q.Node.Machines.Source(ctx, p.Identity)
+	file, err := q.Node.Machines.Source(ctx, p.RulesHash)
 	doc.File = slices.Clone(file)
 	return doc, errmap.Wrap(err)
 }

@@ -243,7 +243,7 @@ func (x executor) execute(ctx context.Context, r *request) (Result, error) {
 				"district", r.key.District, "case", r.key.Case.String(), "limits", beyond)
 		}
 		m := tx.Loaded.Machine
-		if res.Entry.Correction != nil && res.After.Identity != m.Identity {
+		if res.Entry.Correction != nil && res.After.RulesHash != m.RulesHash {
 			m = cmd.Versions.For(res.Entry.Kind)
 		}
 		return Result{

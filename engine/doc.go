@@ -97,7 +97,7 @@
 //     on the journal, the register and a time, so every caller gets the same answer at any time. A
 //     refuted finding is no longer reported. When or whether timers were processed makes no
 //     difference, and a query writes nothing.
-//  6. Identical everywhere. A case is pinned to the identity of its procedure version.
+//  6. Identical everywhere. A case is pinned to the rules hash of its procedure version.
 //     The same version with other content is refused. Only an entry of its own pins it to another.
 //  7. Acknowledged means durable, once. The same command id with the same content returns the first
 //     result; with other content it is refused. Only accepted commands are remembered.

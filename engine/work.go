@@ -65,8 +65,8 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 		return errmap.Wrap(err)
 	}
 	var known match.Candidates
-	for _, identity := range all {
-		m, err := e.core.Node.Machines.Get(ctx, identity)
+	for _, rulesHash := range all {
+		m, err := e.core.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

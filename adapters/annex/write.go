@@ -295,7 +295,7 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		line("  unverified:")
 	}
 	for _, problem := range t.problems {
-		wording := problem.EN // the built-in wording, because it enters the procedure's identity
+		wording := problem.EN // the built-in wording, because it enters the procedure's rules hash
 		if o.Lang.Known() == i18n.VI {
 			wording = problem.VI
 		}

@@ -74,7 +74,7 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 			if slices.ContainsFunc(all, d.Contradicts) {
 				return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
 			}
-			if !slices.ContainsFunc(all, func(o store.Definition) bool { return o.Identity == d.Identity && o.Wording == d.Wording }) {
+			if !slices.ContainsFunc(all, func(o store.Definition) bool { return o.RulesHash == d.RulesHash && o.TextsHash == d.TextsHash }) {
 				d.Source = bytes.Clone(d.Source)
 				all = append(all, d)
 			}

@@ -117,8 +117,8 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	for _, d := range ds {
 		a[0].text(d.Procedure)
 		a[1].text(d.Version)
-		a[2].blob(sqlstore.HexBytes(d.Identity))
-		a[3].blob(sqlstore.HexBytes(d.Wording))
+		a[2].blob(sqlstore.HexBytes(d.RulesHash))
+		a[3].blob(sqlstore.HexBytes(d.TextsHash))
 		a[4].blob(d.Source)
 	}
 	stored, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())

@@ -91,8 +91,8 @@ func (w *procedurePrinter) writeHeader(p view.Procedure) {
 		fields = append(fields, s+")")
 	}
 	w.writeField(0, "Data", fields...)
-	w.Line("%s: %s", w.Say("Identity"), p.Identity)
-	w.Line("%s: %s", w.Say("Wording"), p.Wording)
+	w.Line("%s: %s", w.Say("Rules hash"), p.RulesHash)
+	w.Line("%s: %s", w.Say("Texts hash"), p.TextsHash)
 	if len(p.Clocks) > 0 {
 		w.Line("\n%s", w.Say("TIME LIMITS"))
 	}

@@ -54,10 +54,10 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 		if !ok || before.Procedure != after.Procedure || before.Version != after.Version {
 			return
 		}
-		same := before.Identity == after.Identity && before.Wording == after.Wording
+		same := before.RulesHash == after.RulesHash && before.TextsHash == after.TextsHash
 		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 			d := render.NewProcedureDiff(before, after, lang)
-			if d.SameRules != (before.Identity == after.Identity) || same != (len(d.Differences) == 0) {
+			if d.SameRules != (before.RulesHash == after.RulesHash) || same != (len(d.Differences) == 0) {
 				t.Fatalf("line %d %q: same %t, rules %t, told:\n%s", i+1, lines[i], same, d.SameRules, render.Text(d, lang))
 			}
 		}

@@ -83,7 +83,7 @@ func (p *Printer) writeProvedCase(c *view.ProvedCase) {
 		basis(c.Basis)
 	}
 	p.Table("", 2, rows...)
-	if !c.IsWorded {
+	if !c.HasTexts {
 		p.Line("%s", p.Say("This file lacks the texts of the procedure, so it shows no titles and no legal basis."))
 	}
 	p.writeHolderTimes(&c.CaseDetail)

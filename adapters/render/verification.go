@@ -33,7 +33,7 @@ func (v *Verification) Add(source string, c view.Catalogue) {
 	}
 	for _, x := range c.Procedures {
 		for _, district := range append([]string{""}, x.Districts...) {
-			v.copies[x.Procedure] = append(v.copies[x.Procedure], VersionCopy{source, district, x.Version, x.Identity, x.Wording})
+			v.copies[x.Procedure] = append(v.copies[x.Procedure], VersionCopy{source, district, x.Version, x.RulesHash, x.TextsHash})
 		}
 	}
 }
@@ -49,13 +49,13 @@ func (v *Verification) Compare(lang i18n.Lang) {
 	p := NewPrinter(lang)
 	v.Reworded = []string{}
 	for name, copies := range sortedByKey(v.copies) {
-		wordings := map[string]string{} // by identity
+		textsHashes := map[string]string{} // by rules hash
 		for _, c := range copies {
-			if cmp.Or(wordings[c.Identity], c.wording) != c.wording {
+			if cmp.Or(textsHashes[c.RulesHash], c.textsHash) != c.textsHash {
 				v.Reworded = append(v.Reworded, name)
 				break
 			}
-			wordings[c.Identity] = c.wording
+			textsHashes[c.RulesHash] = c.textsHash
 		}
 		latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
 		var lacking []VersionCopy
@@ -84,7 +84,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			}
 		}
 		check("rules", p.Say("the same version has different rules"),
-			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.Identity != b.Identity })
+			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash })
 		check("version", p.Say("districts use different versions for new cases"),
 			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
 	}
@@ -106,12 +106,12 @@ type Divergence struct {
 // VersionCopy is a procedure version as a database holds it, or as one of its districts runs
 // it.
 type VersionCopy struct {
-	Source   string `json:"source"`
-	District string `json:"district"` // "": the database itself
-	Version  int    `json:"version"`
-	Identity string `json:"identity"` // "": the database lacks this version
+	Source    string `json:"source"`
+	District  string `json:"district"` // "": the database itself
+	Version   int    `json:"version"`
+	RulesHash string `json:"rules_hash"` // "": the database lacks this version
 
-	wording string
+	textsHash string
 }
 
 // verificationText lists each divergence with the versions involved.
@@ -121,14 +121,14 @@ func verificationText(v Verification, lang i18n.Lang) string {
 		p.Line("%s: %s", cmp.Or(d.Procedure, strings.Join(v.Sources, ", ")), d.Message)
 		var rows [][]string
 		for _, c := range d.Copies {
-			if c.Identity == "" {
+			if c.RulesHash == "" {
 				continue
 			}
 			version := fmt.Sprintf("%s %d", p.Say("version"), c.Version)
 			where := c.Source + textIf(c.District != "", ": "+c.District)
-			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.Identity[:12] })
+			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.RulesHash[:12] })
 			if i < 0 {
-				rows = append(rows, []string{version, c.Identity[:12], where})
+				rows = append(rows, []string{version, c.RulesHash[:12], where})
 				continue
 			}
 			rows[i][2] = truncate(rows[i][2]+", "+where, 100)

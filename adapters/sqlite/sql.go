@@ -115,9 +115,9 @@ const (
 			where district_id in (select value from json_each(?1)) and outcome = '' and late_at < ?2)
 		group by district_id, procedure, month, unit, outcome, found`
 
-	sqlNewDefinition = `insert into definition (procedure, version, identity, wording, source)
+	sqlNewDefinition = `insert into definition (procedure, version, rules_hash, texts_hash, source)
 		values (?1, ?2, ?3, ?4, ?5) on conflict do nothing`
-	sqlOtherDefinition = `select count(identity) from definition where procedure = ?1 and version = ?2 and identity <> ?3`
+	sqlOtherDefinition = `select count(rules_hash) from definition where procedure = ?1 and version = ?2 and rules_hash <> ?3`
 
 	// These statements of Check scan whole tables.
 	sqlStrayRegister = `select x'' as case_id, position as seq from register

@@ -126,13 +126,13 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	return s.write(ctx, func(t *tx) error {
 		for _, d := range ds {
 			var others int
-			if _, err := t.get(&others, sqlOtherDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.Identity)); err != nil {
+			if _, err := t.get(&others, sqlOtherDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.RulesHash)); err != nil {
 				return err
 			}
 			if others > 0 {
 				return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
 			}
-			if _, err := t.exec(sqlNewDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.Identity), sqlstore.HexBytes(d.Wording), d.Source); err != nil {
+			if _, err := t.exec(sqlNewDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.RulesHash), sqlstore.HexBytes(d.TextsHash), d.Source); err != nil {
 				return err
 			}
 		}

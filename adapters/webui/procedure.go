@@ -70,7 +70,7 @@ type procedurePage struct {
 	procedureSteps
 	ID, Code          string
 	Version           int
-	Identity          string
+	RulesHash         string
 	Clocks            []clockRule
 	Runs              []districtUse
 	Basis, Unverified []string
@@ -98,7 +98,7 @@ func (req *request) showProcedure() error {
 	m := doc.Machine
 	p := procedurePage{
 		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(&doc),
-		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
+		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, RulesHash: m.RulesHash[:8],
 		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified, CanAdopt: req.can(auth.OpProcedureAdopt, req.user.District),
 	}
 	for _, k := range doc.Clocks {

@@ -50,9 +50,10 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 		OK               bool
 		Errors, Warnings int
 		Files            []struct {
-			File, Procedure, Identity string
-			OK                        bool
-			Faults                    []struct {
+			File, Procedure string
+			RulesHash       string `json:"rules_hash"`
+			OK              bool
+			Faults          []struct {
 				Line, Col  int
 				Path, Code string
 				Warning    bool
@@ -71,7 +72,7 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 	if f.Line != 28 || f.Col != 42 || f.Path != "states.check.moves.submit.to" || f.Code != "C03" || f.Warning || f.Text.VI == "" || f.Text.EN == "" {
 		t.Errorf("%+v", f)
 	}
-	if last := got.Files[2]; !last.OK || last.Procedure != "house-construction-permit" || len(last.Identity) != 64 || !last.Faults[0].Warning {
+	if last := got.Files[2]; !last.OK || last.Procedure != "house-construction-permit" || len(last.RulesHash) != 64 || !last.Faults[0].Warning {
 		t.Errorf("%+v", last)
 	}
 }
@@ -117,10 +118,12 @@ func TestProcedureShow(t *testing.T) {
 		t.Error("by file and by name it shows differently")
 	}
 	var got struct {
-		Identity, Wording, Procedure string
-		Version                      int
-		Clocks                       []struct{ Name string }
-		States                       []struct {
+		Procedure string
+		RulesHash string `json:"rules_hash"`
+		TextsHash string `json:"texts_hash"`
+		Version   int
+		Clocks    []struct{ Name string }
+		States    []struct {
 			Name, Owner, Outcome string
 			Duty, Allowance      *struct{ VI, EN string }
 			Moves                []struct {
@@ -131,7 +134,7 @@ func TestProcedureShow(t *testing.T) {
 		}
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
-	if len(got.Identity) != 64 || len(got.Wording) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Clocks[0].Name != "legal" {
+	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Clocks[0].Name != "legal" {
 		t.Errorf("%+v", got)
 	}
 	for _, s := range got.States {

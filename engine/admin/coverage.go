@@ -155,7 +155,7 @@ func (c *call) coverageOf(ctx context.Context, versions []catalogue.Listed, cove
 		}
 		x := d.coverage(run, &versions[at])
 		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
-			m, err := c.Node.Machines.Get(ctx, x.Identity)
+			m, err := c.Node.Machines.Get(ctx, x.RulesHash)
 			if err != nil {
 				return doc, errmap.Wrap(err)
 			}
@@ -181,7 +181,7 @@ func (c *call) coverageOf(ctx context.Context, versions []catalogue.Listed, cove
 
 // coverage describes how the district runs version v of a procedure.
 func (d *coveredDistrict) coverage(run register.Run, v *catalogue.Listed) DistrictCoverage {
-	x := DistrictCoverage{District: d.District, Version: v.Version, Identity: v.Identity, CaseCounts: d.counts[v.Name]}
+	x := DistrictCoverage{District: d.District, Version: v.Version, RulesHash: v.RulesHash, CaseCounts: d.counts[v.Name]}
 	if since := d.Adopted(run); !since.IsZero() {
 		x.Since = &since
 	}

@@ -100,10 +100,10 @@ func (c *ProcedureCoverage) RunBy(version int) (districts []string) {
 // DistrictCoverage is one procedure in one district. Its counts are 0 unless the caller may see
 // the district's report.
 type DistrictCoverage struct {
-	District string     `json:"district"` // the id of the district
-	Version  int        `json:"version"`  // the version under which it opens new cases
-	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
-	Since    *time.Time `json:"since"`    // when the district adopted that version; null if from the beginning
+	District  string     `json:"district"`   // the id of the district
+	Version   int        `json:"version"`    // the version under which it opens new cases
+	RulesHash string     `json:"rules_hash"` // the SHA-256, in hexadecimal, of that version's rules
+	Since     *time.Time `json:"since"`      // when the district adopted that version; null if from the beginning
 	view.Allowances
 	CaseCounts
 	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none

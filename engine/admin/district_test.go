@@ -114,7 +114,7 @@ func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 		t.Fatal(err)
 	}
 	id := c.Open("").Case
-	if v := c.CaseOf("ward", id); Deref(v.Duty) != "Check well" || v.Identity != p.Procedures[0].Identity {
+	if v := c.CaseOf("ward", id); Deref(v.Duty) != "Check well" || v.RulesHash != p.Procedures[0].RulesHash {
 		t.Errorf("better words: %q", Deref(v.Duty))
 	}
 	next := strings.Replace(changed, "version: 1", "version: 2", 1)

@@ -20,13 +20,13 @@ type Lint struct {
 
 // LintFile is the result for one file.
 type LintFile struct {
-	File      string     `json:"file"`                // the name of the file
-	OK        bool       `json:"ok"`                  // whether it has no errors; warnings are allowed
-	Procedure string     `json:"procedure,omitempty"` // the name of the procedure in it, if that could be read
-	Version   int        `json:"version,omitempty"`   // the version of that procedure, if that could be read
-	Identity  string     `json:"identity,omitempty"`  // the SHA-256, in hexadecimal, of its rules; omitted if it has errors
-	Faults    []Fault    `json:"faults"`              // its errors and warnings, in the order of their positions
-	Error     *i18n.Text `json:"error,omitempty"`     // why the file cannot be read; omitted if it can
+	File      string     `json:"file"`                 // the name of the file
+	OK        bool       `json:"ok"`                   // whether it has no errors; warnings are allowed
+	Procedure string     `json:"procedure,omitempty"`  // the name of the procedure in it, if that could be read
+	Version   int        `json:"version,omitempty"`    // the version of that procedure, if that could be read
+	RulesHash string     `json:"rules_hash,omitempty"` // the SHA-256, in hexadecimal, of its rules; omitted if it has errors
+	Faults    []Fault    `json:"faults"`               // its errors and warnings, in the order of their positions
+	Error     *i18n.Text `json:"error,omitempty"`      // why the file cannot be read; omitted if it can
 
 	// Compiled is the procedure, or nil if the file has errors.
 	Compiled *view.Procedure `json:"-"`
@@ -78,7 +78,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	}
 	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
 	if m != nil {
-		f.Identity, f.Compiled = m.Identity, new(view.NewProcedure(m, d))
+		f.RulesHash, f.Compiled = m.RulesHash, new(view.NewProcedure(m, d))
 	}
 	l.add(f, faults)
 }

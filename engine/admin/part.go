@@ -15,13 +15,13 @@ import (
 // checkParts refuses a version that would leave a district with a procedure that cannot open one of its parts. Such a
 // part is cancelled, and the applicant is refused for it. A withdrawal is only warned of that, because it may be urgent.
 func (x *act) checkParts(ctx context.Context) error {
-	identities, err := x.call.Node.Machines.Mentioning(ctx, "opens")
+	rulesHashes, err := x.call.Node.Machines.Mentioning(ctx, "opens")
 	if err != nil || x.Calendar != nil {
 		return errmap.Wrap(err)
 	}
 	var parents []string
-	for _, identity := range identities {
-		m, err := x.call.Node.Machines.Get(ctx, identity)
+	for _, rulesHash := range rulesHashes {
+		m, err := x.call.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -52,7 +52,7 @@ func (x *act) checkParts(ctx context.Context) error {
 
 type partCheck struct {
 	*act
-	fits map[[2]string]bool // by the identities of parent and part
+	fits map[[2]string]bool // by the rules hashes of parent and part
 }
 
 // misfits names the parts that a procedure cannot open in the district of t, where t adopts either the procedure or the part.
@@ -114,7 +114,7 @@ func (x *act) runsOn(ctx context.Context, l *lineage, name string, on calendar.D
 }
 
 func (c partCheck) canOpen(parent, child catalogue.Published) bool {
-	key := [2]string{parent.Identity, child.Identity}
+	key := [2]string{parent.RulesHash, child.RulesHash}
 	if _, isKnown := c.fits[key]; !isKnown {
 		_, faults := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
 			if name == child.Name {

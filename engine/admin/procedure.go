@@ -24,7 +24,7 @@ import (
 //
 // The caller needs [auth.OpProcedurePublish] in every district. The error is [engine.ErrInvalid] if the files have
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
-// the store has the version with another identity (C40).
+// the store has the version with another rules hash (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
 	ctx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
@@ -40,7 +40,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	}
 	doc, err := call.Read.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
-		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.Identity == v.Identity })
+		return !slices.ContainsFunc(published, func(p catalogue.Published) bool { return p.RulesHash == v.RulesHash })
 	})
 	for _, p := range published {
 		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, call.Lang)...)

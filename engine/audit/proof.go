@@ -79,8 +79,8 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 	if len(doc.Entries) == 0 {
 		return view.CaseProof{}, errmap.NoCase(ref)
 	}
-	if len(doc.Wordings) <= len(doc.Migrations) {
-		doc.Wordings = nil
+	if len(doc.Texts) <= len(doc.Migrations) {
+		doc.Texts = nil
 	}
 	trees, s, err := call.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
 	if err != nil {
@@ -121,8 +121,8 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	} else {
 		doc.Migrations = append(doc.Migrations, string(m.Canonical()))
 	}
-	if m.Wording == e.Wording() {
-		doc.Wordings = append(doc.Wordings, string(m.Texts()))
+	if m.TextsHash == e.TextsHash() {
+		doc.Texts = append(doc.Texts, string(m.Texts()))
 	}
 	return nil
 }

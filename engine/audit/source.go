@@ -208,7 +208,7 @@ func (s *storeSource) Definitions() ([]store.Definition, error) {
 
 func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	if s.machines != nil {
-		found, err := s.machines.Worded(s.ctx, all[i].Identity, all[i].Wording)
+		found, err := s.machines.WithTexts(s.ctx, all[i].RulesHash, all[i].TextsHash)
 		return found.Machine, err
 	}
 	return catalogue.Compile(all, i)

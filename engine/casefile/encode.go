@@ -179,8 +179,8 @@ func (c *codec) migration(at **Migration) {
 	x := *at
 	num(c, 1, &x.From)
 	num(c, 2, &x.Version)
-	str(c, 3, &x.Identity)
-	str(c, 4, &x.Wording)
+	str(c, 3, &x.RulesHash)
+	str(c, 4, &x.TextsHash)
 	c.tightened(5, &x.Tightened)
 	str(c, 6, &x.By)
 	strs(c, 7, &x.NewWarnings)
@@ -201,8 +201,8 @@ func (c *codec) correction(x *Correction) {
 	c.boolean(5, &x.Alone)
 	c.instant(6, &x.Stated)
 	str(c, 7, &x.Twin)
-	str(c, 8, &x.Identity)
-	str(c, 9, &x.Wording)
+	str(c, 8, &x.RulesHash)
+	str(c, 9, &x.TextsHash)
 }
 
 func (c *codec) pending(at **PendingCorrection) {
@@ -230,8 +230,8 @@ func (c *codec) opening(at **Opening) {
 	str(c, 2, &o.District)
 	str(c, 3, &o.Procedure)
 	num(c, 4, &o.Version)
-	str(c, 5, &o.Identity)
-	str(c, 6, &o.Wording)
+	str(c, 5, &o.RulesHash)
+	str(c, 6, &o.TextsHash)
 	hash(c, 7, &o.Applicant)
 	str(c, 8, &o.Parent.Case)
 	str(c, 9, &o.Parent.District)

@@ -122,7 +122,7 @@ func TestGoldenJournal(t *testing.T) {
 		e.Calendar = "weekdays" // its hash, and those of the procedure, are kept elsewhere
 		if e.Opening != nil {
 			o := *e.Opening
-			o.Identity, o.Wording = "identity", "wording"
+			o.RulesHash, o.TextsHash = "identity", "wording"
 			e.Opening = &o
 		}
 		b := EncodeEntry(nil, prev, &e)

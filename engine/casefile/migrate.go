@@ -28,8 +28,8 @@ type Migration struct {
 	// From is the version before. The next four fields replace those of the Opening.
 	From      int
 	Version   int
-	Identity  string
-	Wording   string
+	RulesHash string
+	TextsHash string
 	Tightened []TightenedLimit
 	// By is as in MigrationRequest.
 	By string
@@ -49,7 +49,7 @@ func (cmd *Command) Target(e *Entry) *procedure.Machine {
 	if cmd.Migration != nil {
 		return cmd.Migration.To
 	}
-	if to := cmd.Versions.IfConfirmed; to != nil && to.Identity == e.Migration.Identity {
+	if to := cmd.Versions.IfConfirmed; to != nil && to.RulesHash == e.Migration.RulesHash {
 		return to
 	}
 	return cmd.Versions.IfDeclined
@@ -118,7 +118,7 @@ func (d *decider) administers(by string) bool {
 // migrateTimers completes the draft with the new version, which d.m is by now, and its effect on every timer.
 func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) error {
 	e.Migration = &Migration{
-		From: from.Version, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording, Tightened: d.tightenedLimits(), By: by,
+		From: from.Version, Version: d.m.Version, RulesHash: d.m.RulesHash, TextsHash: d.m.TextsHash, Tightened: d.tightenedLimits(), By: by,
 	}
 	d.draftLimits = &e.Migration.Tightened
 	d.setFacts(nil, "", e.At)
@@ -259,10 +259,10 @@ func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 func (c *Case) applyMigration(e *Entry) {
 	x := e.Migration
 	c.renameStates(x.States)
-	c.Former = append(c.Former, c.Identity)
+	c.Former = append(c.Former, c.RulesHash)
 	c.Version = x.Version
-	c.Identity = x.Identity
-	c.Wording = x.Wording
+	c.RulesHash = x.RulesHash
+	c.TextsHash = x.TextsHash
 	c.Tightened = append(c.Tightened[:0], x.Tightened...)
 	c.fold.deadlines = slices.DeleteFunc(c.fold.deadlines, func(p passedDeadline) bool {
 		return p.kind == Warned && slices.Contains(x.NewWarnings, p.Timer)

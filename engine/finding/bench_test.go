@@ -24,11 +24,11 @@ func BenchmarkSurvey(b *testing.B) {
 	w.survey(finding.Survey{To: to}) // which puts the log in order
 	machines := map[string]*procedure.Machine{}
 	for _, m := range w.machines {
-		machines[m.Identity] = m
+		machines[m.RulesHash] = m
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := finding.Survey{Register: w, To: to, Machine: func(identity string) (*procedure.Machine, error) { return machines[identity], nil }}
+		s := finding.Survey{Register: w, To: to, Machine: func(rulesHash string) (*procedure.Machine, error) { return machines[rulesHash], nil }}
 		for i := range w.log {
 			if err := s.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 				b.Fatal(err)

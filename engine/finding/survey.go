@@ -29,8 +29,8 @@ import (
 // districts that it continues, because its cases may replace theirs.
 type Survey struct {
 	Register Register
-	// Machine looks a procedure up by its identity.
-	Machine func(identity string) (*procedure.Machine, error)
+	// Machine looks a procedure up by its rules hash.
+	Machine func(rulesHash string) (*procedure.Machine, error)
 	// From and To bound the period, both inclusive. Entries after To are ignored, except those with which a corrected
 	// calendar gives more time to work that was late in the period.
 	From, To time.Time
@@ -212,7 +212,7 @@ func (s *Survey) finishEnded(at time.Time) error {
 // for a case that is filtered out or was finished.
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
 	if h := s.open[id]; h != nil && e.Migration != nil {
-		m, err := s.Machine(e.Migration.Identity)
+		m, err := s.Machine(e.Migration.RulesHash)
 		h.Versions = append(h.Versions, m)
 		return h, err
 	}
@@ -222,7 +222,7 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 	if s.Procedure != "" && e.Opening.Procedure != s.Procedure {
 		return nil, nil
 	}
-	m, err := s.Machine(e.Opening.Identity)
+	m, err := s.Machine(e.Opening.RulesHash)
 	if err != nil {
 		return nil, err
 	}

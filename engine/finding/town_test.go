@@ -156,13 +156,13 @@ func (w *town) survey(s finding.Survey) *finding.Survey {
 		}
 	}
 	slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.id, b.id)) })
-	s.Register, s.Machine = w, func(identity string) (*procedure.Machine, error) {
+	s.Register, s.Machine = w, func(rulesHash string) (*procedure.Machine, error) {
 		for _, m := range w.machines {
-			if m.Identity == identity {
+			if m.RulesHash == rulesHash {
 				return m, nil
 			}
 		}
-		w.t.Fatalf("no procedure %s", identity)
+		w.t.Fatalf("no procedure %s", rulesHash)
 		return nil, nil
 	}
 	for i := range w.log {

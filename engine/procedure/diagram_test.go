@@ -44,7 +44,7 @@ func TestGoldenDiagrams(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join("testdata", "diagram", name)
-			if flag.Lookup("update").Value.String() == "true" { // declared in identity_test.go
+			if flag.Lookup("update").Value.String() == "true" { // declared in hash_test.go
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 					t.Fatal(err)
 				}

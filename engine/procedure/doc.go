@@ -20,10 +20,10 @@
 // Finally Compile hands the transitions to looplab/fsm (fsm.go). When a case runs, guards
 // choose the branch of a move, and the FSM says where that branch leads: see [Machine.Next].
 //
-// # Identity
+// # Hashes
 //
-// A Machine has two SHA-256 hashes. The identity covers what Decide reads: it hashes
-// "motcua-procedure-1\n" followed by the canonical form. The wording covers what people
+// A Machine has two SHA-256 hashes. The rules hash covers what Decide reads: it hashes
+// "motcua-procedure-1\n" followed by the canonical form. The texts hash covers what people
 // read: it hashes "motcua-wording-1\n" followed by an object that maps paths to texts. Both
 // forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
 //
@@ -56,7 +56,7 @@
 // its source text, trimmed and in NFC. A child is identified by its procedure's name, not by
 // its hash.
 //
-// The paths of the wording are as follows, with N counting from 1:
+// The paths of the texts are as follows, with N counting from 1:
 //
 //	title, code, level, fee, open, loop_policy.refuse, roles.R, events.E
 //	legal.basis.N, legal.decision, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE

@@ -35,7 +35,7 @@ func ExampleCompile() {
 	d.States[0].Moves[0].To = "done"
 	m, _ := procedure.Compile(d, nil)
 	fmt.Println(m.State("sign").Within.Text().VI, "→", m.State("sign").Move("sign").Branches[0].To)
-	fmt.Println(m.Identity[:12])
+	fmt.Println(m.RulesHash[:12])
 	// Output:
 	// states.sign.moves.sign.to: C03 there is no state «don»; declare it or correct the name
 	// 2 ngày làm việc → done

@@ -32,10 +32,10 @@ type Machine struct {
 	// Confidential hides a case from everybody who does not work on it, whatever their rank.
 	Confidential bool
 
-	// Identity is the SHA-256, in hexadecimal, of what Decide reads.
-	Identity string
-	// Wording is the SHA-256, in hexadecimal, of what people read.
-	Wording string
+	// RulesHash is the SHA-256, in hexadecimal, of what Decide reads.
+	RulesHash string
+	// TextsHash is the SHA-256, in hexadecimal, of what people read.
+	TextsHash string
 
 	states map[string]*State
 	fsms   *fsmPool
@@ -110,7 +110,7 @@ type Move struct {
 	// NoTakeBack makes the move final at once.
 	NoTakeBack bool
 	// Contact lists the [ContactFields] that an opening also accepts. They are not part of
-	// the identity, because they follow from the prescribed form of the receipt.
+	// the rules hash, because they follow from the prescribed form of the receipt.
 	Contact []Need
 
 	path       string // in the file

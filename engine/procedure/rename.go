@@ -10,7 +10,7 @@ import (
 var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
 // WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get the
-// same name. The copy is for comparing m with another version: it keeps the identity of m, and cannot run a case.
+// same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	guard := func(g *Guard) *Guard {
 		if g == nil {

@@ -78,7 +78,7 @@ func excuseLeave(c *presenter.Case, p *CompletedWork, officer string) {
 
 // describeWork describes the work that an entry completes. before and ledger stand before the entry.
 func describeWork(c *presenter.Case, e *casefile.Entry, before *casefile.Case, ledger *casefile.Ledger, receivedAt time.Time) CompletedWork {
-	m := machineOf(c, before.Identity)
+	m := machineOf(c, before.RulesHash)
 	p := CompletedWork{
 		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
 		Entry: e.Seq, For: orNull(e.For), ForName: c.NameAt(e.For, e.At), Issued: nonNil(e.Issued),
@@ -181,8 +181,8 @@ func appointedAt(org *organisation.Timeline, officer string, h casefile.Holder, 
 }
 
 // machineOf returns the version of the case's procedure that has an identity.
-func machineOf(c *presenter.Case, identity string) *procedure.Machine {
-	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Identity == identity }); i >= 0 {
+func machineOf(c *presenter.Case, rulesHash string) *procedure.Machine {
+	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.RulesHash == rulesHash }); i >= 0 {
 		return c.Former[i]
 	}
 	return c.Machine

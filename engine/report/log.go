@@ -43,7 +43,7 @@ func (c *call) readLog(ctx context.Context, q logQuery, visit func(uuid.UUID, *c
 			return err
 		}
 		if entry.Opening != nil && !q.withConfidential { // no migration changes whether a case is confidential
-			m, err := c.Node.Machines.Get(ctx, entry.Opening.Identity)
+			m, err := c.Node.Machines.Get(ctx, entry.Opening.RulesHash)
 			if err != nil {
 				return err
 			}

@@ -82,7 +82,7 @@ func (c *call) newSurvey(ctx context.Context, d *presenter.District, of *finding
 	if err != nil {
 		return nil, err
 	}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
+	of.Machine = func(rulesHash string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, rulesHash) }
 	s := &survey{District: d, others: map[string]*presenter.District{}, Survey: of, common: common}
 	for _, state := range d.Continued {
 		s.others[state.District], err = c.District(ctx, state.District)

@@ -96,8 +96,8 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 // CheckDefinitions returns an ErrInvalid if the definitions are malformed or contradict each other.
 func CheckDefinitions(ds []Definition) error {
 	for i, d := range ds {
-		if d.Procedure == "" || len(d.Source) == 0 || !isDigest(d.Identity) || !isDigest(d.Wording) {
-			return invalid("a definition needs a procedure, a source, and an identity and wording of 64 hex digits")
+		if d.Procedure == "" || len(d.Source) == 0 || !isDigest(d.RulesHash) || !isDigest(d.TextsHash) {
+			return invalid("a definition needs a procedure, a source, and a rules hash and a texts hash of 64 hex digits")
 		}
 		if slices.ContainsFunc(ds[:i], d.Contradicts) {
 			return invalid("two definitions of one procedure and version")

@@ -120,12 +120,12 @@ type Registers interface {
 	Register(ctx context.Context, district string, after int64) iter.Seq2[RegisterRecord, error]
 }
 
-// Definitions keeps procedure files by identity. They are content-addressed and belong to no
+// Definitions keeps procedure files by rules hash. They are content-addressed and belong to no
 // district.
 type Definitions interface {
 	// PutDefinitions atomically stores definitions in the given order, skipping those whose
-	// identity and wording are already stored. It returns ErrConflict if a procedure and version is
-	// stored with another identity.
+	// rules hash and texts hash are already stored. It returns ErrConflict if a procedure and version is
+	// stored with another rules hash.
 	PutDefinitions(ctx context.Context, ds []Definition) error
 	// ListDefinitions returns the definitions in the order they were stored, skipping the first
 	// after of them. Definitions are never removed, so a caller can fetch just the new ones.

@@ -113,14 +113,14 @@ type Copy struct {
 type Definition struct {
 	Procedure string
 	Version   string
-	// Identity and Wording are 64 hex digits each.
-	Identity string
-	Wording  string
+	// RulesHash and TextsHash are 64 hex digits each.
+	RulesHash string
+	TextsHash string
 	// Source is the file as it was read.
 	Source []byte
 }
 
-// Contradicts reports whether o has the same procedure and version but another identity.
+// Contradicts reports whether o has the same procedure and version but another rules hash.
 func (d Definition) Contradicts(o Definition) bool {
-	return d.Procedure == o.Procedure && d.Version == o.Version && d.Identity != o.Identity
+	return d.Procedure == o.Procedure && d.Version == o.Version && d.RulesHash != o.RulesHash
 }

@@ -47,7 +47,7 @@ type Audit struct {
 	// there is none.
 	FirstMissingAttachment *Discrepancy `json:"first_elsewhere,omitempty"`
 	// Fingerprint is the hexadecimal SHA-256 of the journals, the registers without the epochs at
-	// their ends, and the identities of the procedures that those put in force.
+	// their ends, and the rules hashes of the procedures that those put in force.
 	// Two audits with the same fingerprint have read the same history.
 	Fingerprint string `json:"fingerprint"`
 	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
@@ -178,7 +178,7 @@ const (
 	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
 	CheckLost         Check = "lost"          // no restore has lost sealed history, unless the auditor accepts it
-	CheckWording      Check = "wording"       // cases are shown in the wording that their entries name
+	CheckTexts        Check = "wording"       // cases are shown in the wording that their entries name
 	CheckAttachments  Check = "attachments"   // no file is gone without an erasure
 	CheckSealLog      Check = "seal-log"      // the log begins with what each seal covers
 	CheckSealRegister Check = "seal-register" // the register begins with what each seal covers

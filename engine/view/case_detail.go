@@ -12,8 +12,8 @@ import (
 // CaseDetail is a case with its clocks, documents, related cases, findings and journal.
 type CaseDetail struct {
 	Case
-	// Identity is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty for an external case.
-	Identity string `json:"identity"`
+	// RulesHash is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty for an external case.
+	RulesHash string `json:"rules_hash"`
 	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
 	// Recognised reports whether the case that this one follows was found by its applicant, rather

@@ -119,11 +119,11 @@ type Unit struct {
 // DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
 // the allowances that the district tightened.
 type DistrictProcedure struct {
-	Procedure string              `json:"procedure"` // the name of the procedure
-	Version   int                 `json:"version"`   // the version under which the district opens new cases
-	Identity  string              `json:"identity"`  // the SHA-256, in hexadecimal, of that version's rules
-	Title     string              `json:"title"`     // the title of the procedure
-	Roles     map[string][]string `json:"roles"`     // the units bound to each role; "district:unit" is one of another district
+	Procedure string              `json:"procedure"`  // the name of the procedure
+	Version   int                 `json:"version"`    // the version under which the district opens new cases
+	RulesHash string              `json:"rules_hash"` // the SHA-256, in hexadecimal, of that version's rules
+	Title     string              `json:"title"`      // the title of the procedure
+	Roles     map[string][]string `json:"roles"`      // the units bound to each role; "district:unit" is one of another district
 	Allowances
 	Unverified []string `json:"unverified"` // the points of its legal basis that no lawyer has confirmed
 	// MayOpen reports that the caller has a role that opens cases of it.

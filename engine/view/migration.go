@@ -60,10 +60,10 @@ type MigrationCase struct {
 
 // VersionChange is the part of an entry that moved its case to another version of the procedure.
 type VersionChange struct {
-	From     int    `json:"from"`         // the version before
-	To       int    `json:"to"`           // the version from this entry on
-	Identity string `json:"identity"`     // the SHA-256, in hexadecimal, of that version's rules
-	By       string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
+	From      int    `json:"from"`         // the version before
+	To        int    `json:"to"`           // the version from this entry on
+	RulesHash string `json:"rules_hash"`   // the SHA-256, in hexadecimal, of that version's rules
+	By        string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
 	// States maps old states to their new names, or to "" for a step that may be waived.
 	States map[string]string `json:"states,omitempty"`
 	Waived []string          `json:"waived,omitempty"` // the steps of the old version that were waived for this case

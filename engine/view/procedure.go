@@ -41,10 +41,10 @@ type Procedure struct {
 
 // VersionRef identifies a version of a procedure.
 type VersionRef struct {
-	Procedure string `json:"procedure"` // the name of the procedure, such as "certified-copy"
-	Version   int    `json:"version"`   // the number of the version, from 1
-	Identity  string `json:"identity"`  // the SHA-256, in hexadecimal, of the rules by which cases are decided
-	Wording   string `json:"wording"`   // the SHA-256, in hexadecimal, of the texts that people read
+	Procedure string `json:"procedure"`  // the name of the procedure, such as "certified-copy"
+	Version   int    `json:"version"`    // the number of the version, from 1
+	RulesHash string `json:"rules_hash"` // the SHA-256, in hexadecimal, of the rules by which cases are decided
+	TextsHash string `json:"texts_hash"` // the SHA-256, in hexadecimal, of the texts that people read
 }
 
 // Legal is the legal basis of a procedure.
@@ -192,7 +192,7 @@ type Branch struct {
 var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
 
 // shownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
-// The machine keeps the unit, because the hash of its wording is in journals.
+// The machine keeps the unit, because the hash of its texts is in journals.
 func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	match := feeInDong.FindStringSubmatch(m.Fee.EN)
 	if match == nil || !m.Fee.HasVietnamese() || d.HasVietnamese() {
@@ -205,7 +205,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 // NewProcedure returns the response for a compiled procedure. d supplies the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
-		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code, Level: m.Level,
+		VersionRef: VersionRef{m.Name, m.Version, m.RulesHash, m.TextsHash}, Code: m.Code, Level: m.Level,
 		Title: m.Title, Sector: orNull(m.Sector), Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},

@@ -20,8 +20,8 @@ type CaseProof struct {
 	Entries    []ProvedLeaf `json:"entries"`              // the case's journal
 	Definition string       `json:"definition"`           // the canonical form of the version that it was opened under
 	Migrations []string     `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
-	// Wordings are the texts of Definition and then of Migrations. They are omitted if one is no longer stored.
-	Wordings []string `json:"wordings,omitempty"`
+	// Texts are those of Definition and then of Migrations. They are omitted if one is no longer stored.
+	Texts []string `json:"texts,omitempty"`
 	// Units are the register's records of the units that held the case, for their titles.
 	Units     []ProvedLeaf  `json:"units,omitempty"`
 	Calendars []ProvedLeaf  `json:"calendars"` // the register's records of the calendars that the entries name
@@ -76,8 +76,8 @@ type ProvedCase struct {
 	Limits []ProvedLimit
 	// Titles are those of the disclosed values, by name.
 	Titles map[string]string
-	// IsWorded reports whether the proof has the procedure's texts. If not, names stand in for titles.
-	IsWorded bool
+	// HasTexts reports whether the proof has the procedure's texts. If not, names stand in for titles.
+	HasTexts bool
 }
 
 // ProvedLimit is a clock of a proved case.

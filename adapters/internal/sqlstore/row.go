@@ -139,15 +139,15 @@ func (r *registerRow) record(district string) (store.RegisterRecord, error) {
 type definitionRow struct {
 	Procedure string `db:"procedure"`
 	Version   string `db:"version"`
-	Identity  []byte `db:"identity"`
-	Wording   []byte `db:"wording"`
+	RulesHash []byte `db:"rules_hash"`
+	TextsHash []byte `db:"texts_hash"`
 	Source    []byte `db:"source"`
 }
 
 func (r *definitionRow) definition() store.Definition {
 	return store.Definition{
 		Procedure: r.Procedure, Version: r.Version,
-		Identity: hex.EncodeToString(r.Identity), Wording: hex.EncodeToString(r.Wording), Source: r.Source,
+		RulesHash: hex.EncodeToString(r.RulesHash), TextsHash: hex.EncodeToString(r.TextsHash), Source: r.Source,
 	}
 }
 

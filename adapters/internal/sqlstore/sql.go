@@ -61,7 +61,7 @@ const (
 
 	sqlCursorsOfOne = sqlCursors + ` where district_id = $1`
 
-	sqlDefinitions = `select procedure, version, identity, wording, source from motcua.definition where number > $1 order by number`
+	sqlDefinitions = `select procedure, version, rules_hash, texts_hash, source from motcua.definition where number > $1 order by number`
 
 	// SQLSummaries is sorted by opening. [Reader.Summaries] rewrites it for the other orders.
 	SQLSummaries = `select ` + SummaryColumns + `

@@ -211,13 +211,13 @@ create table motcua.directory (
 );
 
 create table motcua.definition (
-    number    bigint not null unique, -- insertion order
-    procedure text   not null,
-    version   text   not null,
-    identity  bytea  not null,
-    wording   bytea  not null,
-    source    bytea  not null,
-    primary key (identity, wording)
+    number     bigint not null unique, -- insertion order
+    procedure  text   not null,
+    version    text   not null,
+    rules_hash bytea  not null,
+    texts_hash bytea  not null,
+    source     bytea  not null,
+    primary key (rules_hash, texts_hash)
 );
 
 -- One row, which define_v1 locks.
@@ -782,21 +782,21 @@ $$;
 
 -- +goose StatementBegin
 -- Stores definitions. Returns false and stores none if a procedure and version exists with another
--- identity.
-create function motcua.define_v1(a_procedure text[], a_version text[], a_identity bytea[], a_wording bytea[], a_source bytea[]) returns boolean
+-- rules hash.
+create function motcua.define_v1(a_procedure text[], a_version text[], a_rules_hash bytea[], a_texts_hash bytea[], a_source bytea[]) returns boolean
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 declare
     last bigint;
 begin
     select c.size into strict last from catalogue c where c.one = 1 for no key update;
-    perform 1 from definition d join unnest(a_procedure, a_version, a_identity) as a (procedure, version, identity)
-        on d.procedure = a.procedure and d.version = a.version and d.identity <> a.identity;
+    perform 1 from definition d join unnest(a_procedure, a_version, a_rules_hash) as a (procedure, version, rules_hash)
+        on d.procedure = a.procedure and d.version = a.version and d.rules_hash <> a.rules_hash;
     if found then
         return false;
     end if;
     for i in 1 .. cardinality(a_procedure) loop
-        insert into definition (number, procedure, version, identity, wording, source)
-        values (last + 1, a_procedure[i], a_version[i], a_identity[i], a_wording[i], a_source[i]) on conflict (identity, wording) do nothing;
+        insert into definition (number, procedure, version, rules_hash, texts_hash, source)
+        values (last + 1, a_procedure[i], a_version[i], a_rules_hash[i], a_texts_hash[i], a_source[i]) on conflict (rules_hash, texts_hash) do nothing;
         if found then
             last := last + 1;
         end if;

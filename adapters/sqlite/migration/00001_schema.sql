@@ -166,13 +166,13 @@ CREATE TABLE note (
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE definition (
-    number    INTEGER PRIMARY KEY,
-    procedure TEXT NOT NULL,
-    version   TEXT NOT NULL,
-    identity  BLOB NOT NULL,
-    wording   BLOB NOT NULL,
-    source    BLOB NOT NULL,
-    UNIQUE (identity, wording)
+    number     INTEGER PRIMARY KEY,
+    procedure  TEXT NOT NULL,
+    version    TEXT NOT NULL,
+    rules_hash BLOB NOT NULL,
+    texts_hash BLOB NOT NULL,
+    source     BLOB NOT NULL,
+    UNIQUE (rules_hash, texts_hash)
 ) STRICT;
 
 CREATE TABLE clock (

@@ -16,7 +16,7 @@ type Conformance struct {
 	File             string             `json:"file"`
 	Procedure        string             `json:"procedure"`
 	Version          int                `json:"version"`
-	Identity         string             `json:"identity"`
+	RulesHash        string             `json:"rules_hash"`
 	Calendar         string             `json:"calendar"`
 	Offset           string             `json:"offset"`
 	Cases            int                `json:"cases"`
@@ -90,7 +90,7 @@ func (r *Conformance) Total() int {
 // events that it skipped itself.
 func newConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r checkReport) Conformance {
 	out := Conformance{
-		File: file, Procedure: p.Name, Version: p.Version, Identity: p.Identity,
+		File: file, Procedure: p.Name, Version: p.Version, RulesHash: p.RulesHash,
 		Calendar: cal.Version(), Offset: cal.Zone().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
 		Deviations: append([]Deviation{}, r.Deviations...), Unmapped: append([]UnmappedActivity{}, r.Unmapped...), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},

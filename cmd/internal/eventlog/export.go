@@ -41,7 +41,7 @@ type Export struct {
 	// Cases and Entries count what was written.
 	Cases, Entries int
 
-	titles map[string]map[string]i18n.Text // by identity, then by event
+	titles map[string]map[string]i18n.Text // by rules hash, then by event
 }
 
 // ReadError is an error in reading the store, as opposed to writing the log.
@@ -147,7 +147,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 
 // titlesOf returns the titles of the events of a case, the built-in ones included.
 func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18n.Text, error) {
-	if titles, known := j.titles[c.Identity]; known {
+	if titles, known := j.titles[c.RulesHash]; known {
 		return titles, nil
 	}
 	m, err := j.Machine(ctx, c.Procedure, c.Version)
@@ -162,7 +162,7 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 		titles[e.Name] = e.Title
 	}
 	titles[procedure.OpenEvent] = m.Open.Title
-	j.titles[c.Identity] = titles
+	j.titles[c.RulesHash] = titles
 	return titles, nil
 }
 

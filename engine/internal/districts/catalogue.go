@@ -150,21 +150,21 @@ func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
 // latestVersions finds the highest published version of the procedures that a district does not run itself. It
 // reads the versions once. It keeps the store's error in err, because find is a callback that cannot return one.
 type latestVersions struct {
-	service    *Service
-	ctx        context.Context
-	identities map[string]string // by procedure name
-	err        error
+	service     *Service
+	ctx         context.Context
+	rulesHashes map[string]string // by procedure name
+	err         error
 }
 
 // find returns the highest version of a procedure, or nil.
 func (l *latestVersions) find(name string) *procedure.Machine {
-	if l.identities == nil {
-		l.identities, l.err = l.service.Node.Machines.Latest(l.ctx)
+	if l.rulesHashes == nil {
+		l.rulesHashes, l.err = l.service.Node.Machines.Latest(l.ctx)
 	}
-	if l.identities[name] == "" {
+	if l.rulesHashes[name] == "" {
 		return nil
 	}
-	m, err := l.service.Node.Machines.Get(l.ctx, l.identities[name])
+	m, err := l.service.Node.Machines.Get(l.ctx, l.rulesHashes[name])
 	if err != nil {
 		l.err = err
 	}

@@ -50,7 +50,7 @@ func (svc *Service) VersionAt(ctx context.Context, state *register.State, name s
 // keeps its own. It does not return to a version from which it was migrated, and it stays confidential.
 func (svc *Service) VersionToMigrateTo(ctx context.Context, state *register.State, c *casefile.Case, receipt time.Time) (*procedure.Machine, error) {
 	m, err := svc.VersionAt(ctx, state, c.Procedure, receipt)
-	if err != nil || m == nil || m.Version == c.Version || slices.Contains(c.Former, m.Identity) {
+	if err != nil || m == nil || m.Version == c.Version || slices.Contains(c.Former, m.RulesHash) {
 		return nil, err
 	}
 	if own, err := svc.Procedure(ctx, c.Procedure, c.Version); err != nil || own.Confidential && !m.Confidential {

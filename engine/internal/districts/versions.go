@@ -246,7 +246,7 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 		if len(roles) == 0 { // all are explained
 			break
 		}
-		m, err := o.service.Node.Machines.Get(o.ctx, p.Identity)
+		m, err := o.service.Node.Machines.Get(o.ctx, p.RulesHash)
 		if err != nil {
 			return awaited, err
 		}
@@ -293,7 +293,7 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 	all, err := o.service.Node.Machines.List(o.ctx)
 	for _, p := range all {
 		if version, isOwn := versions[p.Name]; isOwn && version != p.Version {
-			m, err := o.service.Node.Machines.Get(o.ctx, p.Identity)
+			m, err := o.service.Node.Machines.Get(o.ctx, p.RulesHash)
 			if err != nil {
 				return nil, err
 			}

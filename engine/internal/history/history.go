@@ -128,8 +128,8 @@ func (h *History) Append(e *casefile.Entry) error {
 
 // migrate switches to the version of a migration that has not been applied yet.
 func (h *History) migrate(e *casefile.Entry) error {
-	i := slices.IndexFunc(h.Versions, func(m *procedure.Machine) bool { return m != nil && m.Identity == e.Migration.Identity })
-	if i < 0 || h.Machine.Identity != h.Case.Identity {
+	i := slices.IndexFunc(h.Versions, func(m *procedure.Machine) bool { return m != nil && m.RulesHash == e.Migration.RulesHash })
+	if i < 0 || h.Machine.RulesHash != h.Case.RulesHash {
 		return &casefile.FoldError{Case: h.Case.ID, Seq: e.Seq, Reason: "migrates between versions that were not given"}
 	}
 	h.Machine = h.Versions[i]

@@ -67,7 +67,7 @@ var columnTitles = map[string]i18n.Text{
 	"asked":         i18n.T("the list of those who owe an answer"),
 	"follows":       i18n.T("the previous case"),
 	"hash":          i18n.T("the fingerprint"),
-	"identity":      i18n.T("the procedure identity"),
+	"rules_hash":    i18n.T("the rules hash of the procedure"),
 	"key":           i18n.T("the version"),
 	"kind":          i18n.T("the kind"),
 	"last_at":       i18n.T("the time of the last entry"),
@@ -84,7 +84,7 @@ var columnTitles = map[string]i18n.Text{
 	"unit":          i18n.T("the holding unit"),
 	"version":       i18n.T("the version"),
 	"wake":          i18n.T("the time of the next check"),
-	"wording":       i18n.T("the fingerprint of the wording"),
+	"texts_hash":    i18n.T("the texts hash of the procedure"),
 }
 
 // Unreadable returns the reason for stored bytes that cannot be decoded.

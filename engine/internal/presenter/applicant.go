@@ -32,7 +32,7 @@ func withoutOfficer(h *view.Holder) *view.Holder {
 // ApplicantDetail is Detail for the applicant. The journal has only the entries that they made.
 func (c *Case) ApplicantDetail() view.CaseDetail {
 	doc := emptyDetail(WithoutOfficers(c.Summary()))
-	doc.Identity = c.File.Identity
+	doc.RulesHash = c.File.RulesHash
 	doc.IsReadable = c.IsReadable
 	doc.Calendar = c.Calendar()
 	doc.Progress = new(c.Progress())

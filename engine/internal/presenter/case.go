@@ -283,7 +283,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 // more: documents, relatives, next moves, dependency cycles and AsOf.
 func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc = emptyDetail(c.Summary())
-	doc.Identity = c.File.Identity
+	doc.RulesHash = c.File.RulesHash
 	doc.Recognised = c.File.Follows != "" && c.File.Predecessor.Inferred
 	doc.IsReadable = c.IsReadable
 	doc.Values, doc.Applicant = c.Values(), c.Applicant()

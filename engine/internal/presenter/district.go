@@ -123,7 +123,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	}
 	for _, m := range runs {
 		run := view.DistrictProcedure{
-			Procedure: m.Name, Version: m.Version, Identity: m.Identity, Title: m.Title.In(d.Lang), Roles: map[string][]string{},
+			Procedure: m.Name, Version: m.Version, RulesHash: m.RulesHash, Title: m.Title.In(d.Lang), Roles: map[string][]string{},
 			Allowances: Allowances(m, register.Tightened(org, m.Name), d.Lang), Unverified: nonNil(m.Legal.Unverified),
 		}
 		for _, role := range m.Roles {

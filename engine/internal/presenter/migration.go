@@ -97,7 +97,7 @@ func SortMigration(doc *view.Migration) {
 
 // versionChange describes the part of an entry that migrates its case.
 func versionChange(x *casefile.Migration) *view.VersionChange {
-	doc := &view.VersionChange{From: x.From, To: x.Version, Identity: x.Identity, By: x.By, Waived: x.Waived}
+	doc := &view.VersionChange{From: x.From, To: x.Version, RulesHash: x.RulesHash, By: x.By, Waived: x.Waived}
 	if len(x.States) > 0 {
 		doc.States = map[string]string{}
 	}

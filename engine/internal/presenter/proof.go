@@ -24,8 +24,8 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 	}
 	for i, definition := range slices.Concat([]string{proof.Definition}, proof.Migrations) {
 		var texts provedTexts
-		if i < len(proof.Wordings) {
-			_ = json.Unmarshal([]byte(proof.Wordings[i]), &texts) // a text that cannot be read is missing
+		if i < len(proof.Texts) {
+			_ = json.Unmarshal([]byte(proof.Texts[i]), &texts) // a text that cannot be read is missing
 		}
 		if c.Machine != nil {
 			c.Former = append(c.Former, c.Machine)
@@ -38,7 +38,7 @@ func Proved(proof *view.CaseProof, state *register.State, entries []casefile.Ent
 	}
 
 	f := c.File
-	doc := view.ProvedCase{Basis: c.Machine.Legal.Basis, IsWorded: len(proof.Wordings) > 0}
+	doc := view.ProvedCase{Basis: c.Machine.Legal.Basis, HasTexts: len(proof.Texts) > 0}
 	doc.Case = c.provedSummary()
 	doc.Journal = c.Journal()
 	doc.Holders, doc.Time = c.holderTimes()
@@ -128,7 +128,7 @@ func (t provedTexts) machine(canonical string) *procedure.Machine {
 	_ = json.Unmarshal([]byte(canonical), &form) // what cannot be read gets no title
 	title := func(kind, name string) i18n.Text { return t.text(kind+"."+name, i18n.Verbatim(name)) }
 	m := &procedure.Machine{
-		Identity: procedure.IdentityOf([]byte(canonical)), Title: t.text("title", i18n.Text{}), Legal: procedure.Legal{Basis: t.list("legal.basis")},
+		RulesHash: procedure.RulesHashOf([]byte(canonical)), Title: t.text("title", i18n.Text{}), Legal: procedure.Legal{Basis: t.list("legal.basis")},
 		Open: &procedure.Move{Title: t.text("open", i18n.Verbatim(procedure.OpenEvent))},
 	}
 	for _, name := range form.Roles {

@@ -107,7 +107,7 @@ type StoredCase struct {
 // checks:
 //
 //   - the hash chains, and every column that repeats part of the hashed bytes;
-//   - the definitions of procedures, including that every version in force has one, and every case its wording;
+//   - the definitions of procedures, including that every version in force has one, and every case its texts;
 //   - every decision: the same command or sweep at the same instant, under the same register,
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
@@ -164,9 +164,9 @@ type audit struct {
 	Source
 	districtScope
 	verdict             view.Audit
-	machines            map[string]*procedure.Machine // by identity, with the latest wording
-	wordings            map[[2]string]bool            // that are stored, by identity and wording
-	versions            map[version]string            // their identities
+	machines            map[string]*procedure.Machine // by rules hash, with the latest texts
+	textsHashes         map[[2]string]bool            // that are stored, by rules hash and texts hash
+	versions            map[version]string            // their rules hashes
 	latest              time.Time                     // latest instant of all districts
 	now                 time.Time                     // of the store
 	isVirtual           bool                          // the clock on which the store's entries were made
@@ -188,7 +188,7 @@ func newAudit(s Source, d store.District) *audit {
 		Source:        s,
 		districtScope: newDistrictScope(d),
 		machines:      map[string]*procedure.Machine{},
-		wordings:      map[[2]string]bool{},
+		textsHashes:   map[[2]string]bool{},
 		versions:      map[version]string{},
 		verdict:       view.Audit{Findings: []view.AuditFinding{}, Figures: []view.AuditFigures{}},
 		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
@@ -369,21 +369,21 @@ func (a *audit) auditDefinitions() error {
 			return fail(journal.Differs("procedure", d.Procedure, m.Name))
 		case strconv.Itoa(m.Version) != d.Version:
 			return fail(journal.Differs("version", d.Version, m.Version))
-		case m.Identity != d.Identity:
-			return fail(journal.Differs("identity", d.Identity, m.Identity))
-		case m.Wording != d.Wording:
-			return fail(journal.Differs("wording", d.Wording, m.Wording))
+		case m.RulesHash != d.RulesHash:
+			return fail(journal.Differs("rules_hash", d.RulesHash, m.RulesHash))
+		case m.TextsHash != d.TextsHash:
+			return fail(journal.Differs("texts_hash", d.TextsHash, m.TextsHash))
 		}
-		a.versions[version{d.Procedure, d.Version}] = m.Identity
+		a.versions[version{d.Procedure, d.Version}] = m.RulesHash
 		for _, known := range append([]*procedure.Machine{m}, m.Opinions...) {
-			a.machines[known.Identity] = known
-			a.wordings[[2]string{known.Identity, known.Wording}] = true
+			a.machines[known.RulesHash] = known
+			a.textsHashes[[2]string{known.RulesHash, known.TextsHash}] = true
 		}
 	}
 	return nil
 }
 
-// missingDefinition is the message for a version or identity of a procedure that is not
+// missingDefinition is the message for a version or rules hash of a procedure that is not
 // stored.
 func missingDefinition(procedure, version string) i18n.Text {
 	return i18n.T("definition %s of procedure %q is missing", version, procedure)

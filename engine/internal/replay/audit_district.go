@@ -39,7 +39,7 @@ type districtScope struct {
 	listed     int64 // cases that have a summary
 	hasKeys    bool  // a case calls for the item of kv.Keys
 	figures    view.AuditFigures
-	// The cases with a document whose file is gone, and those whose wording stayed in another database.
+	// The cases with a document whose file is gone, and those whose texts stayed in another database.
 	withoutFiles, reworded tally
 	uncounted              tally // cases whose lateness has long been missing from the summaries
 	// The earliest entry of those cases that the summaries lack, and the latest entry of any case that they have.
@@ -123,11 +123,11 @@ func (a *audit) auditRegister() error {
 		if r.Kind != string(organisation.ProcedureFact) || r.Body == "" {
 			continue
 		}
-		identity := a.versions[version{r.Key, r.Body}]
-		if identity == "" {
+		rulesHash := a.versions[version{r.Key, r.Body}]
+		if rulesHash == "" {
 			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
 		}
-		fmt.Fprintf(a.fingerprint, "definition %s\n", identity)
+		fmt.Fprintf(a.fingerprint, "definition %s\n", rulesHash)
 	}
 	a.records = records
 	a.state = state

@@ -173,7 +173,7 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the files of the case, and the case if it has lost a file or a wording.
+// noteMissing counts the files of the case, and the case if it has lost a file or its texts.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Attachments += ca.intactFiles
 	var lost int64
@@ -186,19 +186,19 @@ func (ca *caseAudit) noteMissing() {
 		}
 	}
 	ca.withoutFiles.add(ca, lost, maxCases)
-	if ca.isReworded {
+	if ca.lacksTexts {
 		ca.reworded.add(ca, 1, maxCases)
 	}
 }
 
-// reportMissing reports the files and wordings that are gone. They remove evidence, but a move or a restore can
+// reportMissing reports the files and texts that are gone. They remove evidence, but a move or a restore can
 // lose them too.
 func (a *audit) reportMissing() {
 	if t := &a.withoutFiles; t.count > 0 {
 		a.report(view.AuditFinding{Check: view.CheckAttachments, Count: t.count, Cases: t.cases, Message: i18n.T("documents whose file is gone, although no entry records an erasure: %d%s", t.count, t.list(maxCases))})
 	}
 	if t := &a.reworded; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckWording, Count: t.count, Cases: t.cases, Message: i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s", t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckTexts, Count: t.count, Cases: t.cases, Message: i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s", t.count, t.list(maxCases))})
 	}
 }
 

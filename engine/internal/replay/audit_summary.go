@@ -62,7 +62,7 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Repl
 		for i := range seq {
 			err = cmp.Or(err, casefile.Apply(c, &ca.entries[i]))
 		}
-		m, former = ca.machines[c.Identity], former[:len(c.Former)]
+		m, former = ca.machines[c.RulesHash], former[:len(c.Former)]
 	}
 	h, historyErr := history.Of(ca.state, m, ca.entries[:seq], calendar.Later(at, c.At), former...)
 	if err = cmp.Or(err, historyErr); err == nil {

@@ -107,7 +107,7 @@ def commitments(fields):
 
 def check_proof(proof):  # returns the lines that say what was proved
     members = dict(format=str, number=str, seal=str, entries=list, definition=str, calendars=list, values=list)
-    members.update((name, list) for name in ("migrations", "wordings", "units") if proof.get(name))
+    members.update((name, list) for name in ("migrations", "texts", "units") if proof.get(name))
     require({name: type(value) for name, value in proof.items()} == members, "members are missing, unknown or of a wrong type")
     require(proof["format"] == "motcua-proof-2", "the format is unknown")
     seal = check_seal(proof["seal"])
@@ -128,15 +128,15 @@ def check_proof(proof):  # returns the lines that say what was proved
         report.append(f"Entry {seq} at {time} UTC: kind {kind!r}, event {event!r}, actor {actor!r}")
         previous_hash = entry_hash
     opening = dict(read_fields(dict(entries[1]).get(28, b"")))
-    identity, *later = (sha256(b"motcua-procedure-1\n" + text.encode()).hex() for text in [proof["definition"], *proof.get("migrations", [])])
+    rules_hash, *later = (sha256(b"motcua-procedure-1\n" + text.encode()).hex() for text in [proof["definition"], *proof.get("migrations", [])])
     migrations = [dict(read_fields(data)).get(3) for fields in entries.values() for tag, data in fields if tag == 50]
     require(migrations == [text.encode() for text in later], "the definitions are not those that the entries migrate to")
     named = [opening.get(6)] + [dict(read_fields(data)).get(4) for fields in entries.values() for tag, data in fields if tag == 50]
-    wordings = [sha256(b"motcua-wording-1\n" + text.encode()).hex().encode() for text in proof.get("wordings", [])]
-    require(wordings in ([], named), "the texts are not those that the entries name")
+    texts_hashes = [sha256(b"motcua-wording-1\n" + text.encode()).hex().encode() for text in proof.get("texts", [])]
+    require(texts_hashes in ([], named), "the texts are not those that the entries name")
     require(opening.get(2) == seal["district"].encode(), "the first entry does not name the seal's district")
-    require(opening.get(5) == identity.encode(), "the definition is not the procedure of the first entry")
-    report.append(f"The file's procedure ({identity}) and calendars are those that the entries name.")
+    require(opening.get(5) == rules_hash.encode(), "the definition is not the procedure of the first entry")
+    report.append(f"The file's procedure ({rules_hash}) and calendars are those that the entries name.")
     for value in proof["values"]:
         seq, name, text = value["seq"], value["name"], value["value"]
         require(len(value) == 4 and type(seq) is int and seq in entries, f"bad value for entry {seq!r}")

@@ -210,7 +210,7 @@ var frauds = []attack{
 		if s.db.schema != "" {
 			s.db.exec(s, "update @catalogue set size = 1")
 		}
-		s.onBoth(view.CheckWording, "is no longer stored")
+		s.onBoth(view.CheckTexts, "is no longer stored")
 	}},
 	{"the first backup is put back", func(s *scene) {
 		s.play(recordRestore(thursday.Add(time.Hour), "chi")) // it has lost nothing

@@ -107,7 +107,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 		"to a version that is not in force": {func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 3)
 			must(w, err)
-			e.Migration.Version, e.Migration.Identity, e.Migration.Wording = 3, p.Identity, p.Wording
+			e.Migration.Version, e.Migration.RulesHash, e.Migration.TextsHash = 3, p.RulesHash, p.TextsHash
 		}, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -194,7 +194,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)
-			e.Opening.Version, e.Opening.Identity = 2, p.Identity
+			e.Opening.Version, e.Opening.RulesHash = 2, p.RulesHash
 		}, "had never run"},
 	} {
 		t.Run(name, func(t *testing.T) {

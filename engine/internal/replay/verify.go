@@ -45,7 +45,7 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 		return Verified{}, err
 	}
 	v := verifier{file: file}
-	err := inOrder(v.parse, v.checkEntries, v.checkWordings, v.checkRecords, v.checkValues)
+	err := inOrder(v.parse, v.checkEntries, v.checkTexts, v.checkRecords, v.checkValues)
 	if err != nil {
 		return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(err)}}, nil
 	}
@@ -124,7 +124,7 @@ func (v *verifier) parse() error {
 func (v *verifier) checkEntries() error {
 	chain := journal.Chain{Header: entryHeader}
 	var c casefile.Case
-	var identities []string // that the entries migrate to
+	var rulesHashes []string // that the entries migrate to
 	for i, leaf := range v.proof.Entries {
 		seq, hash := int64(i)+1, journal.Hash(leaf.Bytes)
 		fail := func(why any) error { return i18n.NewError("entry %d: %v", seq, why) }
@@ -139,7 +139,7 @@ func (v *verifier) checkEntries() error {
 			switch {
 			case o == nil || o.District != v.seal.District:
 				return fail(i18n.T("it does not open a case of the seal's district"))
-			case o.Identity != procedure.IdentityOf([]byte(v.proof.Definition)):
+			case o.RulesHash != procedure.RulesHashOf([]byte(v.proof.Definition)):
 				return i18n.NewError("the definition is not that of the case's procedure")
 			}
 			c.ID, c.District = o.Case, o.District
@@ -149,7 +149,7 @@ func (v *verifier) checkEntries() error {
 			return fail(journal.Unreadable(err))
 		}
 		if e.Migration != nil {
-			identities = append(identities, c.Identity)
+			rulesHashes = append(rulesHashes, c.RulesHash)
 			v.doc.Version = c.Version
 		}
 		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, Service: e.Service, State: c.State, Unit: c.Holder.Unit}
@@ -162,21 +162,21 @@ func (v *verifier) checkEntries() error {
 	if len(v.entries) == 0 {
 		return i18n.NewError("it has no entries")
 	}
-	if !slices.EqualFunc(identities, v.proof.Migrations, func(identity, definition string) bool { return identity == procedure.IdentityOf([]byte(definition)) }) {
+	if !slices.EqualFunc(rulesHashes, v.proof.Migrations, func(rulesHash, definition string) bool { return rulesHash == procedure.RulesHashOf([]byte(definition)) }) {
 		return i18n.NewError("the definitions are not those of the versions that the case migrated to")
 	}
 	return nil
 }
 
-// checkWordings checks that the texts, if the proof has any, are those that the entries name.
-func (v *verifier) checkWordings() error {
+// checkTexts checks that the texts, if the proof has any, are those that the entries name.
+func (v *verifier) checkTexts() error {
 	var named []string
 	for i := range v.entries {
 		if e := &v.entries[i]; e.Pins() != "" {
-			named = append(named, e.Wording())
+			named = append(named, e.TextsHash())
 		}
 	}
-	if len(v.proof.Wordings) > 0 && !slices.EqualFunc(named, v.proof.Wordings, func(wording, texts string) bool { return wording == procedure.WordingOf([]byte(texts)) }) {
+	if len(v.proof.Texts) > 0 && !slices.EqualFunc(named, v.proof.Texts, func(textsHash, texts string) bool { return textsHash == procedure.TextsHashOf([]byte(texts)) }) {
 		return i18n.NewError("the texts are not those of the case's procedure")
 	}
 	return nil

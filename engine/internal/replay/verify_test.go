@@ -64,7 +64,7 @@ var alterations = map[string]func(p *view.CaseProof){
 	"calendar": func(p *view.CaseProof) {
 		p.Calendars[1].Bytes = bytes.Replace(p.Calendars[1].Bytes, []byte("04-01"), []byte("03-03"), 1)
 	},
-	"legal basis": func(p *view.CaseProof) { p.Wordings[0] = strings.Replace(p.Wordings[0], "Luật", "Lệ", 1) },
+	"legal basis": func(p *view.CaseProof) { p.Texts[0] = strings.Replace(p.Texts[0], "Luật", "Lệ", 1) },
 	"title of a unit": func(p *view.CaseProof) {
 		p.Units[0].Bytes = bytes.Replace(p.Units[0].Bytes, []byte("Desk"), []byte("Dusk"), 1)
 	},

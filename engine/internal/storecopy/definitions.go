@@ -14,7 +14,7 @@ import (
 )
 
 // districtDefinitions returns those of all that the copied districts have run or given opinions on, with the children
-// that they were compiled against. It leaves out what the receiving store has in any wording, so that a district does
+// that they were compiled against. It leaves out what the receiving store has with any texts, so that a district does
 // not reword the procedures of the province that it joins.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}

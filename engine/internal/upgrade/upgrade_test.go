@@ -145,7 +145,7 @@ func (in *installation) checkVersions(t *testing.T) {
 	must(t, err)
 	c, err := in.operator().Case(t.Context(), opened.Number)
 	must(t, err)
-	equal(t, "the version of a new case", c.Identity, p.Identity)
+	equal(t, "the version of a new case", c.RulesHash, p.RulesHash)
 }
 
 // checkWardFile loads the ward's file as the release's guide wrote it, without versions. It may name procedures that no

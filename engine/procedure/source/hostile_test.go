@@ -101,7 +101,7 @@ func FuzzProcedure(f *testing.F) {
 		}
 		checkFaults(t, string(b), faults)
 		again, _, said := Procedure("x.yaml", b, lookup)
-		if len(said) != len(faults) || m != nil && again.Identity != m.Identity {
+		if len(said) != len(faults) || m != nil && again.RulesHash != m.RulesHash {
 			t.Fatalf("read twice, it says %v and %v", faults, said)
 		}
 	})

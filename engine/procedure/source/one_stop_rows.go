@@ -1,4 +1,4 @@
-//i18n:keep stored: these texts become part of definitions, whose wording is hashed
+//i18n:keep stored: these texts become part of definitions, whose texts are hashed
 
 package source
 

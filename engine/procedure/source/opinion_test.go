@@ -16,18 +16,18 @@ func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	if len(faults) > 0 { // a warning about a derived procedure would be among them
 		t.Fatal(formatFaults(faults))
 	}
-	got := fmt.Sprintf("# identity %s\n# wording %s\n", m.Identity, m.Wording)
+	got := fmt.Sprintf("# rules_hash %s\n# texts_hash %s\n", m.RulesHash, m.TextsHash)
 	for _, child := range m.State("consult").Opens {
 		opinion := m.Opinion(child.Name)
 		if m.IsOpinion() || !child.IsOpinion() || !opinion.IsOpinion() || opinion.Name != child.Procedure {
 			t.Errorf("%s: the child opens %s", opinion.Name, child.Procedure)
 		}
-		got += fmt.Sprintf("---\n# identity %s\n# wording %s\n%s", opinion.Identity, opinion.Wording, Format(d.Opinion(child.Name)))
+		got += fmt.Sprintf("---\n# rules_hash %s\n# texts_hash %s\n%s", opinion.RulesHash, opinion.TextsHash, Format(d.Opinion(child.Name)))
 	}
 	golden(t, strings.TrimSuffix(stallFile, ".yaml")+".long", got)
 
 	again, _, faults := Procedure(stallFile, Format(d), nil)
-	if again == nil || again.Identity != m.Identity {
+	if again == nil || again.RulesHash != m.RulesHash {
 		t.Errorf("the formatted file is another procedure:\n%s%s", formatFaults(faults), Format(d))
 	}
 	_, schema := readSchema(t, "procedure.schema.json")

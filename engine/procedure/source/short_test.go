@@ -24,7 +24,7 @@ func TestTheTemplateNeverChanges(t *testing.T) {
 		if len(faults) > 0 {
 			t.Fatal(formatFaults(faults))
 		}
-		golden(t, strings.TrimSuffix(path, ".yaml")+".long", fmt.Sprintf("# %v\n%s", m.Identity, Format(d)))
+		golden(t, strings.TrimSuffix(path, ".yaml")+".long", fmt.Sprintf("# %v\n%s", m.RulesHash, Format(d)))
 		for _, text := range [][]byte{b, Format(d)} {
 			if err := validate(t, schema, path, text); err != nil {
 				t.Error(err)
@@ -42,7 +42,7 @@ func TestTheLongFormIsTheSameProcedure(t *testing.T) {
 	for name, b := range files {
 		m, d, before := Procedure(name, b, lookupIn(files))
 		again, _, after := Procedure(name, Format(d), lookupIn(files))
-		if again == nil || again.Identity != m.Identity || again.Wording != m.Wording || len(after) != len(before) {
+		if again == nil || again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash || len(after) != len(before) {
 			t.Errorf("%s changed:\n%s%s", name, formatFaults(after), Format(d))
 		}
 	}

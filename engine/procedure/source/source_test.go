@@ -58,7 +58,7 @@ func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
 	}
 }
 
-func TestIdentityDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
+func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
 	m, _, faults := Procedure("x.yaml", []byte(base), nil)
 	if m == nil {
@@ -76,8 +76,8 @@ func TestIdentityDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	if again == nil {
 		t.Fatal(faults)
 	}
-	if again.Identity != m.Identity || again.Wording != m.Wording {
-		t.Errorf("identity %s and %s, wording %s and %s", m.Identity, again.Identity, m.Wording, again.Wording)
+	if again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash {
+		t.Errorf("rules hash %s and %s, texts hash %s and %s", m.RulesHash, again.RulesHash, m.TextsHash, again.TextsHash)
 	}
 }
 
@@ -142,14 +142,14 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 		}
 		saved := "\ufeff" + strings.ReplaceAll(norm.NFD.String(string(b)), "\n", "\r\n")
 		o, _, faults := Procedure(name, []byte(saved), lookupIn(files))
-		if o == nil || o.Identity != m.Identity || o.Wording != m.Wording {
+		if o == nil || o.RulesHash != m.RulesHash || o.TextsHash != m.TextsHash {
 			t.Errorf("%s is another when saved otherwise: %v", name, faults)
 		}
 	}
 }
 
-// The members of an enum may have titles, which are part of the wording but not of the
-// identity.
+// The members of an enum may have titles, which are part of the texts hash but not of the
+// rules hash.
 func TestChoicesHaveTitles(t *testing.T) {
 	permit := append(rows("5 ngày", "owner: officer"+decides), "data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
 	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
@@ -157,7 +157,7 @@ func TestChoicesHaveTitles(t *testing.T) {
 		t.Fatalf("%+v, %v", m, faults)
 	}
 	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), lookupIn(shipped(t)))
-	if bare == nil || bare.Identity != m.Identity || bare.Wording == m.Wording || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
+	if bare == nil || bare.RulesHash != m.RulesHash || bare.TextsHash == m.TextsHash || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
 		t.Errorf("a list of names is another procedure, or has the same words: %v", faults)
 	}
 }

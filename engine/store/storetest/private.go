@@ -176,9 +176,9 @@ var privateChecks = []Check{
 }
 
 var definitionChecks = []Check{
-	{Name: "a definition is put once by identity and wording", Run: func(t testing.TB, s store.Store) {
-		def := func(name, identity, wording, source string) store.Definition {
-			return store.Definition{Procedure: name, Version: "2026.1", Identity: fullHex(identity), Wording: fullHex(wording), Source: []byte(source)}
+	{Name: "a definition is put once by rules hash and texts hash", Run: func(t testing.TB, s store.Store) {
+		def := func(name, rulesHash, textsHash, source string) store.Definition {
+			return store.Definition{Procedure: name, Version: "2026.1", RulesHash: fullHex(rulesHash), TextsHash: fullHex(textsHash), Source: []byte(source)}
 		}
 		a := def("copy", "a", "w", "first")
 		b := def("birth", "b", "w", "second")
@@ -198,8 +198,8 @@ var definitionChecks = []Check{
 		}
 	}},
 	{Name: "a procedure and version keeps its identity, and of several definitions all are kept or none", Run: func(t testing.TB, s store.Store) {
-		def := func(name, version, identity string) store.Definition {
-			return store.Definition{Procedure: name, Version: version, Identity: fullHex(identity), Wording: fullHex("w"), Source: []byte("x")}
+		def := func(name, version, rulesHash string) store.Definition {
+			return store.Definition{Procedure: name, Version: version, RulesHash: fullHex(rulesHash), TextsHash: fullHex("w"), Source: []byte("x")}
 		}
 		a := def("copy", "1", "a")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a}))
@@ -214,12 +214,12 @@ var definitionChecks = []Check{
 		same(t, "definitions", got, []store.Definition{a, next})
 	}},
 	{Name: "a malformed definition is invalid", Run: func(t testing.TB, s store.Store) {
-		good := store.Definition{Procedure: "copy", Version: "1", Identity: fullHex("a"), Wording: fullHex("w"), Source: []byte("x")}
+		good := store.Definition{Procedure: "copy", Version: "1", RulesHash: fullHex("a"), TextsHash: fullHex("w"), Source: []byte("x")}
 		for _, spoil := range []func(*store.Definition){
 			func(d *store.Definition) { d.Procedure = "" },
 			func(d *store.Definition) { d.Version = "\x00" },
-			func(d *store.Definition) { d.Identity = "ab" },
-			func(d *store.Definition) { d.Wording = fullHex("w")[:63] + "Z" },
+			func(d *store.Definition) { d.RulesHash = "ab" },
+			func(d *store.Definition) { d.TextsHash = fullHex("w")[:63] + "Z" },
 			func(d *store.Definition) { d.Source = nil },
 		} {
 			d := good
@@ -227,7 +227,7 @@ var definitionChecks = []Check{
 			wantError(t, s.PutDefinitions(ctx, []store.Definition{good, d}), store.ErrInvalid)
 		}
 		other := good
-		other.Identity = fullHex("b")
+		other.RulesHash = fullHex("b")
 		wantError(t, s.PutDefinitions(ctx, []store.Definition{good, other}), store.ErrInvalid)
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)

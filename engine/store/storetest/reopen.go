@@ -18,7 +18,7 @@ func checkReopen(t *testing.T, s store.Store, again func(testing.TB, store.Store
 	c.Row.Wake, c.Row.Follows = hour(9), id(8)
 	c.Private = []store.PrivateValue{{Seq: 2, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
 	win(t, s, c)
-	def := store.Definition{Procedure: "copy", Version: "1", Identity: fullHex("a"), Wording: fullHex("w"), Source: []byte("x")}
+	def := store.Definition{Procedure: "copy", Version: "1", RulesHash: fullHex("a"), TextsHash: fullHex("w"), Source: []byte("x")}
 	ok(t, s.PutDefinitions(ctx, []store.Definition{def}))
 	ok(t, s.SetCursor(ctx, "d1", "feed", 0, 1))
 	ok(t, s.Advance(ctx, hour(5)))

@@ -1,4 +1,4 @@
-//i18n:keep stored: these texts become part of definitions, whose wording is hashed
+//i18n:keep stored: these texts become part of definitions, whose texts are hashed
 
 // Package lunar computes the Vietnamese lunar calendar at UTC+7, and from it proposes the
 // days off for years that the Government has not decided yet.

@@ -43,7 +43,7 @@ func (r *Reader) Catalogue(ctx context.Context) (doc view.Catalogue, err error) 
 	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: r.MissingDistricts()}
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
-		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
+		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, RulesHash: p.RulesHash, TextsHash: p.TextsHash}
 		v.Title = p.Title.In(r.Lang)
 		v.Code = p.Code
 		v.Level = p.Level
@@ -58,7 +58,7 @@ func (r *Reader) Catalogue(ctx context.Context) (doc view.Catalogue, err error) 
 			}
 			a := view.Adoption{DistrictTitle: w.Title, Since: w.Adopted(run)}
 			if run.Tightened != nil { // compiling a province's catalogue would take seconds
-				m, err := r.Node.Machines.Get(ctx, p.Identity)
+				m, err := r.Node.Machines.Get(ctx, p.RulesHash)
 				if err != nil {
 					return doc, errmap.Wrap(err)
 				}

@@ -17,7 +17,7 @@ func (r *Reader) AddProcedure(ctx context.Context, d *presenter.Case) error {
 	if d.Definition != nil {
 		return nil
 	}
-	published, err := r.Node.Machines.Worded(ctx, d.Machine.Identity, d.Machine.Wording)
+	published, err := r.Node.Machines.WithTexts(ctx, d.Machine.RulesHash, d.Machine.TextsHash)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -59,7 +59,7 @@ func (r *Reader) opinionLabels(d *presenter.Case, name string) (labels *presente
 	return labels
 }
 
-// formerVersions returns the versions that a case has migrated from, each in the wording that the case had then.
+// formerVersions returns the versions that a case has migrated from, each with the texts that the case had then.
 func (r *Reader) formerVersions(ctx context.Context, d *presenter.Case) (former []*procedure.Machine, err error) {
 	entries := d.Entries
 	if entries == nil && len(d.File.Former) > 0 {

@@ -53,8 +53,8 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, identity := range slices.Backward(candidates) {
-		m, err := l.Node.Machines.Get(ctx, identity)
+	for _, rulesHash := range slices.Backward(candidates) {
+		m, err := l.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

@@ -271,7 +271,7 @@ func (f *Finder) addPublished(ctx context.Context, all *match.Candidates, noun e
 			all.Add(p.Name, gone, p.Title)
 			continue
 		}
-		m, err := f.Node.Machines.Get(ctx, p.Identity)
+		m, err := f.Node.Machines.Get(ctx, p.RulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}

@@ -25,15 +25,15 @@ import (
 type Machines struct {
 	store store.Definitions
 
-	mu         sync.RWMutex
-	defs       []store.Definition      // those read so far, in the order of publication
-	byIdentity map[string]Published    // in the latest wording
-	byWording  map[[2]string]Published // by identity and wording, if that is an earlier one
-	identities map[Version]string
-	opinions   map[string]opinionKey  // by the identity of the derived procedure
-	byFileHash map[[32]byte]Published // those published by this process
-	listed     []Listed               // the result of List for the first listedDefs of defs
-	listedDefs int
+	mu          sync.RWMutex
+	defs        []store.Definition      // those read so far, in the order of publication
+	byRulesHash map[string]Published    // with the latest texts
+	byTextsHash map[[2]string]Published // by rules hash and texts hash, if that is an earlier one
+	rulesHashes map[Version]string
+	opinions    map[string]opinionKey  // by the rules hash of the derived procedure
+	byFileHash  map[[32]byte]Published // those published by this process
+	listed      []Listed               // the result of List for the first listedDefs of defs
+	listedDefs  int
 }
 
 // Version names a version of a procedure.
@@ -45,21 +45,21 @@ type Version struct {
 // New returns an empty cache of the procedures in a store.
 func New(s store.Definitions) *Machines {
 	return &Machines{
-		store: s, byIdentity: map[string]Published{}, byWording: map[[2]string]Published{}, identities: map[Version]string{},
+		store: s, byRulesHash: map[string]Published{}, byTextsHash: map[[2]string]Published{}, rulesHashes: map[Version]string{},
 		opinions: map[string]opinionKey{}, byFileHash: map[[32]byte]Published{},
 	}
 }
 
-// ClearCache drops what was read from the store. An identity may come back in another wording.
+// ClearCache drops what was read from the store. A rules hash may come back with other texts.
 func (m *Machines) ClearCache() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.defs = nil
 	m.listed = nil
 	m.listedDefs = 0
-	clear(m.byIdentity)
-	clear(m.byWording)
-	clear(m.identities)
+	clear(m.byRulesHash)
+	clear(m.byTextsHash)
+	clear(m.rulesHashes)
 	clear(m.opinions)
 	clear(m.byFileHash)
 }
@@ -83,56 +83,56 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 }
 
 // CopyFrom adopts the compiled procedures of another cache. That is safe because an
-// identity means the same in every store; this store's definitions still decide which
+// rules hash means the same in every store; this store's definitions still decide which
 // procedures exist.
 func (m *Machines) CopyFrom(other *Machines) {
 	other.mu.RLock()
 	defer other.mu.RUnlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.Copy(m.byIdentity, other.byIdentity)
+	maps.Copy(m.byRulesHash, other.byRulesHash)
 }
 
-// Source returns the file of an identity, in its latest wording.
-func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) {
+// Source returns the file of a rules hash, with its latest texts.
+func (m *Machines) Source(ctx context.Context, rulesHash string) ([]byte, error) {
 	all, err := m.definitions(ctx)
 	for _, d := range slices.Backward(all) {
-		if d.Identity == identity {
+		if d.RulesHash == rulesHash {
 			return d.Source, err
 		}
 	}
 	return nil, err
 }
 
-// Mentioning returns the identities whose files contain all the words. It compiles none.
-func (m *Machines) Mentioning(ctx context.Context, words ...string) (identities []string, err error) {
+// Mentioning returns the rules hashes whose files contain all the words. It compiles none.
+func (m *Machines) Mentioning(ctx context.Context, words ...string) (rulesHashes []string, err error) {
 	all, err := m.definitions(ctx)
 	for _, d := range all {
 		if !slices.ContainsFunc(words, func(word string) bool { return !bytes.Contains(d.Source, []byte(word)) }) {
-			identities = append(identities, d.Identity)
+			rulesHashes = append(rulesHashes, d.RulesHash)
 		}
 	}
-	return identities, err
+	return rulesHashes, err
 }
 
-// Get returns the machine of an identity, in its latest wording. A definition is compiled against the children
+// Get returns the machine of a rules hash, with its latest texts. A definition is compiled against the children
 // published before it, so that a procedure that was valid when published stays valid.
-func (m *Machines) Get(ctx context.Context, identity string) (*procedure.Machine, error) {
-	found, err := m.get(ctx, identity)
+func (m *Machines) Get(ctx context.Context, rulesHash string) (*procedure.Machine, error) {
+	found, err := m.get(ctx, rulesHash)
 	return found.Machine, err
 }
 
-// Worded returns a version in the wording that a case or an entry names, so that later texts change no history. If
-// that wording is not stored, it returns the latest one. A district that has joined another database may have left
-// its wording behind.
-func (m *Machines) Worded(ctx context.Context, identity, wording string) (Published, error) {
-	latest, err := m.get(ctx, identity)
-	if err != nil || latest.Wording == wording {
+// WithTexts returns a version with the texts that a case or an entry names, so that later texts change no history. If
+// those texts are not stored, it returns the latest ones. A district that has joined another database may have left
+// its texts behind.
+func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (Published, error) {
+	latest, err := m.get(ctx, rulesHash)
+	if err != nil || latest.TextsHash == textsHash {
 		return latest, err
 	}
-	key := [2]string{identity, wording}
+	key := [2]string{rulesHash, textsHash}
 	m.mu.RLock()
-	found, isCached := m.byWording[key]
+	found, isCached := m.byTextsHash[key]
 	m.mu.RUnlock()
 	if isCached {
 		return found, nil
@@ -143,8 +143,8 @@ func (m *Machines) Worded(ctx context.Context, identity, wording string) (Publis
 	}
 	found = latest
 	if latest.IsOpinion() {
-		found, err = wordedOpinion(all, latest, wording)
-	} else if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.Identity == identity && d.Wording == wording }); i >= 0 {
+		found, err = opinionWithTexts(all, latest, textsHash)
+	} else if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.RulesHash == rulesHash && d.TextsHash == textsHash }); i >= 0 {
 		found, err = compileStored(all, i)
 	}
 	if err != nil {
@@ -152,25 +152,25 @@ func (m *Machines) Worded(ctx context.Context, identity, wording string) (Publis
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.byWording[key] = found
+	m.byTextsHash[key] = found
 	return found, nil
 }
 
-// Of returns the version that a case is pinned to, in the case's wording.
+// Of returns the version that a case is pinned to, with the case's texts.
 func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
-	found, err := m.Worded(ctx, c.Identity, c.Wording)
+	found, err := m.WithTexts(ctx, c.RulesHash, c.TextsHash)
 	return found.Machine, err
 }
 
-// Pinned returns the version to which an opening or a migration pins its case, in the wording that the entry names.
+// Pinned returns the version to which an opening or a migration pins its case, with the texts that the entry names.
 func (m *Machines) Pinned(ctx context.Context, e *casefile.Entry) (Published, error) {
-	return m.Worded(ctx, e.Pins(), e.Wording())
+	return m.WithTexts(ctx, e.Pins(), e.TextsHash())
 }
 
-// Former returns the versions that a case has migrated from, in that order. They have their latest wording.
+// Former returns the versions that a case has migrated from, in that order. They have their latest texts.
 func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*procedure.Machine, err error) {
-	for _, identity := range c.Former {
-		found, err := m.Get(ctx, identity)
+	for _, rulesHash := range c.Former {
+		found, err := m.Get(ctx, rulesHash)
 		if err != nil {
 			return nil, err
 		}
@@ -179,11 +179,11 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
-func (m *Machines) get(ctx context.Context, identity string) (Published, error) {
-	if found := m.cached(identity); found.Machine != nil {
+func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
+	if found := m.cached(rulesHash); found.Machine != nil {
 		return found, nil
 	}
-	if key, isKnown := m.knownOpinion(identity); isKnown {
+	if key, isKnown := m.knownOpinion(rulesHash); isKnown {
 		parent, err := m.get(ctx, key.parent)
 		if err != nil {
 			return Published{}, err
@@ -195,11 +195,11 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 		return Published{}, err
 	}
 	for i, d := range slices.Backward(all) {
-		if d.Identity == identity {
+		if d.RulesHash == rulesHash {
 			return m.compileAndCache(all, i)
 		}
 	}
-	return m.searchOpinion(ctx, identity)
+	return m.searchOpinion(ctx, rulesHash)
 }
 
 // Compile compiles all[i] against the children published before it. all is in the order of
@@ -225,10 +225,10 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	}
 	key := Version{name, number}
 	m.mu.RLock()
-	identity := m.identities[key]
+	rulesHash := m.rulesHashes[key]
 	m.mu.RUnlock()
-	if identity != "" {
-		return m.get(ctx, identity)
+	if rulesHash != "" {
+		return m.get(ctx, rulesHash)
 	}
 	all, err := m.definitions(ctx)
 	if err != nil {
@@ -237,9 +237,9 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	for i := range all {
 		if all[i].Procedure == name && all[i].Version == strconv.Itoa(number) {
 			m.mu.Lock()
-			m.identities[key] = all[i].Identity
+			m.rulesHashes[key] = all[i].RulesHash
 			m.mu.Unlock()
-			return m.get(ctx, all[i].Identity)
+			return m.get(ctx, all[i].RulesHash)
 		}
 	}
 	return Published{}, fmt.Errorf("procedure %q version %d: %w", name, number, store.ErrNotFound)
@@ -256,7 +256,7 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 		if !list[i].Confidential {
 			continue
 		}
-		version, err := m.Get(ctx, list[i].Identity)
+		version, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
 			return nil, false, err
 		}
@@ -273,10 +273,10 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 // Listed is a stored version as a list shows it.
 type Listed struct {
 	source.Heading
-	Identity, Wording string
+	RulesHash, TextsHash string
 }
 
-// List returns every stored version in its latest wording, sorted by procedure and version. It
+// List returns every stored version with its latest texts, sorted by procedure and version. It
 // compiles nothing. The result is shared and must not be changed.
 func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	defs, err := m.definitions(ctx)
@@ -288,12 +288,12 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	}
 	latest := make(map[string]Listed, len(defs))
 	for _, l := range list {
-		latest[l.Identity] = l
+		latest[l.RulesHash] = l
 	}
 	for _, d := range defs[done:] {
 		h := source.ReadHeading(d.Source)
 		h.Name, h.Version = d.Procedure, versionOf(d)
-		latest[d.Identity] = Listed{h, d.Identity, d.Wording}
+		latest[d.RulesHash] = Listed{h, d.RulesHash, d.TextsHash}
 	}
 	list = slices.SortedFunc(maps.Values(latest), func(a, b Listed) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Version, b.Version))
@@ -301,9 +301,9 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.listed, m.listedDefs = list, len(defs)
-	maps.DeleteFunc(m.byIdentity, func(identity string, p Published) bool { // another process has reworded it
-		l, isStored := latest[identity]
-		return isStored && l.Wording != p.Wording
+	maps.DeleteFunc(m.byRulesHash, func(rulesHash string, p Published) bool { // another process has reworded it
+		l, isStored := latest[rulesHash]
+		return isStored && l.TextsHash != p.TextsHash
 	})
 	return list, nil
 }
@@ -333,13 +333,13 @@ func (m *Machines) AllVersions(ctx context.Context) (map[string][]int, error) {
 	return numbers, err
 }
 
-// Latest returns the identity of each procedure's highest version, by name.
+// Latest returns the rules hash of each procedure's highest version, by name.
 func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)
 	last, numbers := map[string]string{}, map[string]int{}
 	for _, d := range all {
 		if n := versionOf(d); n >= numbers[d.Procedure] {
-			last[d.Procedure], numbers[d.Procedure] = d.Identity, n
+			last[d.Procedure], numbers[d.Procedure] = d.RulesHash, n
 		}
 	}
 	return last, err
@@ -359,23 +359,23 @@ type Published struct {
 	Warnings source.Faults
 }
 
-func (m *Machines) cached(identity string) Published {
+func (m *Machines) cached(rulesHash string) Published {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.byIdentity[identity]
+	return m.byRulesHash[rulesHash]
 }
 
-// compileStored compiles the stored definition all[i], and checks its identity.
+// compileStored compiles the stored definition all[i], and checks its rules hash.
 func compileStored(all []store.Definition, i int) (Published, error) {
 	found, err := compile(all, i)
-	if d := &all[i]; err != nil || found.Identity != d.Identity {
-		return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v",
-			store.ErrCorrupt, d.Procedure, d.Identity, err)
+	if d := &all[i]; err != nil || found.RulesHash != d.RulesHash {
+		return Published{}, fmt.Errorf("%w: definition of %q does not compile to rules hash %s: %v",
+			store.ErrCorrupt, d.Procedure, d.RulesHash, err)
 	}
 	return found, nil
 }
 
-// compileAndCache is compileStored for the latest wording of an identity.
+// compileAndCache is compileStored for the latest texts of a rules hash.
 func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
 	found, err := compileStored(all, i)
 	if err != nil {
@@ -383,6 +383,6 @@ func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, er
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.byIdentity[found.Identity] = found
+	m.byRulesHash[found.RulesHash] = found
 	return found, nil
 }

@@ -12,7 +12,7 @@ import (
 // The procedure of an opinion is never stored. It is derived from the file of its parent, so it is wherever the parent
 // is, and no list of stored procedures offers it for adoption.
 
-// opinionKey names an opinion by the identity of its parent and the name of the child.
+// opinionKey names an opinion by the rules hash of its parent and the name of the child.
 type opinionKey struct{ parent, child string }
 
 // opinion returns the derived procedure of a child, or store.ErrNotFound.
@@ -24,15 +24,15 @@ func (p Published) opinion(child string) (Published, error) {
 	return Published{Machine: derived, Definition: p.Definition.Opinion(child)}, nil
 }
 
-func (m *Machines) knownOpinion(identity string) (key opinionKey, isKnown bool) {
+func (m *Machines) knownOpinion(rulesHash string) (key opinionKey, isKnown bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	key, isKnown = m.opinions[identity]
+	key, isKnown = m.opinions[rulesHash]
 	return key, isKnown
 }
 
-// searchOpinion finds the opinion with an identity among those of the stored procedures, or returns store.ErrNotFound.
-func (m *Machines) searchOpinion(ctx context.Context, identity string) (Published, error) {
+// searchOpinion finds the opinion with a rules hash among those of the stored procedures, or returns store.ErrNotFound.
+func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Published, error) {
 	candidates, err := m.Mentioning(ctx, "opens") // compiling a whole catalogue takes seconds
 	if err != nil {
 		return Published{}, err
@@ -42,21 +42,21 @@ func (m *Machines) searchOpinion(ctx context.Context, identity string) (Publishe
 		if err != nil {
 			return Published{}, err
 		}
-		i := slices.IndexFunc(parent.Opinions, func(o *procedure.Machine) bool { return o.Identity == identity })
+		i := slices.IndexFunc(parent.Opinions, func(o *procedure.Machine) bool { return o.RulesHash == rulesHash })
 		if i < 0 {
 			continue
 		}
 		_, child := procedure.SplitOpinion(parent.Opinions[i].Name)
 		m.mu.Lock()
-		m.opinions[identity] = opinionKey{candidate, child}
+		m.opinions[rulesHash] = opinionKey{candidate, child}
 		m.mu.Unlock()
 		return parent.opinion(child)
 	}
-	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
+	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
 }
 
-// wordedOpinion returns an opinion in a wording that one of its parent's stored wordings yields, or else latest.
-func wordedOpinion(all []store.Definition, latest Published, wording string) (Published, error) {
+// opinionWithTexts returns an opinion with the texts hash that one of its parent's stored definitions yields, or else latest.
+func opinionWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	name, child := procedure.SplitOpinion(latest.Name)
 	for i, d := range all {
 		if d.Procedure != name || versionOf(d) != latest.Version {
@@ -66,7 +66,7 @@ func wordedOpinion(all []store.Definition, latest Published, wording string) (Pu
 		if err != nil {
 			return Published{}, err
 		}
-		if found, err := parent.opinion(child); err != nil || found.Wording == wording {
+		if found, err := parent.opinion(child); err != nil || found.TextsHash == textsHash {
 			return found, err
 		}
 	}

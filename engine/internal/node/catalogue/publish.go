@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// LockedError is fault C40: the store has the same procedure and version with another identity.
+// LockedError is fault C40: the store has the same procedure and version with another rules hash.
 type LockedError struct {
 	Procedure string
 	Version   int
@@ -112,7 +112,7 @@ func (m *Machines) put(ctx context.Context, p *publication) error {
 	defer m.mu.Unlock()
 	for text, published := range p.done {
 		m.byFileHash[text] = published
-		m.byIdentity[published.Identity] = published
+		m.byRulesHash[published.RulesHash] = published
 	}
 	return nil
 }
@@ -229,7 +229,7 @@ func (p *publication) visit(f source.File) (Published, error) {
 	p.done[text] = published
 	p.pending = append(p.pending, store.Definition{
 		Procedure: published.Name, Version: strconv.Itoa(published.Version),
-		Identity: published.Identity, Wording: published.Wording, Source: f.Text,
+		RulesHash: published.RulesHash, TextsHash: published.TextsHash, Source: f.Text,
 	})
 	return published, checkLocked(p.existing, p.pending[len(p.pending)-1:])
 }
@@ -249,7 +249,7 @@ func childProcedures(m *procedure.Machine) []string {
 }
 
 // latestIn returns a lookup for the highest version of each procedure among definitions,
-// in its latest wording.
+// with its latest texts.
 func latestIn(all []store.Definition) source.Lookup {
 	return func(name string) (text []byte, err error) {
 		last := 0

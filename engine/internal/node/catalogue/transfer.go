@@ -9,18 +9,18 @@ import (
 
 // ToTransfer returns the definitions that another store needs in order to run some versions: those of all that are
 // needed, and the children that they were compiled against. It adds those children to isNeeded. It leaves out what
-// the other store has already in any wording, which is existing.
+// the other store has already with any texts, which is existing.
 //
 // The error is a *LockedError if a definition contradicts one that exists, or would compile differently there.
 func (m *Machines) ToTransfer(
 	ctx context.Context, all, existing []store.Definition, isNeeded map[Version]bool,
 ) (wanted []store.Definition, err error) {
 	for i, d := range slices.Backward(all) {
-		if !isNeeded[Version{d.Procedure, versionOf(d)}] || slices.ContainsFunc(existing, func(o store.Definition) bool { return o.Identity == d.Identity }) {
+		if !isNeeded[Version{d.Procedure, versionOf(d)}] || slices.ContainsFunc(existing, func(o store.Definition) bool { return o.RulesHash == d.RulesHash }) {
 			continue
 		}
 		wanted = append(wanted, d)
-		machine, err := m.Get(ctx, d.Identity)
+		machine, err := m.Get(ctx, d.RulesHash)
 		if err != nil {
 			return nil, err
 		}
@@ -38,7 +38,7 @@ func (m *Machines) ToTransfer(
 	}
 	together := slices.Concat(existing, wanted)
 	for i := len(existing); i < len(together); i++ { // its children may be other versions there
-		if machine, err := Compile(together, i); err != nil || machine.Identity != together[i].Identity {
+		if machine, err := Compile(together, i); err != nil || machine.RulesHash != together[i].RulesHash {
 			return nil, &LockedError{Procedure: together[i].Procedure, Version: versionOf(together[i])}
 		}
 	}

@@ -229,7 +229,7 @@ func lastNumber(ctx context.Context, s store.Store, machines *catalogue.Machines
 				continue
 			}
 			if c, _, err := record.DecodeCase(&row); err == nil {
-				if m, err := machines.Get(ctx, c.Identity); err == nil && !m.Confidential {
+				if m, err := machines.Get(ctx, c.RulesHash); err == nil && !m.Confidential {
 					return row.Number.String()
 				}
 			}

@@ -101,7 +101,7 @@ func (s *Summariser) summaryOf(ctx context.Context, state *register.State, id uu
 			return store.Summary{}, nil, &store.CorruptError{District: state.District, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
 		}
 	}
-	m, err := s.machines.Get(ctx, c.Identity)
+	m, err := s.machines.Get(ctx, c.RulesHash)
 	if err != nil {
 		return store.Summary{}, nil, err
 	}

@@ -195,7 +195,7 @@ func (cs *Cases) Predecessor(ctx context.Context, k store.Key, procedureName str
 		return casefile.Predecessor{}, err
 	}
 	b := casefile.PredecessorBuilder{
-		Machine: func(identity string) (*procedure.Machine, error) { return cs.machines.Get(ctx, identity) },
+		Machine: func(rulesHash string) (*procedure.Machine, error) { return cs.machines.Get(ctx, rulesHash) },
 	}
 	_, err := WalkJournal(ctx, cs.store, k, math.MaxInt64, b.Step)
 	return b.Predecessor(procedureName), err

@@ -17,27 +17,27 @@ import (
 
 // The prefixes that separate the domains of the two hashes.
 const (
-	identityDomain = "motcua-procedure-1\n"
-	wordingDomain  = "motcua-wording-1\n"
+	rulesHashDomain = "motcua-procedure-1\n"
+	textsHashDomain = "motcua-wording-1\n"
 )
 
 func (m *Machine) computeHashes() {
-	m.Identity = IdentityOf(m.Canonical())
-	m.Wording = WordingOf(m.Texts())
+	m.RulesHash = RulesHashOf(m.Canonical())
+	m.TextsHash = TextsHashOf(m.Texts())
 }
 
-// IdentityOf returns the identity of the procedure with the given canonical form.
-func IdentityOf(canonical []byte) string { return digest(identityDomain, canonical) }
+// RulesHashOf returns the rules hash of the procedure with the given canonical form.
+func RulesHashOf(canonical []byte) string { return digest(rulesHashDomain, canonical) }
 
-// WordingOf returns the wording of the procedure with the [Machine.Texts] given.
-func WordingOf(texts []byte) string { return digest(wordingDomain, texts) }
+// TextsHashOf returns the texts hash of the procedure with the [Machine.Texts] given.
+func TextsHashOf(texts []byte) string { return digest(textsHashDomain, texts) }
 
 func digest(domain string, form []byte) string {
 	sum := sha256.Sum256(append([]byte(domain), form...))
 	return hex.EncodeToString(sum[:])
 }
 
-// Canonical returns the canonical form, whose hash is the identity. The package comment gives
+// Canonical returns the canonical form, whose hash is the rules hash. The package comment gives
 // its grammar.
 func (m *Machine) Canonical() []byte {
 	o := compact(object{
@@ -207,7 +207,7 @@ func (n Need) form() string {
 	return n.Name
 }
 
-// Texts returns the JSON object from path to text whose hash is the wording. Paths
+// Texts returns the JSON object from path to text whose hash is the texts hash. Paths
 // follow the compiled form: the title of an event is under events, and the texts of a move of
 // everywhere are in each of its states.
 func (m *Machine) Texts() []byte {

@@ -24,12 +24,12 @@ func form(d *Definition) *Machine {
 	return c.m
 }
 
-// Each kind of change affects the identity, the wording, both or neither.
-func TestWhatChangesIdentity(t *testing.T) {
+// Each kind of change affects the rules hash, the texts hash, both or neither.
+func TestWhatChangesTheHashes(t *testing.T) {
 	type row struct {
-		name              string
-		change            func(d *Definition)
-		identity, wording bool
+		name                 string
+		change               func(d *Definition)
+		rulesHash, textsHash bool
 	}
 	for _, r := range []row{
 		{"nothing", func(d *Definition) {}, false, false},
@@ -125,11 +125,11 @@ func TestWhatChangesIdentity(t *testing.T) {
 			before, after := sevenDays(), sevenDays()
 			r.change(after)
 			a, b := form(before), form(after)
-			if got := a.Identity != b.Identity; got != r.identity {
-				t.Errorf("identity changed: %v\n%s\n%s", got, a.Canonical(), b.Canonical())
+			if got := a.RulesHash != b.RulesHash; got != r.rulesHash {
+				t.Errorf("rules hash changed: %v\n%s\n%s", got, a.Canonical(), b.Canonical())
 			}
-			if got := a.Wording != b.Wording; got != r.wording {
-				t.Errorf("wording changed: %v\n%s\n%s", got, a.Texts(), b.Texts())
+			if got := a.TextsHash != b.TextsHash; got != r.textsHash {
+				t.Errorf("texts hash changed: %v\n%s\n%s", got, a.Texts(), b.Texts())
 			}
 		})
 	}
@@ -149,7 +149,7 @@ func TestAChildsNewVersionChangesNothing(t *testing.T) {
 		d.Version = 2
 		return d
 	})
-	if newer == nil || newer.Identity != older.Identity || newer.Wording != older.Wording {
+	if newer == nil || newer.RulesHash != older.RulesHash || newer.TextsHash != older.TextsHash {
 		t.Errorf("changed, or faults %v", faults)
 	}
 }
@@ -159,19 +159,19 @@ func TestWhereAReturnIsSaidIsOne(t *testing.T) {
 	of, each := permit(), permit()
 	of.moveDef("draft", "submit").SendsBack = true
 	each.moveDef("draft", "submit").Choose[1].SendsBack = true
-	if a, b := form(of), form(each); a.Identity != b.Identity {
+	if a, b := form(of), form(each); a.RulesHash != b.RulesHash {
 		t.Errorf("\n%s\n%s", a.Canonical(), b.Canonical())
 	}
 }
 
 // However the file is ordered, the hashes are the same.
-func TestOrderDoesNotChangeIdentity(t *testing.T) {
+func TestOrderDoesNotChangeTheHashes(t *testing.T) {
 	want := form(permit())
 	rapid.Check(t, func(t *rapid.T) {
 		d := permit()
 		shuffle(t, reflect.ValueOf(d).Elem(), "")
 		got := form(d)
-		if got.Identity != want.Identity || got.Wording != want.Wording {
+		if got.RulesHash != want.RulesHash || got.TextsHash != want.TextsHash {
 			t.Fatalf("\n%s\n%s", got.Canonical(), want.Canonical())
 		}
 	})
@@ -207,7 +207,7 @@ func shuffle(t *rapid.T, v reflect.Value, field string) {
 }
 
 // Every value of a definition is in one of the two hashes: texts for people only in the
-// wording, everything else in the identity.
+// texts hash, everything else in the rules hash.
 func TestEveryWordIsHashed(t *testing.T) {
 	want := form(permit())
 	n := len(leaves(reflect.ValueOf(permit()).Elem(), "", nil))
@@ -228,11 +228,11 @@ func TestEveryWordIsHashed(t *testing.T) {
 			t.Fatalf("%s is a %s", l.path, l.value.Kind())
 		}
 		got := form(d)
-		if read && (got.Identity != want.Identity || got.Wording == want.Wording) {
-			t.Errorf("%s: identity must stay, wording change", l.path)
+		if read && (got.RulesHash != want.RulesHash || got.TextsHash == want.TextsHash) {
+			t.Errorf("%s: rules hash must stay, texts hash change", l.path)
 		}
-		if !read && got.Identity == want.Identity {
-			t.Errorf("%s: identity must change", l.path)
+		if !read && got.RulesHash == want.RulesHash {
+			t.Errorf("%s: rules hash must change", l.path)
 		}
 	}
 	if n < 300 {
@@ -279,14 +279,14 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 
 // The hashes of a language edition never change: a difference here is a new
 // edition, not a new golden file.
-func TestGoldenIdentities(t *testing.T) {
+func TestGoldenHashes(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, faults := Compile(d, children)
 		if m == nil {
 			t.Fatal(faults)
 		}
-		got := "identity " + m.Identity + "\nwording " + m.Wording + "\n" + string(m.Canonical()) + "\n" + string(m.Texts()) + "\n"
-		path := filepath.Join("testdata", "identity", d.Name+".golden")
+		got := "rules_hash " + m.RulesHash + "\ntexts_hash " + m.TextsHash + "\n" + string(m.Canonical()) + "\n" + string(m.Texts()) + "\n"
+		path := filepath.Join("testdata", "hashes", d.Name+".golden")
 		if *update {
 			if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 				t.Fatal(err)
