@@ -98,10 +98,10 @@ func (s *step) actor() string {
 	return s.Role + ", " + s.office
 }
 
-// isSameActor reports whether two wordings name the same rank in the same body.
+// isSameActor reports whether two actors name the same rank in the same body.
 func isSameActor(a, b string) bool {
-	x := readWording(a)
-	y := readWording(b)
+	x := readActor(a)
+	y := readActor(b)
 	return x.means(&y) && x.agency.is(y.agency)
 }
 

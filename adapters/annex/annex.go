@@ -9,8 +9,8 @@
 // changed. The report lists each interpretation, each unusable value, and each table that was left
 // out, with the reason.
 //
-// The text that names a step's actor, its wording, becomes a role of the form rank@body. Each
-// wording that no published procedure uses is listed with its proposed role, for somebody to
+// A step's actor, the text that says who acts in it, becomes a role of the form rank@body. Each
+// actor that no published procedure uses is listed with its proposed role, for somebody to
 // confirm. A table that has the code and level of a published procedure becomes its next version.
 //
 // The import proposes the row that decides, and says when it is unsure. Consecutive rows that each begin with a
@@ -47,7 +47,7 @@ type Options struct {
 	// holds the exceptions, by Procedure.Index, which also prevail over a division that another row names.
 	Body   string
 	Bodies map[int]string
-	// Answers replaces the proposed roles of new wordings, by Wording.Key.
+	// Answers replaces the proposed roles of new actors, by Actor.Key.
 	Answers   map[string]Answer
 	Catalogue Catalogue
 }
@@ -58,8 +58,8 @@ type Report struct {
 	Decision   string      `json:"decision"`
 	Procedures []Procedure `json:"procedures"`
 	LeftOut    []LeftOut   `json:"left_out"`
-	// Wordings lists, once each, the wordings that are new to the catalogue or that have had several roles in it.
-	Wordings []Wording `json:"wordings"`
+	// Actors lists, once each, the actors that are new to the catalogue or that have had several roles in it.
+	Actors []Actor `json:"wordings"`
 }
 
 // Procedure is a table that became a procedure which compiles.
@@ -137,7 +137,7 @@ func Read(content []byte, o Options) (*Report, error) {
 		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
 	o.Decision = cmp.Or(decisionLead().ReplaceAllString(officefile.Clean(o.Decision), ""), findDecision(sheets))
-	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Wordings: []Wording{}}
+	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Actors: []Actor{}}
 	leaveOut := func(line int, why i18n.Text) { r.LeftOut = append(r.LeftOut, LeftOut{line, why.In(o.Lang)}) }
 	for _, s := range skipped {
 		leaveOut(s.line, s.why)
@@ -180,16 +180,16 @@ func (r *Report) addTables(tables []*table, o *Options) {
 	for _, t := range tables {
 		for _, w := range t.setOwners(o, known) {
 			if _, isListed := listed[w.Key]; !isListed {
-				listed[w.Key] = len(r.Wordings)
-				r.Wordings = append(r.Wordings, w)
+				listed[w.Key] = len(r.Actors)
+				r.Actors = append(r.Actors, w)
 			}
-			first := &r.Wordings[listed[w.Key]]
+			first := &r.Actors[listed[w.Key]]
 			first.Tables = append(first.Tables, t.index)
 		}
 		for _, s := range t.steps {
-			if i, isListed := listed[s.wording().Key]; isListed && s.IsOutside && !s.namesBody() {
+			if i, isListed := listed[s.proposedActor().Key]; isListed && s.IsOutside && !s.namesBody() {
 				where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
-				if w := &r.Wordings[i]; !w.IsOutside && !slices.Contains(w.outside, where) {
+				if w := &r.Actors[i]; !w.IsOutside && !slices.Contains(w.outside, where) {
 					w.outside = append(w.outside, where)
 				}
 			}
@@ -303,10 +303,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 	if columns := r.UnusedColumns(); columns != "" {
 		say("Columns that were not taken over: %s.", columns)
 	}
-	if len(r.Wordings) > 0 {
+	if len(r.Actors) > 0 {
 		say("New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
 	}
-	for _, w := range r.Wordings {
+	for _, w := range r.Actors {
 		switch written := shorten(w.Written, 100); {
 		case w.IsOutside:
 			say("  %s: %s, an outside body", written, w.Owner)

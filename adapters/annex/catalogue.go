@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Catalogue holds the published procedures that an annex may amend. Their wordings are those that the province has
+// Catalogue holds the published procedures that an annex may amend. Their actors are those that the province has
 // confirmed. The zero Catalogue is empty.
 type Catalogue struct{ procedures []*published }
 
@@ -58,14 +58,14 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = &table{level: p.Level}
 	for _, row := range source.Read(file).Rows() {
-		p.table.steps = append(p.table.steps, step{name: row.Name, written: row.Written, mention: readWording(row.Written)})
+		p.table.steps = append(p.table.steps, step{name: row.Name, written: row.Written, mention: readActor(row.Written)})
 		p.answers = append(p.answers, Answer{row.Owner, row.IsOutside})
 	}
 	c.procedures = append(c.procedures, p)
 	return p
 }
 
-// confirmed returns the roles that each wording has in the catalogue, by its key. It first spells out the abbreviations
+// confirmed returns the roles that each actor has in the catalogue, by its key. It first spells out the abbreviations
 // of the catalogue and of the tables of an annex.
 func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 	var tables []*table
@@ -77,7 +77,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 	for i, t := range tables {
 		t.propose(mention{})
 		for j, answer := range c.procedures[i].answers {
-			w := t.steps[j].wording()
+			w := t.steps[j].proposedActor()
 			if !w.NamesBody {
 				rank, _ := procedure.SplitRole(answer.Owner)
 				answer = Answer{Owner: rank}
@@ -85,7 +85,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 			keys := []string{w.Key}
 			if w.NamesBody { // its table may have been told its body
 				t.steps[j].Answer = answer
-				keys = append(keys, t.steps[j].wording().Key)
+				keys = append(keys, t.steps[j].proposedActor().Key)
 			}
 			for _, key := range keys {
 				if w.Written != "" && !slices.Contains(known[key], answer) {

@@ -78,7 +78,7 @@ func (s *step) speaksOfDecision() bool {
 	return approval().MatchString(acts) || has(acts, "quyết định")
 }
 
-// ownRank returns the rank of a row's role, or the desk. An outside body keeps the rank of its wording.
+// ownRank returns the rank of a row's role, or the desk. An outside body keeps the rank of its actor.
 func (s *step) ownRank() string {
 	rank, _ := procedure.SplitRole(s.Owner)
 	return rank
@@ -86,7 +86,7 @@ func (s *step) ownRank() string {
 
 // hasSigner reports whether a row belongs to a signer, or names one among several people.
 func (s *step) hasSigner() bool {
-	isSigner := func(part string) bool { return readWording(part).rank == procedure.RankSigner }
+	isSigner := func(part string) bool { return readActor(part).rank == procedure.RankSigner }
 	return s.ownRank() == procedure.RankSigner || slices.ContainsFunc(roleSeparator().Split(s.Role, -1)[1:], isSigner)
 }
 

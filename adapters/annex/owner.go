@@ -20,15 +20,15 @@ const (
 // applicant matches the words for whoever files the case.
 var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
 
-// provinceCommittee is the wording for the province's committee.
+// provinceCommittee is the actor for the province's committee.
 const provinceCommittee = "UBND tỉnh"
 
-// readWordings reads who acts in each step.
-func (t *table) readWordings() {
+// readActors reads who acts in each step.
+func (t *table) readActors() {
 	for i := range t.steps {
 		s := &t.steps[i]
 		s.written = s.actor()
-		switch s.mention = readWording(s.written); {
+		switch s.mention = readActor(s.written); {
 		case applicant().MatchString(words(s.Role)):
 			s.mention = mention{rank: desk}
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
@@ -37,7 +37,7 @@ func (t *table) readWordings() {
 			s.rank = desk
 		case t.isSigned(i) && s.awaitsCommittee():
 			s.written = provinceCommittee
-			s.mention = readWording(s.written)
+			s.mention = readActor(s.written)
 			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
 		case i > 0 && s.section == "":
 			s.mention, s.written = t.steps[i-1].mention, t.steps[i-1].written
@@ -135,7 +135,7 @@ func (m *mention) isLeaderOrClerk() bool {
 	return m.rank == procedure.RankSigner || m.rank == procedure.RankClerk
 }
 
-// namesBody reports whether a wording means the same body in every table. Otherwise it means the table's own.
+// namesBody reports whether an actor means the same body in every table. Otherwise it means the table's own.
 func (m *mention) namesBody() bool {
 	return m.rank == desk || !m.division.isZero() || !m.agency.needsName() && (m.isLeaderOrClerk() || !m.agency.is(communeCommittee))
 }
@@ -151,7 +151,7 @@ func (t *table) complete(b body, own mention) body {
 	case b.kind == "ubnd" || b.kind == provinceOffice.kind:
 		return body{kind: b.kind, name: "tinh"}
 	}
-	// A wording without a kind means the first agency that has a leader or a desk here.
+	// An actor without a kind means the first agency that has a leader or a desk here.
 	isAny := b.isZero() || b.is(anyAgency)
 	for _, s := range t.steps {
 		a := s.agency
@@ -397,24 +397,24 @@ func (t *table) checkSigning(i int) {
 	}
 }
 
-// Wording is a text for who acts that the province has not yet confirmed, with the role that it gets.
-type Wording struct {
+// Actor is a text for who acts that the province has not yet confirmed, with the role that it gets.
+type Actor struct {
 	// Key identifies it in [Options.Answers].
 	Key string `json:"-"`
 	// Written is the text, and Line is where it first occurs.
 	Written string `json:"written"`
 	Line    int    `json:"line"`
-	// Tables has the Procedure.Index of each row with this wording.
+	// Tables has the Procedure.Index of each row with this actor.
 	Tables []int `json:"-"`
 	Answer
-	// NamesBody is false for a wording such as "Lãnh đạo Sở". Its Owner is then only a rank, to which each table adds
+	// NamesBody is false for an actor such as "Lãnh đạo Sở". Its Owner is then only a rank, to which each table adds
 	// its own body.
 	NamesBody bool `json:"names_body"`
 
-	outside []i18n.Text // the tables in which such a wording became an outside body, with its role there
+	outside []i18n.Text // the tables in which such an actor became an outside body, with its role there
 }
 
-// Answer is what a wording means.
+// Answer is what an actor means.
 type Answer struct {
 	// Owner is a role: "one_stop", a rank, or rank@body.
 	Owner string `json:"owner"`
@@ -422,10 +422,10 @@ type Answer struct {
 	IsOutside bool `json:"outside"`
 }
 
-// wording returns the wording of a step with the role that was proposed. One text is several wordings if tables give
+// proposedActor returns the actor of a step with the role that was proposed. One text is several actors if tables give
 // it different bodies, as two departments may each have a "Phòng Tổ chức".
-func (s *step) wording() Wording {
-	w := Wording{Key: i18n.Fold(s.written), Written: s.written, Line: s.line, Answer: Answer{Owner: s.rank}, NamesBody: s.namesBody()}
+func (s *step) proposedActor() Actor {
+	w := Actor{Key: i18n.Fold(s.written), Written: s.written, Line: s.line, Answer: Answer{Owner: s.rank}, NamesBody: s.namesBody()}
 	if w.NamesBody {
 		if w.Answer, w.Key = s.Answer, w.Key+" "+s.Owner; s.IsOutside {
 			w.Key += " outside"
@@ -434,7 +434,7 @@ func (s *step) wording() Wording {
 	return w
 }
 
-// keepOwner gives a step the role that its wording has in the amended procedure, and reports whether it did. A row that
+// keepOwner gives a step the role that its actor has in the amended procedure, and reports whether it did. A row that
 // is only reworded keeps a role that differs from the proposed one, because somebody has corrected it.
 func (t *table) keepOwner(s *step) bool {
 	old := t.amends.table.steps
@@ -449,17 +449,17 @@ func (t *table) keepOwner(s *step) bool {
 	return true
 }
 
-// setOwners gives each step its role, and returns the wordings that are new to the catalogue.
-func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []Wording) {
-	own := readWording(cmp.Or(o.Bodies[t.index], o.Body))
+// setOwners gives each step its role, and returns the actors that are new to the catalogue.
+func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []Actor) {
+	own := readActor(cmp.Or(o.Bodies[t.index], o.Body))
 	if own.agency.kind == unknownKind { // a division without its "Phòng"
-		own = readWording("Phòng " + cmp.Or(o.Bodies[t.index], o.Body))
+		own = readActor("Phòng " + cmp.Or(o.Bodies[t.index], o.Body))
 	}
 	t.hasOwnBody = o.Bodies[t.index] != ""
 	t.propose(own)
 	for i := range t.steps {
 		s := &t.steps[i]
-		w := s.wording()
+		w := s.proposedActor()
 		if t.amends != nil && s.written != "" && t.keepOwner(s) {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// tableOf returns a table with a row of one day for each wording. A wording may begin with its duty and a semicolon.
+// tableOf returns a table with a row of one day for each actor. An actor may begin with its duty and a semicolon.
 func tableOf(title string, wordings ...string) string {
 	text := title + "\n" + head
 	for i, w := range wordings {
@@ -115,31 +115,31 @@ func publish(r *Report, corrections ...string) (c Catalogue) {
 	return c
 }
 
-func TestEachWordingIsConfirmedOnce(t *testing.T) {
+func TestEachActorIsConfirmedOnce(t *testing.T) {
 	first := tableOf("1. Một", "Trưởng phòng", "Chuyên viên Phòng Địa chính", "Công an xã", "Chủ tịch UBND xã")
 	r := read(t, first+first, Options{})
-	if len(r.Wordings) != 4 {
-		t.Fatal(r.Wordings)
+	if len(r.Actors) != 4 {
+		t.Fatal(r.Actors)
 	}
-	answers := map[string]Answer{r.Wordings[1].Key: {Owner: "officer@kinh_te"}, r.Wordings[2].Key: {Owner: "officer@cong_an_xa"}}
+	answers := map[string]Answer{r.Actors[1].Key: {Owner: "officer@kinh_te"}, r.Actors[2].Key: {Owner: "officer@cong_an_xa"}}
 	c := publish(read(t, first, Options{Answers: answers}))
 	next := tableOf("1. Hai", "TRƯỞNG PHÒNG.", "Chuyên viên phòng địa chính", "Công an xã", "Chủ tịch UBND xã", "Văn thư")
 	r = read(t, next, Options{Catalogue: c})
-	if got := owners(r.Procedures[0]); got != "commune: head@kinh_te officer@kinh_te officer@cong_an_xa signer clerk" || len(r.Wordings) != 1 {
-		t.Error(got, r.Wordings)
+	if got := owners(r.Procedures[0]); got != "commune: head@kinh_te officer@kinh_te officer@cong_an_xa signer clerk" || len(r.Actors) != 1 {
+		t.Error(got, r.Actors)
 	}
-	// A wording that has had two roles is asked again.
+	// An actor that has had two roles is asked again.
 	c.procedures = append(c.procedures, publish(read(t, strings.Replace(first, "Một", "Ba", 1), Options{})).procedures...)
-	if r = read(t, next, Options{Catalogue: c}); len(r.Wordings) != 3 {
-		t.Error(r.Wordings)
+	if r = read(t, next, Options{Catalogue: c}); len(r.Actors) != 3 {
+		t.Error(r.Actors)
 	}
-	// One division's name in another department is another wording.
+	// One division's name in another department is another actor.
 	in := func(department string) string {
 		return tableOf("1. Việc của "+department, "Chuyên viên Phòng Tổ chức", "Giám đốc "+department)
 	}
 	r = read(t, in("Sở Nội vụ"), Options{Catalogue: publish(read(t, in("Sở Y tế"), Options{}))})
-	if len(r.Wordings) != 2 || r.Wordings[0].Owner != "officer@to_chuc_so_noi_vu" {
-		t.Error(r.Wordings)
+	if len(r.Actors) != 2 || r.Actors[0].Owner != "officer@to_chuc_so_noi_vu" {
+		t.Error(r.Actors)
 	}
 }
 
@@ -179,8 +179,8 @@ func TestAnAmendmentKeepsNamesAndCorrections(t *testing.T) {
 		for _, row := range source.Read(r.Procedures[0].Text).Rows() {
 			got = append(got, row.Name)
 		}
-		if !slices.Equal(got, want) || len(r.Wordings) > 0 {
-			t.Errorf("the steps are %v, want %v; new wordings: %v", got, want, r.Wordings)
+		if !slices.Equal(got, want) || len(r.Actors) > 0 {
+			t.Errorf("the steps are %v, want %v; new wordings: %v", got, want, r.Actors)
 		}
 		return r.Procedures[0]
 	}

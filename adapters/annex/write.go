@@ -46,7 +46,7 @@ func (t *table) read() error {
 	}
 	t.setLimits(steps)
 	t.steps, t.total = steps, total
-	t.readWordings()
+	t.readActors()
 	t.checkColumns()
 	t.checkTitle()
 	if t.title == "" {
@@ -295,11 +295,11 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		line("  unverified:")
 	}
 	for _, problem := range t.problems {
-		wording := problem.EN // the built-in wording, because it enters the procedure's rules hash
+		text := problem.EN // the built-in wording, because it enters the procedure's rules hash
 		if o.Lang.Known() == i18n.VI {
-			wording = problem.VI
+			text = problem.VI
 		}
-		line("    - %s", quote(wording))
+		line("    - %s", quote(text))
 	}
 	line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	titled := map[string]bool{} // the outside bodies, which pages and reports name

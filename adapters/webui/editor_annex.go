@@ -31,7 +31,7 @@ type annexPage struct {
 	Content                     string
 	Decision, From, Level, Body *input
 	Report                      *annex.Report
-	Wordings                    []annexWording
+	Actors                      []annexActor
 	Drafts                      []annexDraft // the tables that are new or amend a procedure
 	Take                        *input       // the drafts that are published
 	New, Amended, Unchanged     int
@@ -48,9 +48,9 @@ type annexDraft struct {
 	Changes  []render.Difference
 }
 
-// annexWording is a new wording with its confirmation, which is required if a ticked table has it.
-type annexWording struct {
-	annex.Wording
+// annexActor is a new actor with its confirmation, which is required if a ticked table has it.
+type annexActor struct {
+	annex.Actor
 	IsConfirmed, IsRequired bool
 }
 
@@ -95,7 +95,7 @@ func (req *request) showAnnex() error {
 	return req.render(status, "editor_annex.html", p)
 }
 
-// readAnnex adds the tables and the new wordings of the submitted annex to the page.
+// readAnnex adds the tables and the new actors of the submitted annex to the page.
 func (req *request) readAnnex(p *annexPage, form *inputs) error {
 	content, err := req.submittedAnnex(p)
 	if err != nil {
@@ -148,9 +148,9 @@ func (req *request) readAnnex(p *annexPage, form *inputs) error {
 	}
 	p.Take = form.tick("take", "", sound, choices)
 	p.Unticked = len(p.Drafts) - len(p.Take.Values)
-	for _, w := range p.Report.Wordings {
+	for _, w := range p.Report.Actors {
 		isTaken := func(index int) bool { return p.Take.Has(strconv.Itoa(index)) }
-		p.Wordings = append(p.Wordings, annexWording{w, form.posted.Has("right." + w.Key), p.CanPublish && slices.ContainsFunc(w.Tables, isTaken)})
+		p.Actors = append(p.Actors, annexActor{w, form.posted.Has("right." + w.Key), p.CanPublish && slices.ContainsFunc(w.Tables, isTaken)})
 	}
 	if len(p.Report.LeftOut) == 0 {
 		p.Pasted = "" // there is nothing to correct in it
@@ -190,7 +190,7 @@ func (req *request) adoptAnnex(p *annexPage, form *inputs) error {
 	var incomplete error
 	if p.Decision.IsRequired = true; form.posted.Has("sure") || form.posted.Has("publish") {
 		p.Decision.required()
-		if incomplete = form.check(); slices.ContainsFunc(p.Wordings, func(w annexWording) bool { return w.IsRequired && !w.IsConfirmed }) {
+		if incomplete = form.check(); slices.ContainsFunc(p.Actors, func(w annexActor) bool { return w.IsRequired && !w.IsConfirmed }) {
 			incomplete = badRequest(nil, "nothing is recorded yet: confirm each new wording")
 		}
 	}

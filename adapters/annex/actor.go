@@ -12,11 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// This file reads one wording, that is, one cell of the column of who acts. owner.go completes it from its table.
+// This file reads one actor, that is, one cell of the column of who acts. owner.go completes it from its table.
 
 const desk = "one_stop"
 
-// rankWords gives the rank of a wording. The phrase that comes first in the text decides, because the rest says where
+// rankWords gives the rank of an actor. The phrase that comes first in the text decides, because the rest says where
 // the person works. Among phrases that begin at the same word, the first in this list decides.
 var rankWords = []struct {
 	rank    string
@@ -59,7 +59,7 @@ var (
 	board = pattern(`(?i)\bban (giám (?:đốc|hiệu)|lãnh đạo)`)
 )
 
-// inFull returns a wording with the usual words for its post. An abbreviation counts only before the name of a body
+// inFull returns an actor with the usual words for its post. An abbreviation counts only before the name of a body
 // begins, because "Sở CT" has no chair and "UBND TP" no head of a division.
 func inFull(text string) string {
 	text = board().ReplaceAllString(profession().ReplaceAllString(text, "Chuyên viên"), "$1")
@@ -75,7 +75,7 @@ func inFull(text string) string {
 	return strings.Join(list, " ")
 }
 
-// rankOf returns the rank that a wording names, or the desk, or "".
+// rankOf returns the rank that an actor names, or the desk, or "".
 func rankOf(text string) string {
 	w := " " + words(inFull(text)) + " "
 	rank, first := "", len(w)
@@ -97,7 +97,7 @@ func rankOf(text string) string {
 	return rank
 }
 
-// body is an agency or one of its divisions, as a wording names it.
+// body is an agency or one of its divisions, as an actor names it.
 type body struct {
 	kind string // the words that say what it is, such as "so" or "phong"
 	name string // the words after them, such as "y_te"; "" in "Lãnh đạo Sở"
@@ -106,7 +106,7 @@ type body struct {
 	isShort  bool
 }
 
-// The bodies that a wording can mean in many ways.
+// The bodies that an actor can mean in many ways.
 var (
 	communeCommittee = body{kind: "ubnd", name: "xa"}
 	provinceOffice   = body{kind: "van_phong_ubnd", name: "tinh"}
@@ -117,7 +117,7 @@ var (
 
 func (b body) isZero() bool { return b.kind == "" }
 
-// is reports whether two wordings name the same body.
+// is reports whether two actors name the same body.
 func (b body) is(o body) bool { return b.kind == o.kind && b.name == o.name }
 
 // needsName reports whether the words could mean any body of their kind.
@@ -140,7 +140,7 @@ func (b body) id() string {
 	return strings.TrimSuffix(b.kind+"_"+name, "_")
 }
 
-// unknownKind is the kind of a wording in which no rank and no body is recognised. Its words are taken for a body, so
+// unknownKind is the kind of an actor in which no rank and no body is recognised. Its words are taken for a body, so
 // that it shares a role with nobody else.
 const unknownKind = "?"
 
@@ -183,7 +183,7 @@ var (
 	notCommunes = strings.NewReplacer("xa hoi", "", "van xa", "", "hop tac xa", "", "dia phuong", "", "phuong tien", "", "phuong an", "")
 )
 
-// phrase is a wording in syllables.
+// phrase is an actor in syllables.
 type phrase []string
 
 // starts returns the number of syllables of the first of some lower-case phrases that p begins with, or 0.
@@ -251,7 +251,7 @@ func (p phrase) ledBody() body {
 	return body{}
 }
 
-// bodyTitle returns a wording from where it names a body, or "" if it names none.
+// bodyTitle returns an actor from where it names a body, or "" if it names none.
 func bodyTitle(text string) string {
 	for p := phrase(strings.Fields(text)); len(p) > 0; p = p[max(p.starts(compounds...), 1):] {
 		if kind, _, _ := p.kind(); kind != "" && p.starts(compounds...)+p.starts("bộ phận", "phòng chuyên môn") == 0 {
@@ -261,7 +261,7 @@ func bodyTitle(text string) string {
 	return ""
 }
 
-// mention is what a wording says by itself.
+// mention is what an actor says by itself.
 type mention struct {
 	rank             string
 	division, agency body
@@ -269,15 +269,15 @@ type mention struct {
 	isOfCommune, isOfProvince bool
 }
 
-// means reports whether two wordings name the same rank in the same body.
+// means reports whether two actors name the same rank in the same body.
 func (m *mention) means(o *mention) bool {
 	a, _ := m.division.inCommune()
 	b, _ := o.division.inCommune()
 	return m.rank == o.rank && a.is(b) && (m.agency.is(o.agency) || m.agency.isZero() || o.agency.isZero())
 }
 
-// readWording returns the rank and the bodies that a wording names. Of several people, it reads the first.
-func readWording(text string) mention {
+// readActor returns the rank and the bodies that an actor names. Of several people, it reads the first.
+func readActor(text string) mention {
 	text = inFull(text)
 	w := words(text)
 	m := mention{rank: rankOf(text), isOfCommune: ofCommune().MatchString(notCommunes.Replace(w)), isOfProvince: has(w, "tinh", "thanh pho", "tp")}
@@ -320,7 +320,7 @@ func readWording(text string) mention {
 	return m
 }
 
-// place completes the bodies of a wording from its other words, which come from [words].
+// place completes the bodies of an actor from its other words, which come from [words].
 func (m *mention) place(w string) {
 	if m.agency.is(body{kind: "uy_ban"}) {
 		m.agency.kind = "ubnd"
@@ -393,9 +393,9 @@ func (b body) inCommune() (body, bool) {
 	return b, false
 }
 
-// RoleOf returns the role that a wording means by itself, such as "head@kinh_te".
+// RoleOf returns the role that an actor means by itself, such as "head@kinh_te".
 func RoleOf(text string) string {
-	t := &table{steps: []step{{mention: readWording(text)}}}
+	t := &table{steps: []step{{mention: readActor(text)}}}
 	t.level, _ = t.levelOfRows()
 	t.propose(mention{})
 	return t.steps[0].Owner
