@@ -162,10 +162,10 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 	}
 }
 
-func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
+func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
 	Must(t, ErrOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, PermitOpening(""))))
-	old, err := c.Item(ctx, kv.Outline.Kind(), "ward-2", "")
+	old, err := c.Item(ctx, kv.Metadata.Kind(), "ward-2", "")
 	Must(t, err)
 	c.newNode(nil).Load(Replaced(Replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
 	type answers struct {
@@ -193,7 +193,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		t.Fatalf("%+v", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
-		Must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Outline.Kind(), Value: value}}))
+		Must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Metadata.Kind(), Value: value}}))
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
@@ -219,11 +219,11 @@ func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T
 	}
 }
 
-func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
+func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
-	value, err := c.Item(ctx, kv.Outline.Kind(), "ward-1", "")
+	value, err := c.Item(ctx, kv.Metadata.Kind(), "ward-1", "")
 	Must(t, err)
-	// An audit compares these bytes. If they must change for an existing register, so must the kind of kv.Outline.
+	// An audit compares these bytes. If they must change for an existing register, so must the kind of kv.Metadata.
 	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
 		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
@@ -231,7 +231,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
 		`"runs":[{"n":"permit","v":1}],"logins":"84S/eZQ5kPk="}`
 	if string(value) != stored {
-		t.Errorf("the outline is %s", value)
+		t.Errorf("the metadata is %s", value)
 	}
 	for old, altered := range map[string]string{
 		"ward-0:office": "ward-0:desk",                         // an auditor
@@ -239,15 +239,15 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		"Xã số 1":       "Xã số 2",                             // the title
 		`"calendar":`:   `"continued_by":"ward-0","calendar":`, // hides it at sign-in
 	} {
-		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Outline.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
-		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
+		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Metadata.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
+		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
 		}
 	}
 }
 
 // The epoch takes the position of the record that was lost.
-func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
+func TestNoMetadataIsStoredOfALostRegister(t *testing.T) {
 	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
 	c, earlier := AnotherNode(t, s, nil), VirtualCity(t)
 	changed := Replaced(Ward, "binh: [desk]", "em: [desk]")
@@ -261,12 +261,12 @@ func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
 	earlier.CheckAudit()
 }
 
-func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
+func TestMetadataKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
 	Must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
-	var o register.Outline
-	if value, _ := c.Item(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
-		t.Errorf("the outline is %s", value)
+	var meta register.Metadata
+	if value, _ := c.Item(ctx, kv.Metadata.Kind(), "ward-0", ""); json.Unmarshal(value, &meta) == nil && meta.Logins != nil && meta.MayHaveLogin("an-0", false) {
+		t.Errorf("the metadata is %s", value)
 	}
 }
 

@@ -37,8 +37,8 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 			return view.Districts{}, err
 		}
 		title := c.engine.core.Districts.TitleLookup(ctx, len(others))
-		for _, o := range others {
-			choice := view.Choice{Value: o.District, Title: title(o.District).In(q.Lang)}
+		for _, meta := range others {
+			choice := view.Choice{Value: meta.District, Title: title(meta.District).In(q.Lang)}
 			doc.Districts[0].ReceivesFor = append(doc.Districts[0].ReceivesFor, choice)
 		}
 	}

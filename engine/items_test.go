@@ -66,7 +66,7 @@ func TestWardsAreListedWithoutTheirRegisters(t *testing.T) {
 	if want := (map[string]i18n.Text{"merged": {VI: "Mới", EN: "New"}, "police": i18n.Verbatim("police")}); err != nil || !maps.Equal(titles, want) {
 		t.Errorf("%v, %v", titles, err)
 	}
-	if !slices.Equal(s.Calls(), []string{"Directory", "Districts", "Item", "Item", "Item"}) { // a few outlines are read one by one
+	if !slices.Equal(s.Calls(), []string{"Directory", "Districts", "Item", "Item", "Item"}) { // the metadata of a few districts is read one by one
 		t.Errorf("calls: %v", s.Calls())
 	}
 }

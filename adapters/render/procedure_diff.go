@@ -51,14 +51,14 @@ func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 	}
 	d.From = &from.VersionRef
 	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
-	was, is := outline(from, to, lang), outline(to, to, lang)
+	was, is := sections(from, to, lang), sections(to, to, lang)
 	other := i18n.EN
 	if lang.Known() != i18n.VI {
 		other = i18n.VI
 	}
 	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)
 	d.Differences = append(d.Differences, differences(was, is)...)
-	for _, x := range differences(outline(from, to, other), outline(to, to, other)) {
+	for _, x := range differences(sections(from, to, other), sections(to, to, other)) {
 		if !slices.ContainsFunc(d.Differences, func(y Difference) bool { return y.Path == x.Path }) {
 			d.Differences = append(d.Differences, x)
 		}

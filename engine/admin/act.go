@@ -420,22 +420,22 @@ func (x *act) recordWithdrawals(ctx context.Context) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	outlines, err := x.call.Districts.Outlines(ctx, logs)
+	metadata, err := x.call.Districts.ListMetadata(ctx, logs)
 	if err != nil {
 		return err
 	}
 	if err := x.call.Districts.IndexWithdrawals(ctx, changes); err != nil {
 		return err
 	}
-	for _, o := range outlines {
-		if o.HasLeft {
+	for _, meta := range metadata {
+		if meta.HasLeft {
 			continue
 		}
-		by, err := x.Rights.AuthorIn(ctx, o.District)
+		by, err := x.Rights.AuthorIn(ctx, meta.District)
 		if err != nil {
 			return err
 		}
-		if err := x.call.Districts.RecordWithdrawals(ctx, o.District, by, changes); err != nil {
+		if err := x.call.Districts.RecordWithdrawals(ctx, meta.District, by, changes); err != nil {
 			return err
 		}
 	}

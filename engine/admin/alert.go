@@ -39,7 +39,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	all, err = storedAlerts(ctx, host, now)
 	lags, lagErr := host.Node.Scheduler.Lags(ctx)
 	for district, due := range host.Node.Health.Status().Timers {
-		if o := host.Node.Registers.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+		if meta := host.Node.Registers.LastMetadata(district); meta != nil && meta.HasLeft { // its timers fire elsewhere
 			continue
 		}
 		all = append(all, view.Alert{
@@ -114,29 +114,29 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	if _, err = directory.Missing(err); err != nil {
 		return all, errmap.Wrap(err)
 	}
-	outlines, outlineErr := host.Node.Districts.Outlines(ctx, logs)
-	for _, o := range outlines {
-		if !o.UnapprovedSince.IsZero() {
+	metadata, metadataErr := host.Node.Districts.ListMetadata(ctx, logs)
+	for _, meta := range metadata {
+		if !meta.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{
-				What: "approval", District: cmp.Or(o.ContinuedBy, o.District), Left: min(o.UnapprovedSince.Sub(now), view.AtOnce),
+				What: "approval", District: cmp.Or(meta.ContinuedBy, meta.District), Left: min(meta.UnapprovedSince.Sub(now), view.AtOnce),
 				Cause:  i18n.T("The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
 				Remedy: i18n.T("If this is the database in use, ask an administrator to approve it on the Administration page."),
 			})
 		}
-		if o.HasLeft || o.ContinuedBy != "" {
+		if meta.HasLeft || meta.ContinuedBy != "" {
 			continue
 		}
-		if !o.DecidedUntil.IsZero() {
-			year := o.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
+		if !meta.DecidedUntil.IsZero() {
+			year := meta.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
 			all = append(all, view.Alert{
-				What: "calendar", District: o.District, Left: o.DecidedUntil.Sub(now) - calendarNotice,
+				What: "calendar", District: meta.District, Left: meta.DecidedUntil.Sub(now) - calendarNotice,
 				Cause:  i18n.T("The days off of %d are missing, so due dates in that year are provisional.", year),
 				Remedy: i18n.T("Enter the days off as soon as they are announced."),
 			})
 		}
-		if age := now.Sub(o.LastLoss); age < lossNotice {
+		if age := now.Sub(meta.LastLoss); age < lossNotice {
 			all = append(all, view.Alert{
-				What: "loss", District: o.District, Left: min(-age, view.AtOnce),
+				What: "loss", District: meta.District, Left: min(-age, view.AtOnce),
 				Cause:  i18n.T("The database was restored, or a standby has taken over, so acknowledged work may be lost."),
 				Remedy: i18n.T("Repeat the lost work, beginning with token revocations, password resets and erasures."),
 			})
@@ -145,5 +145,5 @@ func storedAlerts(ctx context.Context, host *core.Engine, now time.Time) (all []
 	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, err := host.Hooks.Alerts(ctx, now)
 	_, err = directory.Missing(err)
-	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(outlineErr), deliveryErr, errmap.Wrap(err))
+	return slices.Concat(all, undelivered, ofPlugins), errors.Join(errmap.Wrap(metadataErr), deliveryErr, errmap.Wrap(err))
 }

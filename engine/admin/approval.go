@@ -121,25 +121,25 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 	if err != nil {
 		return doc, nil, err
 	}
-	outlines, err := c.outlinesOf(ctx, districts)
+	metadata, err := c.metadataOf(ctx, districts)
 	var continued []string
-	for _, o := range outlines {
-		continued = append(continued, o.Continues...)
+	for _, meta := range metadata {
+		continued = append(continued, meta.Continues...)
 	}
-	predecessors, predecessorsErr := c.outlinesOf(ctx, continued)
+	predecessors, predecessorsErr := c.metadataOf(ctx, continued)
 	if err := cmp.Or(err, predecessorsErr); err != nil {
 		return doc, nil, err
 	}
 	base := sha256.New()
-	for _, o := range append(outlines, predecessors...) {
-		if o.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
+	for _, meta := range append(metadata, predecessors...) {
+		if meta.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
 			continue
 		}
-		state, err := c.Districts.Register(ctx, o.District)
+		state, err := c.Districts.Register(ctx, meta.District)
 		if err != nil {
 			return doc, nil, err
 		}
-		messages, err := c.Hooks.Resends(ctx, o.District)
+		messages, err := c.Hooks.Resends(ctx, meta.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -152,8 +152,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 	return doc, waiting, nil
 }
 
-// outlinesOf returns the outlines of the named districts.
-func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.Outline, error) {
+// metadataOf returns the metadata of the named districts.
+func (c *call) metadataOf(ctx context.Context, districts []string) ([]*register.Metadata, error) {
 	if len(districts) == 0 {
 		return nil, nil
 	}
@@ -161,7 +161,7 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	return c.Districts.Outlines(ctx, logs)
+	return c.Districts.ListMetadata(ctx, logs)
 }
 
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.

@@ -245,7 +245,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict
 			continue
 		}
 		district := covered[at].District
-		if isOvertaken, err := c.isOvertaken(ctx, a, covered[at].Outline); err != nil {
+		if isOvertaken, err := c.isOvertaken(ctx, a, covered[at].Metadata); err != nil {
 			return nil, err
 		} else if isOvertaken {
 			continue
@@ -279,7 +279,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, covered []coveredDistrict
 }
 
 // isOvertaken is [districts.Adoption.IsOvertaken], but needs no register for the adoption of a central administrator.
-func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district *register.Outline) (bool, error) {
+func (c *call) isOvertaken(ctx context.Context, a *districts.Adoption, district *register.Metadata) (bool, error) {
 	if a.IsCommon {
 		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
 	}

@@ -163,7 +163,7 @@ func (r *rollout) isOfProvince() bool {
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
 // represents all others that run and have scheduled the same.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.call.Districts.AllOutlines(ctx)
+	all, err := r.call.Districts.AllMetadata(ctx)
 	if err != nil || r.isCentral {
 		return districts.DistrictsOf(all), err
 	}

@@ -15,7 +15,7 @@ func TestTitlesComeFromTheRegister(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
 	c.Load(editedFile(c, func(f *organisation.File) { f.Title = i18n.Verbatim("Honest") }))
-	Must(t, kv.Outline.Delete(ctx, c.Store, "ward", ""))
+	Must(t, kv.Metadata.Delete(ctx, c.Store, "ward", ""))
 	for name, city := range map[string]*City{
 		"the same node": c,
 		"another node":  AnotherNode(t, c.Store, nil),

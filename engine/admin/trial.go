@@ -109,7 +109,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range append(state.Outline().Bound, district) {
+	for _, name := range append(state.Metadata().Bound, district) {
 		var records []store.RegisterRecord
 		for r, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {

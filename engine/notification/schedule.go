@@ -77,14 +77,14 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 		return nil
 	}
 	logs, _ := nf.Node.Districts.Logs(ctx, districts...)
-	outlines, _ := nf.Node.Districts.Outlines(ctx, logs)
+	metadata, _ := nf.Node.Districts.ListMetadata(ctx, logs)
 	quiet, isEmpty := map[string]bool{}, map[string]bool{}
 	for _, d := range logs {
 		isEmpty[d.Name] = d.Log == 0
 	}
-	for _, o := range outlines {
-		if o.ContinuedBy != "" || o.HasLeft || isEmpty[o.District] && !o.HasLists && len(o.Continues) == 0 {
-			quiet[o.District] = true
+	for _, meta := range metadata {
+		if meta.ContinuedBy != "" || meta.HasLeft || isEmpty[meta.District] && !meta.HasLists && len(meta.Continues) == 0 {
+			quiet[meta.District] = true
 		}
 	}
 	if len(quiet) == 0 {

@@ -41,14 +41,14 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 	if _, err = directory.Missing(err); err != nil {
 		return t, errmap.Wrap(err)
 	}
-	outlines, err := host.Node.Districts.Outlines(ctx, logs) // t.Districts shows whether some are missing
+	metadata, err := host.Node.Districts.ListMetadata(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, errmap.Wrap(err)
 	}
 	var names []string
-	for _, o := range outlines {
-		if !o.HasLeft {
-			names = append(names, o.District)
+	for _, meta := range metadata {
+		if !meta.HasLeft {
+			names = append(names, meta.District)
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {

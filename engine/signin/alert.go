@@ -81,7 +81,7 @@ func (g *grant) serviceName() string {
 // anyway, or its district cannot be read.
 func (a *Access) explain(ctx context.Context, alert *view.Alert, g *grant) bool {
 	roster, err := a.roster(ctx, g.district)
-	if o := a.host.Node.Registers.LastOutline(g.district); o != nil && o.HasLeft { // its tokens went along
+	if meta := a.host.Node.Registers.LastMetadata(g.district); meta != nil && meta.HasLeft { // its tokens went along
 		return false
 	}
 	if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, g), engine.ErrUnauthenticated) {

@@ -46,7 +46,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all O
 	host := core.Unwrap(e)
 	ids := []string{district}
 	if district == "" {
-		lineages, err := host.Districts.AnsweringOutlines(ctx)
+		lineages, err := host.Districts.ReachableMetadata(ctx)
 		if err != nil {
 			return nil, err
 		}

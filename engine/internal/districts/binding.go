@@ -78,7 +78,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.service.AllOutlines(o.ctx)
+	all, err := o.service.AllMetadata(o.ctx)
 	if err != nil {
 		return err
 	}

@@ -92,8 +92,8 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
 // satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.service.AllOutlines(o.ctx)
-	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Outline) bool {
+	all, err := o.service.AllMetadata(o.ctx)
+	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Metadata) bool {
 		units := delegatedUnits(district.Overseers, districts)
 		return slices.Contains(districts, district.District) || len(units) == 0 || !match(units)
 	})), cmp.Or(err, errmap.Wrap(o.err))

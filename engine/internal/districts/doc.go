@@ -8,7 +8,7 @@
 //
 // A district's register is the append-only history of its organisation, calendar and procedure versions. A position
 // is the number of a record in the register. A district file describes a whole district, and loading the file
-// appends its differences to the register. An outline is a cached summary of a register.
+// appends its differences to the register. Metadata is a cached summary of a register.
 //
 // When districts merge, one district continues the others. A lineage is a district that no other continues,
 // together with its predecessors. It has the id of that district. Cases stay in the log of the district that opened
@@ -23,7 +23,7 @@
 // Everything starts from a [Service].
 //
 //   - To read a district, use [Service.Register], [Service.DisplayNames], [Service.Logs] and [Service.PostOf].
-//     To read many, use [Service.Outlines].
+//     To read many, use [Service.ListMetadata].
 //   - To change a district, edit its [Service.CurrentFile] and call [Service.Load]. Loading first checks the file
 //     (check.go), and then previews it (preview.go), schedules it (plan_file.go) or records it (load.go).
 //   - To add other records to a register, use [Service.AppendToRegister] or [Service.AppendEvidence].

@@ -16,7 +16,7 @@ import (
 // Lineages returns the sorted ids of the districts that no other district continues. It fails if any district
 // cannot be read.
 func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
-	all, err := svc.AllOutlines(ctx)
+	all, err := svc.AllMetadata(ctx)
 	return DistrictsOf(all), err
 }
 

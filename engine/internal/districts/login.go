@@ -18,13 +18,13 @@ import (
 // their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
 // caller must look at the officers of each.
 func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
-	districts, err := svc.AnsweringOutlines(ctx)
-	for _, o := range districts {
-		if o.MayHaveLogin(login, false) {
-			asLogin = append(asLogin, o.District)
+	districts, err := svc.ReachableMetadata(ctx)
+	for _, meta := range districts {
+		if meta.MayHaveLogin(login, false) {
+			asLogin = append(asLogin, meta.District)
 		}
-		if o.MayHaveLogin(login, true) {
-			asID = append(asID, o.District)
+		if meta.MayHaveLogin(login, true) {
+			asID = append(asID, meta.District)
 		}
 	}
 	return asLogin, asID, err
@@ -56,7 +56,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if delete(owners, ""); len(owners) == 0 {
 		return errmap.Wrap(o.err)
 	}
-	lineages, err := o.service.AllOutlines(o.ctx)
+	lineages, err := o.service.AllMetadata(o.ctx)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ type organisations struct {
 	// These fields are read on first use.
 	withdrawn Withdrawals
 	published map[string][]int
-	lineages  []*register.Outline
+	lineages  []*register.Metadata
 }
 
 // find returns the current organisation of a district, or nil if the district is unknown or cannot be read.

@@ -20,20 +20,20 @@ func (svc *Service) DistrictTitle(ctx context.Context, district string) i18n.Tex
 }
 
 // Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads
-// outlines, so it is quick however many districts there are. A district that another engine has loaded shows within
+// metadata, so it is quick however many districts there are. A district that another engine has loaded shows within
 // ten seconds. The result is shared and must not be changed.
 func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := svc.Node.LocalNow()
 	if cached, ok := svc.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
 		return cached.byDistrict, nil
 	}
-	outlines, err := svc.present().AnsweringOutlines(ctx)
-	if err != nil && (len(outlines) == 0 || ctx.Err() != nil) { // one damaged register must not keep everybody out
+	metadata, err := svc.present().ReachableMetadata(ctx)
+	if err != nil && (len(metadata) == 0 || ctx.Err() != nil) { // one damaged register must not keep everybody out
 		return nil, err
 	}
-	titles := make(map[string]i18n.Text, len(outlines))
-	for _, o := range outlines {
-		titles[o.District] = cmp.Or(o.Title, i18n.Verbatim(o.District))
+	titles := make(map[string]i18n.Text, len(metadata))
+	for _, meta := range metadata {
+		titles[meta.District] = cmp.Or(meta.Title, i18n.Verbatim(meta.District))
 	}
 	svc.lastTitles.remember(titles)
 	svc.titles.Put(struct{}{}, cachedTitles{titles, now})
@@ -71,11 +71,11 @@ func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Te
 	if err != nil {
 		return i18n.Text{}, errmap.Wrap(err)
 	}
-	outlines, err := present.Outlines(ctx, found)
-	if len(outlines) == 0 {
+	metadata, err := present.ListMetadata(ctx, found)
+	if len(metadata) == 0 {
 		return i18n.Text{}, err
 	}
-	return outlines[0].Title, nil
+	return metadata[0].Title, nil
 }
 
 // present returns the service from which titles and withdrawals are read. Queries about the past show today's.

@@ -195,7 +195,7 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 	}
 	if o.lineages == nil {
 		var err error
-		o.lineages, err = o.service.AllOutlines(o.ctx)
+		o.lineages, err = o.service.AllMetadata(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
 	uses, usedLast := map[int]int{}, map[int]int{}

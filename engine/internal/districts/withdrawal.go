@@ -40,13 +40,13 @@ func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	if _, err := directory.Missing(err); err != nil {
 		return nil, err
 	}
-	outlines, err := present.Outlines(ctx, logs)
-	if err != nil && (len(outlines) == 0 || ctx.Err() != nil) { // one damaged register must not stop the others
+	metadata, err := present.ListMetadata(ctx, logs)
+	if err != nil && (len(metadata) == 0 || ctx.Err() != nil) { // one damaged register must not stop the others
 		return nil, err
 	}
 	var recorded []register.Withdrawal
-	for _, o := range outlines {
-		recorded = append(recorded, o.Withdrawals...)
+	for _, meta := range metadata {
+		recorded = append(recorded, meta.Withdrawals...)
 	}
 	slices.SortStableFunc(recorded, func(a, b register.Withdrawal) int { return a.At.Compare(b.At) })
 	return foldWithdrawals(recorded), nil

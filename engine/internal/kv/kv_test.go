@@ -13,7 +13,7 @@ import (
 )
 
 // storedKinds are kinds that databases have items of, so their tables must keep these names.
-var storedKinds = strings.Fields(`alert child clock draft invitation keys list name news notice-choice outline
+var storedKinds = strings.Fields(`alert child clock draft invitation keys list name news notice-choice metadata
 	papers parked password plan restore revision seal seen sent session setup setup-claim subscribed
 	subscriptions-changed token told tree voided webhook withdrawal`)
 
@@ -139,7 +139,7 @@ func TestForgetOfficerFollowsTheRules(t *testing.T) {
 	}
 	inPlan = false
 	found, err := ForgetOfficer(ctx, s, []string{"a"}, "an", erasers)
-	if got := lacking(t, s, before); err != nil || !found || got != "a/notice-choice/an a/outline/" {
+	if got := lacking(t, s, before); err != nil || !found || got != "a/notice-choice/an a/metadata/" {
 		t.Errorf("found is %v, deleted %q, %v", found, got, err)
 	}
 }

@@ -7,9 +7,9 @@ var (
 	// Name holds each officer's display name and login under the officer's id. The register commits to each
 	// name, so the engine erases a name only after the register has recorded the erasure.
 	Name = declare("name", ToBackup, ErasedByOwner)
-	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
-	// name. An audit compares it with the register, so an outline with other content needs a new table.
-	Outline = declare("outline", ToBackup, DerivedFromNames)
+	// Metadata holds a summary of a district's register, with a checksum of each login, under the empty
+	// name. An audit compares it with the register, so metadata with other content needs a new table.
+	Metadata = declare("metadata", ToBackup, DerivedFromNames)
 	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
 	// The register has the digest of each.
 	Plan = declare("plan", ToBackup, OfficerInValue)

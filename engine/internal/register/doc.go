@@ -6,7 +6,7 @@
 // A [State] is the fold of the records. [State.RecordsForFile] compares it with a district
 // file and returns only the differences. A change takes effect no earlier than it is recorded.
 //
-// An [Outline] is the little of a State that a question about all districts needs.
+// [Metadata] is the little of a State that a question about all districts needs.
 //
 // The package does not store records (see store), parse district files (procedure/source)
 // or decide anything (casefile).

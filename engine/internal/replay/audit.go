@@ -229,7 +229,7 @@ func (a *audit) run() error {
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
 		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors, a.auditCases, a.auditLog, a.auditLastInstant, a.auditCaseKeys,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditPlans, a.auditTotals)
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditMetadata, a.auditLists, a.auditPlans, a.auditTotals)
 		if err != nil {
 			return err
 		}

@@ -383,15 +383,15 @@ func (a *audit) auditNames() error {
 	return failed(view.CheckNames, a.discrepancy("", 0, i18n.T("the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
 }
 
-// auditOutline compares the stored outline with the register, unless queries ignore it because it is
+// auditMetadata compares the stored metadata with the register, unless queries ignore it because it is
 // unreadable or of another position.
-func (a *audit) auditOutline() error {
-	value, err := a.Item(kv.Outline, a.district.Name, "")
-	var got register.Outline
+func (a *audit) auditMetadata() error {
+	value, err := a.Item(kv.Metadata, a.district.Name, "")
+	var got register.Metadata
 	if err != nil || json.Unmarshal(value, &got) != nil || got.Position != a.state.Position {
 		return a.attribute(err, "", 0)
 	}
-	want := a.state.Outline()
+	want := a.state.Metadata()
 	if got.Logins != nil && a.names != nil {
 		want.SetLogins(a.state, a.names)
 	} else {
@@ -400,5 +400,5 @@ func (a *audit) auditOutline() error {
 	if wanted, err := json.Marshal(want); err != nil || bytes.Equal(value, wanted) {
 		return err
 	}
-	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored outline of the register does not match the register")))
+	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored metadata of the register does not match the register")))
 }

@@ -21,8 +21,8 @@ type Checker struct {
 	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.
 	actor string
 
-	posts     map[string]post                // by district
-	provinces map[string][]*register.Outline // by district; see OthersInProvince
+	posts     map[string]post                 // by district
+	provinces map[string][]*register.Metadata // by district; see OthersInProvince
 }
 
 // FindOfficer returns the id of the officer of a district whom somebody has named. Looking a name up checks rights

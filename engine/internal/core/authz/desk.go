@@ -122,7 +122,7 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, k store.Key)
 
 // OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
 // district unless home names a province.
-func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*register.Outline, error) {
+func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*register.Metadata, error) {
 	if others, isKnown := c.provinces[home]; isKnown {
 		return others, nil
 	}
@@ -130,16 +130,16 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	if ours == nil {
 		return nil, err
 	}
-	all, err := c.Today.Districts.AnsweringOutlines(ctx)
+	all, err := c.Today.Districts.ReachableMetadata(ctx)
 	if err != nil {
 		return nil, err
 	}
 	province := ours.Timeline.Latest().Province()
-	others := slices.DeleteFunc(all, func(o *register.Outline) bool {
-		return o.Province != province || o.District == ours.District || o.HasLeft
+	others := slices.DeleteFunc(all, func(meta *register.Metadata) bool {
+		return meta.Province != province || meta.District == ours.District || meta.HasLeft
 	})
 	if c.provinces == nil {
-		c.provinces = map[string][]*register.Outline{}
+		c.provinces = map[string][]*register.Metadata{}
 	}
 	c.provinces[home] = others
 	return others, nil
@@ -148,9 +148,9 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 // LogsInProvince returns the logs of OthersInProvince.
 func (c *Checker) LogsInProvince(ctx context.Context, home string) (logs []string, err error) {
 	others, err := c.OthersInProvince(ctx, home)
-	for _, o := range others {
-		logs = append(logs, o.District)
-		logs = append(logs, o.Continues...)
+	for _, meta := range others {
+		logs = append(logs, meta.District)
+		logs = append(logs, meta.Continues...)
 	}
 	return logs, err
 }

@@ -17,7 +17,7 @@ func (r *Reader) Catalogue(ctx context.Context) (doc view.Catalogue, err error) 
 	if r.IsConfined {
 		var d *presenter.District
 		if d, err = r.District(ctx, r.Within); err == nil {
-			titled[0] = districts.TitledDistrict{Outline: d.Register.Outline(), Title: d.Title()}
+			titled[0] = districts.TitledDistrict{Metadata: d.Register.Metadata(), Title: d.Title()}
 		}
 	} else {
 		titled, err = r.TitledDistricts(ctx)

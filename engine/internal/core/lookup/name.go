@@ -102,13 +102,13 @@ func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, err
 	for _, name := range missing {
 		all.Add(name, false, from.Districts.LastTitle(name))
 	}
-	outlines, err := from.Districts.Outlines(ctx, logs)
+	metadata, err := from.Districts.ListMetadata(ctx, logs)
 	if err != nil {
 		return "", err
 	}
-	title := f.Today.Districts.TitleLookup(ctx, len(outlines))
-	for _, o := range outlines {
-		all.Add(o.District, o.ContinuedBy != "", title(o.District))
+	title := f.Today.Districts.TitleLookup(ctx, len(metadata))
+	for _, meta := range metadata {
+		all.Add(meta.District, meta.ContinuedBy != "", title(meta.District))
 	}
 	plans, err := from.Districts.Items(ctx, kv.Plan, "")
 	if _, err := directory.Missing(err); err != nil {

@@ -78,14 +78,14 @@ func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistr
 	if err != nil {
 		return nil, err
 	}
-	all, err := s.Districts.LineageOutlines(ctx, logs)
+	all, err := s.Districts.LineageMetadata(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
 	titled := make([]districts.TitledDistrict, len(all))
 	title := s.Today.Districts.TitleLookup(ctx, len(all))
-	for i, o := range all {
-		titled[i] = districts.TitledDistrict{Outline: o, Title: title(o.District).In(s.Lang)}
+	for i, meta := range all {
+		titled[i] = districts.TitledDistrict{Metadata: meta, Title: title(meta.District).In(s.Lang)}
 	}
 	return titled, nil
 }

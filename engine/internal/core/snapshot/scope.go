@@ -69,23 +69,23 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 	if err != nil {
 		return nil, err
 	}
-	hasPost := func(o *register.Outline) bool {
-		p := districts.DelegatedPost(s.Who.Officer, home, org, o.Overseers)
-		return o.District == home || p.IsAuditor || p.IsAdministrator
+	hasPost := func(meta *register.Metadata) bool {
+		p := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
+		return meta.District == home || p.IsAuditor || p.IsAdministrator
 	}
 	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
 		if !isMissing {
 			return false
 		}
-		last := s.Today.Node.Registers.LastOutline(name)
+		last := s.Today.Node.Registers.LastMetadata(name)
 		return last != nil && !hasPost(last)
 	})
-	all, err := s.Today.Districts.Outlines(ctx, logs)
+	all, err := s.Today.Districts.ListMetadata(ctx, logs)
 	districts := map[string]bool{}
 	lineageOf := map[string]string{}
-	for _, o := range all {
-		districts[o.District] = hasPost(o)
-		lineageOf[o.District] = cmp.Or(o.ContinuedBy, o.District)
+	for _, meta := range all {
+		districts[meta.District] = hasPost(meta)
+		lineageOf[meta.District] = cmp.Or(meta.ContinuedBy, meta.District)
 	}
 	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
 }
@@ -98,15 +98,15 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 		return all, errmap.Wrap(err)
 	}
 	s.addMissing(missing...)
-	outlines, err := s.Today.Districts.Outlines(ctx, all)
+	metadata, err := s.Today.Districts.ListMetadata(ctx, all)
 	if err != nil {
 		return nil, err
 	}
 	var incomplete []string // the logs of lineages that lack another log
-	for _, o := range outlines {
-		logs := append([]string{o.District}, o.Continues...)
-		if o.ContinuedBy != "" {
-			logs = append(logs, o.ContinuedBy)
+	for _, meta := range metadata {
+		logs := append([]string{meta.District}, meta.Continues...)
+		if meta.ContinuedBy != "" {
+			logs = append(logs, meta.ContinuedBy)
 		}
 		if slices.ContainsFunc(logs, func(log string) bool { _, found := slices.BinarySearch(missing, log); return found }) {
 			incomplete = append(incomplete, logs...)
@@ -158,7 +158,7 @@ func (s *Snapshot) MissingDistricts() (doc view.Missing) {
 		if !s.missing[name] {
 			continue
 		}
-		if last := s.Today.Node.Registers.LastOutline(name); last == nil || last.ContinuedBy == "" {
+		if last := s.Today.Node.Registers.LastMetadata(name); last == nil || last.ContinuedBy == "" {
 			doc = append(doc, view.MissingDistrict{District: name, Title: s.Today.Districts.LastTitle(name).In(s.Lang)})
 		}
 	}

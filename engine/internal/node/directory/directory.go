@@ -3,7 +3,7 @@
 //   - [Directory] lists the districts and their hosts, and remembers which have timed out. Whatever reads many
 //     districts goes through [Gather], which returns what it could read and names the rest in a [MissingError].
 //   - [Registers] caches the register of each district, and appends to it.
-//   - [Districts] says where the logs of districts end, and reads their outlines, so that a question about many
+//   - [Districts] says where the logs of districts end, and reads their metadata, so that a question about many
 //     districts needs none of their registers.
 //
 // It reads no case. What a change of a register may contain is decided in package register.

@@ -19,17 +19,17 @@ import (
 // store.ErrNotFound.
 var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 
-// Registers caches the folded registers and the outlines of districts. It is safe for concurrent use.
+// Registers caches the folded registers and the metadata of districts. It is safe for concurrent use.
 type Registers struct {
 	store  store.Registers
 	ttl    time.Duration // see CacheTTL
 	readAt sync.Map      // by district: the time.Time at which the last read by Recent began
 
-	outlining chan struct{} // semaphore of one slot; see readAllOutlines
+	bulkRead chan struct{} // semaphore of one slot; see readAllMetadata
 
 	mu       sync.RWMutex
 	known    map[string]*register.State
-	outlines map[string]*register.Outline
+	metadata map[string]*register.Metadata
 	era      int // counts the calls of ClearCache
 }
 
@@ -69,8 +69,8 @@ func CacheTTL(s store.Store) time.Duration {
 // queries, and 0 otherwise.
 func NewRegisters(s store.Registers, ttl time.Duration) *Registers {
 	return &Registers{
-		store: s, ttl: ttl, outlining: make(chan struct{}, 1),
-		known: map[string]*register.State{}, outlines: map[string]*register.Outline{},
+		store: s, ttl: ttl, bulkRead: make(chan struct{}, 1),
+		known: map[string]*register.State{}, metadata: map[string]*register.Metadata{},
 	}
 }
 
@@ -150,12 +150,12 @@ func (rs *Registers) AllCached() map[string]*register.State {
 	return maps.Clone(rs.known)
 }
 
-// ClearCache drops all registers and outlines. A read that is under way starts over.
+// ClearCache drops all registers and metadata. A read that is under way starts over.
 func (rs *Registers) ClearCache() {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	clear(rs.known)
-	clear(rs.outlines)
+	clear(rs.metadata)
 	rs.era++
 }
 

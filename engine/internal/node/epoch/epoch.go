@@ -186,12 +186,12 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (e register.Epoch
 	isRecent := true
 	awaitsApproval := true
 	for _, d := range logs {
-		o, err := k.districts.Outline(ctx, d)
-		if err != nil || o.HasLeft { // one unreadable register must not keep other districts from being created
+		meta, err := k.districts.Metadata(ctx, d)
+		if err != nil || meta.HasLeft { // one unreadable register must not keep other districts from being created
 			continue
 		}
-		isRecent = isRecent && now.Sub(o.LastLoss) < 24*time.Hour
-		awaitsApproval = awaitsApproval && !o.UnapprovedSince.IsZero()
+		isRecent = isRecent && now.Sub(meta.LastLoss) < 24*time.Hour
+		awaitsApproval = awaitsApproval && !meta.UnapprovedSince.IsZero()
 		if model = d.Name; !isRecent && !awaitsApproval {
 			return e, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
 		}

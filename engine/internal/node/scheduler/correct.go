@@ -21,20 +21,20 @@ import (
 // Correct applies new register records to the cases that they concern, and returns
 // what they did to these cases. Whether and when it is called changes
 // no journal. An interrupted call can be repeated: it skips the cases that are done. It also
-// stores an outline that is missing, or that another node made before the names were stored.
+// stores metadata that is missing, or that another node made before the names were stored.
 func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
 	w := s.workers.get(district)
 	w.working.Lock()
 	defer w.working.Unlock()
 	moved, err := s.correct(ctx, w, now)
 	if state := s.registers.Cached(district); state != nil && err == nil {
-		s.districts.SaveOutline(ctx, state)
+		s.districts.SaveMetadata(ctx, state)
 	}
 	return moved, err
 }
 
 // correct runs the correction reader of a district. One pass over the cases handles
-// all new records of the register. It also stores the register's outline.
+// all new records of the register. It also stores the register's metadata.
 func (s *Scheduler) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Adjustment, err error) {
 	state, err := s.registers.Refresh(ctx, w.district)
 	if err != nil {
@@ -60,7 +60,7 @@ func (s *Scheduler) correct(ctx context.Context, w *districtWorker, now time.Tim
 		return moved, err
 	}
 	if r.Value() < state.Position {
-		s.districts.SaveOutline(ctx, state)
+		s.districts.SaveMetadata(ctx, state)
 		err = r.MoveTo(ctx, state.Position)
 	}
 	if err != nil {

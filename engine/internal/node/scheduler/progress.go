@@ -51,8 +51,8 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	logs, err := s.Progress(ctx)
 	for _, l := range logs {
 		reached := min(l.Delivered, l.Summarised)
-		outline := s.registers.LastOutline(l.District)
-		hasLeft := outline != nil && outline.HasLeft
+		metadata := s.registers.LastMetadata(l.District)
+		hasLeft := metadata != nil && metadata.HasLeft
 		if reached >= l.End || hasLeft {
 			s.health.EndReadersLag(l.District)
 		} else {

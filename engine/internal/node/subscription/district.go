@@ -19,12 +19,12 @@ type District struct {
 	dispatcher *Dispatcher
 	name       string
 
-	mu          sync.Mutex
-	logEnd      int64     // when the district was last looked at
-	registerEnd int64     // likewise
-	outlined    int64     // the position of the register up to which lastLoss is known
-	lastLoss    time.Time // the latest epoch that subscribers must announce, or zero
-	subscribers map[*Subscription]*subscriber
+	mu               sync.Mutex
+	logEnd           int64     // when the district was last looked at
+	registerEnd      int64     // likewise
+	metadataPosition int64     // the position of the register up to which lastLoss is known
+	lastLoss         time.Time // the latest epoch that subscribers must announce, or zero
+	subscribers      map[*Subscription]*subscriber
 }
 
 // District returns the state of a district, and makes it on first use.
@@ -69,11 +69,11 @@ func (d *District) extendTo(ends store.District) {
 	d.registerEnd = max(d.registerEnd, ends.Register)
 }
 
-// ends returns what was last observed, and whether the register has grown since its outline was noted.
+// ends returns what was last observed, and whether the register has grown since its metadata was noted.
 func (d *District) ends() (ends store.District, hasGrown bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return store.District{Name: d.name, Log: d.logEnd, Register: d.registerEnd}, d.outlined < d.registerEnd
+	return store.District{Name: d.name, Log: d.logEnd, Register: d.registerEnd}, d.metadataPosition < d.registerEnd
 }
 
 // Feed hands a commit of this node to the district's subscribers, so that they need not read it back.
@@ -116,11 +116,11 @@ func (d *District) keepOnly(subs map[string]*Subscription) {
 	maps.DeleteFunc(d.subscribers, func(s *Subscription, _ *subscriber) bool { return subs[s.Name] != s })
 }
 
-// noteOutline records the latest loss of a district. One that has left announces nothing here.
-func (d *District) noteOutline(o *register.Outline) {
+// noteMetadata records the latest loss of a district. One that has left announces nothing here.
+func (d *District) noteMetadata(meta *register.Metadata) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.outlined, d.lastLoss = o.Position, o.LastLoss; o.HasLeft {
+	if d.metadataPosition, d.lastLoss = meta.Position, meta.LastLoss; meta.HasLeft {
 		d.lastLoss = time.Time{}
 	}
 }

@@ -29,7 +29,7 @@ func (dp *Dispatcher) wakeSubscriber(s *subscriber) {
 }
 
 // busySubscribers returns the subscribers that have work in the logs as they were last planned, in
-// order of district and name. It reads the cursors of new ones and the outlines of changed registers, with few calls
+// order of district and name. It reads the cursors of new ones and the metadata of changed registers, with few calls
 // for all of them.
 func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
@@ -68,9 +68,9 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 			for i, name := range names {
 				districts[i] = unread[name].District
 			}
-			outlines, _ := dp.districts.Outlines(ctx, districts) // a session reports a register that cannot be read
-			for _, o := range outlines {
-				unread[o.District].state.noteOutline(o)
+			metadata, _ := dp.districts.ListMetadata(ctx, districts) // a session reports a register that cannot be read
+			for _, meta := range metadata {
+				unread[meta.District].state.noteMetadata(meta)
 			}
 			for _, name := range names {
 				for _, s := range unread[name].subscribers {

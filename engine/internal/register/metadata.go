@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Outline is what a question about all districts needs of one register. The registers of a country
+// Metadata is what a question about all districts needs of one register. The registers of a country
 // would take seconds to read, and too much memory to keep. It must not be changed.
-type Outline struct {
+type Metadata struct {
 	District string `json:"district"`
 	// Title is [State.Title].
 	Title i18n.Text `json:"title,omitzero"`
@@ -51,7 +51,7 @@ type Outline struct {
 	Runs []Run `json:"runs,omitempty"`
 	// Withdrawals are those of [State].
 	Withdrawals []Withdrawal `json:"withdrawals,omitempty"`
-	// Logins is nil if they are not known. The register has none; see [Outline.SetLogins].
+	// Logins is nil if they are not known. The register has none; see [Metadata.SetLogins].
 	Logins []byte `json:"logins,omitempty"`
 }
 
@@ -61,7 +61,7 @@ type Run struct {
 	// Version is in force, or 0. If it is 0, Last is the one that was before.
 	Version int `json:"v,omitempty"`
 	Last    int `json:"last,omitempty"`
-	// After is how long after Outline.Began the version in force was recorded.
+	// After is how long after Metadata.Began the version in force was recorded.
 	After     time.Duration `json:"after,omitempty"`
 	IsAdopted bool          `json:"adopted,omitempty"`
 	// Withdrawn is [organisation.Timeline.Withdrawn].
@@ -70,10 +70,10 @@ type Run struct {
 	Tightened map[string][]organisation.TightenedLimit `json:"tightened,omitempty"`
 }
 
-// Outline returns the outline of the register, without logins.
-func (s *State) Outline() *Outline {
+// Metadata returns the metadata of the register, without logins.
+func (s *State) Metadata() *Metadata {
 	t, org := s.Timeline, s.Timeline.Latest()
-	o := &Outline{
+	meta := &Metadata{
 		District: s.District, Title: s.Title, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
 		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Province: org.Province(), OnlyOversees: org.OnlyOversees(),
 		HasLeft: s.HasLeft(), HasLists: s.evidence != nil, Overseers: Overseers(org), Bound: boundDistricts(t.Facts()),
@@ -85,51 +85,51 @@ func (s *State) Outline() *Outline {
 		if len(data.Provisional) > 0 {
 			end = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
 		}
-		o.Calendar = data.Name
-		o.Edition = data.Edition
-		o.CalendarTitle = data.Title
-		o.DecidedUntil = cal.Zone().At(end, 0).UTC()
+		meta.Calendar = data.Name
+		meta.Edition = data.Edition
+		meta.CalendarTitle = data.Title
+		meta.DecidedUntil = cal.Zone().At(end, 0).UTC()
 	}
 	for _, e := range s.epochs {
 		if e.Cause.IsLoss() {
-			o.LastLoss = e.At.UTC()
+			meta.LastLoss = e.At.UTC()
 		}
 	}
 	if s.AwaitsApproval() {
-		o.UnapprovedSince = s.LastSignOut().At.UTC()
+		meta.UnapprovedSince = s.LastSignOut().At.UTC()
 	}
 	codes := map[string]bool{s.District: true}
 	procedures := map[string]bool{}
-	for at := o.Began; !at.IsZero(); at = t.NextChange(at.Add(calendar.Tick)) {
+	for at := meta.Began; !at.IsZero(); at = t.NextChange(at.Add(calendar.Tick)) {
 		then := t.At(at.Add(calendar.Tick))
 		codes[cmp.Or(then.Code(), s.District)] = true
 		for _, name := range then.Procedures() {
 			procedures[name] = true
 		}
 	}
-	o.Codes = slices.Sorted(maps.Keys(codes))
+	meta.Codes = slices.Sorted(maps.Keys(codes))
 	for _, name := range slices.Sorted(maps.Keys(procedures)) {
 		r := Run{Name: name, Version: org.Version(name), IsAdopted: t.Adoption(name) != nil, Withdrawn: t.Withdrawn(name), Tightened: Tightened(org, name)}
 		if r.Version != 0 {
-			r.After = t.InForceSince(name).Sub(o.Began)
+			r.After = t.InForceSince(name).Sub(meta.Began)
 		} else if ran := t.Versions(name); len(ran) > 1 { // it ends with 0
 			r.Last = ran[len(ran)-2]
 		}
-		o.Runs = append(o.Runs, r)
+		meta.Runs = append(meta.Runs, r)
 	}
-	return o
+	return meta
 }
 
 // Run returns a procedure in the district, or the zero Run if it has never had it.
-func (o *Outline) Run(procedure string) Run {
-	if at, found := slices.BinarySearchFunc(o.Runs, procedure, func(r Run, name string) int { return strings.Compare(r.Name, name) }); found {
-		return o.Runs[at]
+func (m *Metadata) Run(procedure string) Run {
+	if at, found := slices.BinarySearchFunc(m.Runs, procedure, func(r Run, name string) int { return strings.Compare(r.Name, name) }); found {
+		return m.Runs[at]
 	}
 	return Run{}
 }
 
 // Since returns when the version in force was recorded.
-func (o *Outline) Since(r Run) time.Time { return o.Began.Add(r.After) }
+func (m *Metadata) Since(r Run) time.Time { return m.Began.Add(r.After) }
 
 // Overseers returns the units of other districts to which an organisation binds the roles of auditor and
 // administrator, by role, or nil.
@@ -177,26 +177,26 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 
 // SetLogins records how those who serve in a register sign in, unless names are not the ones to which it commits.
 // It keeps two bytes of each login. That rules out nearly all districts, and names nobody.
-func (o *Outline) SetLogins(s *State, names map[string]Name) {
+func (m *Metadata) SetLogins(s *State, names map[string]Name) {
 	if !maps.EqualFunc(names, s.names, func(n Name, commitment string) bool { return n.Commitment() == commitment }) {
 		return
 	}
 	for _, id := range s.Timeline.Latest().People() {
 		mark := loginMark(cmp.Or(names[id].Login, id), names[id].Login == "")
-		o.Logins = append(o.Logins, mark[:]...)
+		m.Logins = append(m.Logins, mark[:]...)
 	}
 }
 
 // MayHaveLogin reports whether somebody may serve in the district who has a login or, with isID, who has
 // that id and no login.
-func (o *Outline) MayHaveLogin(login string, isID bool) bool {
+func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
 	mark := loginMark(login, isID)
-	for i := 0; i+1 < len(o.Logins); i += 2 {
-		if [2]byte(o.Logins[i:]) == mark {
+	for i := 0; i+1 < len(m.Logins); i += 2 {
+		if [2]byte(m.Logins[i:]) == mark {
 			return true
 		}
 	}
-	return o.Logins == nil
+	return m.Logins == nil
 }
 
 func loginMark(login string, isID bool) [2]byte {

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// section is a node in the outline of a procedure, such as a state or a move.
+// section is a node in the tree of the parts of a procedure, such as a state or a move.
 type section struct {
 	path, title string
 	phrase      string // describes the section when it is new or gone
@@ -57,10 +57,10 @@ func canonicalRules(m *procedure.Machine) []byte {
 	return x.Canonical()
 }
 
-// outline splits p into sections in one language. Sections of a kind have the same properties
+// sections splits p into sections in one language. Sections of a kind have the same properties
 // in every procedure, empty ones included. References use the titles in titled where it has
 // them, so that a changed title is reported only once.
-func outline(p, titled view.Procedure, lang i18n.Lang) section {
+func sections(p, titled view.Procedure, lang i18n.Lang) section {
 	w := newProcedurePhrases(lang, titled, p)
 	w.useTitles = true
 	all := section{properties: []property{
@@ -125,14 +125,14 @@ func outline(p, titled view.Procedure, lang i18n.Lang) section {
 			property{".paused_in", w.say("paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
 			property{".warn_at", w.say("warnings"), strings.Join(k.WarnAt, "; ")})
 	}
-	all.children = append(all.children, w.outlineMove("open", p.Open, ""))
+	all.children = append(all.children, w.moveSection("open", p.Open, ""))
 	for _, s := range p.States {
-		all.children = append(all.children, w.outlineState(s))
+		all.children = append(all.children, w.stateSection(s))
 	}
 	return all
 }
 
-func (w *procedurePhrases) outlineState(s view.State) section {
+func (w *procedurePhrases) stateSection(s view.State) section {
 	path, title := "states."+s.Name, w.stateTitle(s.Name)
 	x := section{path: path, title: title, phrase: w.say("the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
@@ -170,12 +170,12 @@ func (w *procedurePhrases) outlineState(s view.State) section {
 		}})
 	}
 	for _, m := range s.Moves {
-		x.children = append(x.children, w.outlineMove(path+".moves."+m.Event, m, title))
+		x.children = append(x.children, w.moveSection(path+".moves."+m.Event, m, title))
 	}
 	return x
 }
 
-func (w *procedurePhrases) outlineMove(path string, m view.Move, step string) section {
+func (w *procedurePhrases) moveSection(path string, m view.Move, step string) section {
 	title := m.Title.In(w.lang)
 	who := joinMapped(m.By, ", ", w.role)
 	x := section{path: path, title: title}

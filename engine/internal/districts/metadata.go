@@ -1,0 +1,109 @@
+package districts
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// A country has thousands of districts. A query about all of them reads their metadata first, and then the
+// registers of the few that matter.
+
+// ListMetadata returns the metadata of those districts that exist at the service's time, in the same order. For a time
+// in the past, it reads the registers that have changed since then.
+func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+	if svc.Present == nil {
+		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
+		return all, errmap.Wrap(err)
+	}
+	all, err := svc.Present.ListMetadata(ctx, districts)
+	if err != nil {
+		return nil, err
+	}
+	then, _, err := svc.Store.Now(ctx)
+	past := all[:0]
+	for _, meta := range all {
+		if !meta.Began.Before(then) {
+			continue
+		}
+		if !meta.ChangedAt.Before(then) {
+			state, err := svc.Node.Registers.Peek(ctx, meta.District)
+			if err != nil {
+				return nil, errmap.Wrap(err)
+			}
+			meta = state.Metadata()
+		}
+		past = append(past, meta)
+	}
+	return past, errmap.Wrap(err)
+}
+
+// LineageMetadata is [Service.ListMetadata] without the districts that another district continues.
+func (svc *Service) LineageMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+	all, err := svc.ListMetadata(ctx, districts)
+	return slices.DeleteFunc(all, func(meta *register.Metadata) bool { return meta.ContinuedBy != "" }), err
+}
+
+// AllMetadata returns the metadata of all lineages, sorted by id. It fails if any district cannot be read.
+func (svc *Service) AllMetadata(ctx context.Context) ([]*register.Metadata, error) {
+	logs, err := svc.Node.Districts.Logs(ctx)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	return svc.LineageMetadata(ctx, logs)
+}
+
+// ReachableMetadata is [Service.AllMetadata], except that it omits the districts that do not answer.
+func (svc *Service) ReachableMetadata(ctx context.Context) ([]*register.Metadata, error) {
+	logs, err := svc.Node.Districts.Logs(ctx)
+	if _, err := directory.Missing(err); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	return svc.LineageMetadata(ctx, logs)
+}
+
+// LogsWithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
+// a code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
+func (svc *Service) LogsWithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
+	return func() ([]string, error) {
+		names, err := logs()
+		if err != nil || len(names) <= directory.FewDistricts {
+			return names, err
+		}
+		districts, err := svc.Node.Districts.Logs(ctx, names...)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		all, err := svc.ListMetadata(ctx, districts)
+		return DistrictsOf(slices.DeleteFunc(all, func(meta *register.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) })), err
+	}
+}
+
+// DistrictsOf returns the ids of the districts that the metadata describes, in the same order.
+func DistrictsOf(metadata []*register.Metadata) []string {
+	names := make([]string, len(metadata))
+	for i, meta := range metadata {
+		names[i] = meta.District
+	}
+	return names
+}
+
+// TitledDistrict is the metadata of a district, with its title in one language.
+type TitledDistrict struct {
+	*register.Metadata
+	Title string
+}
+
+// Adopted returns the time since which the district has run its version of a procedure. It returns the zero time if
+// the version was recorded before a virtual clock started.
+func (d TitledDistrict) Adopted(run register.Run) time.Time {
+	if since := d.Since(run); !since.Truncate(time.Second).Equal(VirtualEpoch) {
+		return since
+	}
+	return time.Time{}
+}

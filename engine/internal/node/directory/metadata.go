@@ -1,0 +1,172 @@
+package directory
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"runtime"
+	"slices"
+	"sync"
+	"unique"
+
+	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// FewDistricts is the most districts of which something is read with a call for each, where one call for
+// all would do too.
+const FewDistricts = 16
+
+// ListMetadata returns the metadata of districts, in their order and no older than they are. It keeps no
+// register in memory, and reads one only if its stored metadata is behind. With an error it returns
+// those that it could read.
+func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+	if len(ds.registers.withStaleMetadata(districts)) > FewDistricts {
+		ds.readAllMetadata(ctx, districts)
+	}
+	all := make([]*register.Metadata, 0, len(districts))
+	var errs concurrent.Errors
+	for _, d := range districts {
+		if meta, err := ds.Metadata(ctx, d); err == nil {
+			all = append(all, meta)
+		} else if errs.Add(err); ctx.Err() != nil {
+			break
+		}
+	}
+	return all, errs.Join()
+}
+
+// readAllMetadata caches the stored metadata of districts with one call. If that fails, they are read one by one.
+func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.District) {
+	select { // the first requests of a new node all come here
+	case ds.registers.bulkRead <- struct{}{}:
+		defer func() { <-ds.registers.bulkRead }()
+	case <-ctx.Done():
+		return
+	}
+	era := ds.registers.currentEra()
+	wanted := ds.registers.withStaleMetadata(districts)
+	if len(wanted) <= FewDistricts {
+		return
+	}
+	items, _ := Ask(ctx, ds.directory, "", func(ctx context.Context, _ []string) ([]store.Item, error) {
+		return kv.Metadata.Items(ctx, ds.store, "")
+	})
+	var decoding sync.WaitGroup
+	for some := range slices.Chunk(items, 1+len(items)/runtime.GOMAXPROCS(0)) {
+		decoding.Go(func() {
+			for _, item := range some {
+				if d, ok := wanted[item.District]; ok {
+					ds.registers.putMetadata(era, decodeMetadata(item.Value, d))
+				}
+			}
+		})
+	}
+	decoding.Wait()
+}
+
+// Metadata returns the metadata of a district: the cached one, the stored one, or else that of its register.
+func (ds *Districts) Metadata(ctx context.Context, d store.District) (*register.Metadata, error) {
+	if meta := ds.registers.cachedMetadata(d.Name); meta != nil && meta.Position >= d.Register {
+		return meta, nil
+	}
+	era := ds.registers.currentEra()
+	value, err := kv.Metadata.Bytes(ctx, ds.store, d.Name, "")
+	if err != nil {
+		return nil, err
+	}
+	meta := decodeMetadata(value, d)
+	if meta == nil {
+		state, err := ds.registers.Peek(ctx, d.Name)
+		if err != nil {
+			return nil, err
+		}
+		meta = state.Metadata()
+	}
+	ds.registers.putMetadata(era, meta)
+	return meta, nil
+}
+
+// decodeMetadata returns the metadata in an item, or nil unless it is that of the district as it is.
+func decodeMetadata(value []byte, d store.District) *register.Metadata {
+	var meta register.Metadata
+	if json.Unmarshal(value, &meta) != nil || meta.District != d.Name || meta.Position != d.Register {
+		return nil
+	}
+	meta.Runs = slices.Clone(meta.Runs) // without the room to grow
+	for i := range meta.Runs {
+		meta.Runs[i].Name = unique.Make(meta.Runs[i].Name).Value() // all districts have much the same
+	}
+	return &meta
+}
+
+// SaveMetadata stores the metadata of a register, unless it is there. A failure only costs time, because
+// the register is then read in its place.
+func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
+	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
+	if meta := decodeMetadata(old, store.District{Name: state.District, Register: state.Position}); meta != nil && meta.Logins != nil {
+		return
+	}
+	items, err := kv.Name.Items(ctx, ds.store, state.District)
+	if err != nil {
+		return
+	}
+	names := map[string]register.Name{}
+	for _, item := range items {
+		if name, err := kv.Decode[register.Name](item); err == nil {
+			names[item.Name] = name
+		}
+	}
+	meta := state.Metadata()
+	meta.SetLogins(state, names)
+	value, err := json.Marshal(meta)
+	if err != nil || bytes.Equal(value, old) {
+		return
+	}
+	if ok, _ := ds.IsStored(ctx, state); ok { // other records will take the positions of those that are lost
+		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
+	}
+}
+
+// LastMetadata returns the metadata of a district as it was last read, or nil. It asks no store.
+func (rs *Registers) LastMetadata(name string) *register.Metadata {
+	meta, state := rs.cachedMetadata(name), rs.Cached(name)
+	if state != nil && (meta == nil || meta.Position < state.Position) {
+		return state.Metadata()
+	}
+	return meta
+}
+
+func (rs *Registers) cachedMetadata(name string) *register.Metadata {
+	rs.mu.RLock()
+	defer rs.mu.RUnlock()
+	return rs.metadata[name]
+}
+
+// withStaleMetadata returns those districts whose cached metadata is missing or behind, by name.
+func (rs *Registers) withStaleMetadata(districts []store.District) map[string]store.District {
+	behind := map[string]store.District{}
+	for _, district := range districts {
+		if meta := rs.cachedMetadata(district.Name); meta == nil || meta.Position < district.Register {
+			behind[district.Name] = district
+		}
+	}
+	return behind
+}
+
+// putMetadata caches metadata that was read in an era, unless it is nil or a later one is cached.
+func (rs *Registers) putMetadata(era int, meta *register.Metadata) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if meta != nil && era == rs.era && (rs.metadata[meta.District] == nil || rs.metadata[meta.District].Position < meta.Position) {
+		rs.metadata[meta.District] = meta
+	}
+}
+
+func (rs *Registers) currentEra() int {
+	rs.mu.RLock()
+	defer rs.mu.RUnlock()
+	return rs.era
+}
