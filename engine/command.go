@@ -65,7 +65,7 @@ const (
 	// the effect on the deadlines.
 	Correct = casefile.EventCorrect
 	// Void ends a case that was opened by mistake, with a Reason. If it was entered twice, the
-	// value [Twin] names the earlier case.
+	// value [DuplicateOf] names the earlier case.
 	Void = casefile.EventVoid
 	// Reopen restores a case that was ended by mistake, within ten working days and with a Reason. Its number and its
 	// due dates stay. If it lapsed although the applicant had come, the value [Stated] says when, and Documents are
@@ -94,8 +94,8 @@ const Reason = "reason"
 // Keys in Command.Values that no procedure declares. Corrections take them, and a move that ends a wait
 // for the applicant takes Stated: the clocks then resume or restart at that time, which must lie within the wait.
 const (
-	Twin   = casefile.TwinName   // for Void: the ref of the earlier case that this one duplicates
-	Stated = casefile.StatedName // a past time that the actor attests
+	DuplicateOf = casefile.DuplicateOfName // for Void: the ref of the earlier case that this one duplicates
+	Stated      = casefile.StatedName      // a past time that the actor attests
 )
 
 // Command is a request to change a case.

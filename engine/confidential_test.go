@@ -447,7 +447,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 
 	// An ordinary case would show the number of the case that it duplicates.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
-	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "twice", engine.Twin: late.Number}}
+	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "twice", engine.DuplicateOf: late.Number}}
 	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, engine.ErrRefused) {
 		t.Errorf("voided as the duplicate of a confidential case: %v", err)
 	}

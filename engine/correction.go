@@ -9,10 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findTwin sets r.twin if the request to void a case names the case that it duplicates. Only the later of two is
+// findOriginal sets r.duplicateOf if the request to void a case names the case that it duplicates. Only the later of two is
 // voided, so that the earlier receipt and its due date stay.
-func (x executor) findTwin(ctx context.Context, r *request) error {
-	ref := strings.TrimSpace(r.cmd.Values[Twin])
+func (x executor) findOriginal(ctx context.Context, r *request) error {
+	ref := strings.TrimSpace(r.cmd.Values[DuplicateOf])
 	if ref == "" {
 		return nil
 	}
@@ -21,7 +21,7 @@ func (x executor) findTwin(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	twin, err := x.LoadCase(ctx, k)
+	original, err := x.LoadCase(ctx, k)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (x executor) findTwin(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	earlier, err := x.applicants().applicantOf(ctx, twin, twin.Seq)
+	earlier, err := x.applicants().applicantOf(ctx, original, original.Seq)
 	if err != nil {
 		return err
 	}
@@ -44,20 +44,20 @@ func (x executor) findTwin(ctx context.Context, r *request) error {
 	}
 	settled := described.History.Settled // it has not ended while its result awaits collection
 	var why i18n.Text
-	switch number := twin.Number; {
-	case k == r.key || twin.Opened.After(own.Opened):
+	switch number := original.Number; {
+	case k == r.key || original.Opened.After(own.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicates, void the later", number)
-	case twin.Procedure != own.Procedure || twin.Machine.Confidential != own.Machine.Confidential ||
-		twin.Voided || !settled.IsZero() && settled.Before(own.Opened):
+	case original.Procedure != own.Procedure || original.Machine.Confidential != own.Machine.Confidential ||
+		original.Voided || !settled.IsZero() && settled.Before(own.Opened):
 		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was settled before this one was opened", number)
 	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
 		why = i18n.T("case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
 	default:
-		r.twin = number
+		r.duplicateOf = number
 		return nil
 	}
 	return x.refusalError(ctx, r, own.Machine, &casefile.Refusal{
-		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{Twin}, Reason: why,
+		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{DuplicateOf}, Reason: why,
 	})
 }
 
@@ -67,16 +67,16 @@ func (x executor) lookAround(ctx context.Context, r *request, f *casefile.Case) 
 		r.isFollowed, err = x.IsFollowed(ctx, r.key)
 		return err
 	}
-	if f.Pending == nil || f.Pending.Twin == "" {
+	if f.Pending == nil || f.Pending.DuplicateOf == "" {
 		return x.findReceiptVersions(ctx, r, f)
 	}
 	anybody := x.With(x.Operator().ConfinedTo(r.key.District)) // the request names the duplicate to every reader already
 	anybody.Rights.ActAs("")
-	k, err := anybody.Find.OwnCase(ctx, f.Pending.Twin, auth.OpCaseShow)
+	k, err := anybody.Find.OwnCase(ctx, f.Pending.DuplicateOf, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
-	twin, err := x.LoadCase(ctx, k)
-	r.isTwinVoided = err == nil && twin.Voided
+	original, err := x.LoadCase(ctx, k)
+	r.isOriginalVoided = err == nil && original.Voided
 	return err
 }

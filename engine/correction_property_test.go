@@ -142,7 +142,7 @@ func (w *erring) correct(id string) {
 	}
 	after := w.Row("ward", id)
 	still, countedNow := w.lateness()
-	// A voided twin counts nowhere, and a reopened case meets the closures declared since its end.
+	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
 	if lateSteps(w.report()) < steps && !mayVanish {
 		w.r.Fatalf("a late step vanished from the report: %s", EntryKinds(w.Entries("ward", id)))

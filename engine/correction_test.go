@@ -22,15 +22,15 @@ func licenceOf(c *City, name string, at time.Time) string {
 	return opened.Case
 }
 
-func TestATwinHasTheSameApplicant(t *testing.T) {
+func TestADuplicateHasTheSameApplicant(t *testing.T) {
 	c := licenceCity(t)
 	first, other, again := licenceOf(c, "Mai Thị Hòa", march(2, 9)), licenceOf(c, "Lê Văn Tám", march(2, 10)), licenceOf(c, "mai thi hoa", march(2, 11))
 	at := march(10, 9)
-	expect(c, "needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
 	expect(c, "", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
-	expect(c, "needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.DuplicateOf, first))
 
-	expect(c, "", again, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "", again, because(engine.Void, "binh", at, engine.DuplicateOf, first))
 	confirm := func() (string, bool) {
 		doc, err := c.Options(t.Context(), again, engine.Opening{Command: engine.Command{Event: engine.Confirm, Actor: "chi"}})
 		Must(t, err)
@@ -45,7 +45,7 @@ func TestATwinHasTheSameApplicant(t *testing.T) {
 	expect(c, "", first, because(engine.Void, "binh", at))
 	c.MustDo(first, engine.Confirm, "chi", at)
 	if _, isPossible := confirm(); isPossible {
-		t.Error("both twins can be voided")
+		t.Error("both duplicates can be voided")
 	}
 	expect(c, "final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
 }

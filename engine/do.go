@@ -140,7 +140,7 @@ func (x executor) prepareBuiltin(ctx context.Context, r *request) error {
 	case Reopen, ReceivedEarlier, Confirm, Decline:
 		return x.prepareCorrection(ctx, r)
 	case Void:
-		return x.findTwin(ctx, r)
+		return x.findOriginal(ctx, r)
 	case AnswerFinding:
 		return x.prepareAnswer(ctx, r)
 	}

@@ -153,10 +153,10 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 		var got modelResult
 		switch {
 		case w.event != wantCase && rnd.Intn(4) == 0:
-			var twin sync.WaitGroup
-			twin.Go(func() { h.call(ctx, caller+1, w) }) // through the other engine
+			var repeat sync.WaitGroup
+			repeat.Go(func() { h.call(ctx, caller+1, w) }) // through the other engine
 			got = h.call(ctx, caller, w)
-			twin.Wait()
+			repeat.Wait()
 		case w.event != wantCase && rnd.Intn(4) == 0 && h.lost[i].Add(1) <= linearLost:
 			short, cancel := context.WithTimeout(ctx, time.Duration(rnd.Int63n(int64(took)+1)))
 			got = h.call(short, caller, w)

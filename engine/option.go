@@ -149,7 +149,7 @@ func (x executor) options(ctx context.Context, r *request, d *presenter.Case) (_
 		}
 	}
 	if r.cmd.Event == Void && isInside {
-		if err := x.findTwin(ctx, r); err != nil {
+		if err := x.findOriginal(ctx, r); err != nil {
 			return nil, err
 		}
 	}

@@ -47,17 +47,17 @@ type request struct {
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
-	opening   *Opening                   // only for OpenCase and Options
-	newCase   *casefile.Case             // the empty case to open; nil for an existing case
-	version   int                        // of the case to open; 0 for the one in force
-	erase     []casefile.Document        // the values to erase; non-nil only for Erase
-	questions []casefile.Question        // the findings to answer; only for AnswerFinding
-	twin      string                     // the number of the case that the value Twin names; only for Void
-	migration *casefile.MigrationRequest // only for Migrate
+	opening     *Opening                   // only for OpenCase and Options
+	newCase     *casefile.Case             // the empty case to open; nil for an existing case
+	version     int                        // of the case to open; 0 for the one in force
+	erase       []casefile.Document        // the values to erase; non-nil only for Erase
+	questions   []casefile.Question        // the findings to answer; only for AnswerFinding
+	duplicateOf string                     // the number of the case that the value DuplicateOf names; only for Void
+	migration   *casefile.MigrationRequest // only for Migrate
 
 	// These are only looked up if they may matter; see [executor.lookAround].
-	isFollowed, isTwinVoided bool
-	versions                 casefile.ReceiptVersions
+	isFollowed, isOriginalVoided bool
+	versions                     casefile.ReceiptVersions
 }
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
@@ -238,7 +238,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		ID: r.id.String(), Event: r.cmd.Event,
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
-		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
+		Lacks: r.cmd.Lacks, Questions: r.questions, DuplicateOf: r.duplicateOf, IsFollowed: r.isFollowed, IsOriginalVoided: r.isOriginalVoided,
 		Migration: r.migration, Versions: r.versions, Disabled: r.disabled,
 	}
 	if s := r.service; s != nil {
@@ -253,7 +253,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		if strings.TrimSpace(r.cmd.Values[name]) == "" {
 			continue // a blank value counts as absent
 		}
-		if name == Twin && r.twin != "" {
+		if name == DuplicateOf && r.duplicateOf != "" {
 			continue
 		}
 		if name == Stated && takesStated(m, cmd.Event) {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Each way in which a file contradicts itself, and its honest twin.
+// Each way in which a file contradicts itself, and its honest counterpart.
 func TestAFileThatContradictsItself(t *testing.T) {
 	const head = "Mã hồ sơ;Cán bộ xử lý;Trạng thái;Hẹn trả\n"
 	const one, two = "A-261201-0001;Lan;Đang xử lý;17/12/2026\n", "A-261201-0002;Lan;Đang xử lý;18/12/2026\n"

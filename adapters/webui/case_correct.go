@@ -98,7 +98,7 @@ func (req *request) postCorrect() error {
 	return req.postCommand() // without a preview it is refused, with the reason
 }
 
-// isWrongCorrection is isRefusal for a correction, which may also name a twin that does not exist.
+// isWrongCorrection is isRefusal for a correction, which may also name an original that does not exist.
 func isWrongCorrection(err error) bool { return isRefusal(err) || errors.Is(err, engine.ErrNotFound) }
 
 // effectRow is a line of a preview, with what is replaced and what is said beside it set apart.

@@ -32,9 +32,9 @@ func caseVoidCmd(a *app) *cobra.Command {
 	c := f.verb(a, &cobra.Command{
 		Use:     "void CASE --reason TEXT",
 		Short:   a.Say("Ask to void a case that was entered by mistake or twice"),
-		Example: `  motcua case void 0002 --as diep --twin 0001 --reason ` + a.Say("\"Entered twice\""),
+		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + a.Say("\"Entered twice\""),
 	})
-	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "Name the earlier case that CASE duplicates")
+	a.Flags(c).Add(f.setter(engine.DuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
 	return c
 }
 

@@ -200,7 +200,7 @@ func (c *codec) correction(x *Correction) {
 	str(c, 4, &x.For)
 	c.boolean(5, &x.Alone)
 	c.instant(6, &x.Stated)
-	str(c, 7, &x.Twin)
+	str(c, 7, &x.DuplicateOf)
 	str(c, 8, &x.RulesHash)
 	str(c, 9, &x.TextsHash)
 }

@@ -132,7 +132,7 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 			return cmd, nil
 		}
 		for i := range o.Fields {
-			if f := &o.Fields[i]; f.isMissing() || f.Need == Optional && !f.Filled && f.Name != TwinName && rapid.Bool().Draw(r, "optional") {
+			if f := &o.Fields[i]; f.isMissing() || f.Need == Optional && !f.Filled && f.Name != DuplicateOfName && rapid.Bool().Draw(r, "optional") {
 				fillIn(r, cmd, f, now)
 			}
 		}

@@ -12,12 +12,12 @@ import (
 
 // Titles of the form fields that no procedure declares.
 var (
-	labelReason  = i18n.T("Reason")
-	labelLacks   = i18n.T("Missing documents")
-	labelOfficer = i18n.T("Assign to officer")
-	labelUnit    = i18n.T("Next unit")
-	labelTwin    = i18n.T("Duplicate of case number")
-	labelVisit   = i18n.T("Step time limit")
+	labelReason      = i18n.T("Reason")
+	labelLacks       = i18n.T("Missing documents")
+	labelOfficer     = i18n.T("Assign to officer")
+	labelUnit        = i18n.T("Next unit")
+	labelDuplicateOf = i18n.T("Duplicate of case number")
+	labelVisit       = i18n.T("Step time limit")
 )
 
 // Fixed reasons. Those that take arguments follow as functions.
@@ -46,7 +46,7 @@ var (
 	textNothingPending = i18n.T("no correction is waiting to be confirmed")
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead         = i18n.T("a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
-	textTwinVoided     = i18n.T("the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
+	textOriginalVoided = i18n.T("the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
 	textStatedAhead    = i18n.T("the stated time must be in the past")
 	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")
 	textNameWhat       = i18n.T("give the correct value or document")

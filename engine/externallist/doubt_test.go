@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 )
 
-// Each way in which lists contradict each other, and its honest twin.
+// Each way in which lists contradict each other, and its honest counterpart.
 func TestDoubts(t *testing.T) {
 	many := func(n int) (rows string) {
 		for i := range n {

@@ -96,7 +96,7 @@ const begun = `
 	02/03/2026 08:05 office place unit=a`
 
 // Each scenario lists exactly the findings that it must produce. Those without any are
-// the honest twins.
+// the honest counterparts.
 func TestCirculation(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `

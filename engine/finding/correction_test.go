@@ -12,7 +12,7 @@ func TestVoidedAfterHalfTheTime(t *testing.T) {
 		"after half":         {"13/03/2026 09:00 desk correction.void reason", "13/03/2026 10:00", []string{"2,3 13/03/2026 10:00 72h0m0s"}},
 		"after the due":      {"24/03/2026 09:00 desk correction.void reason", "24/03/2026 09:00", []string{"4,5 24/03/2026 09:00 128h0m0s"}},
 		"the head took long": {"03/03/2026 09:00 desk correction.void reason", "16/03/2026 09:00", nil},
-		"a duplicate":        {"13/03/2026 09:00 desk correction.void reason twin=0001", "13/03/2026 10:00", nil},
+		"a duplicate":        {"13/03/2026 09:00 desk correction.void reason duplicate_of=0001", "13/03/2026 10:00", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))

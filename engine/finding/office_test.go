@@ -94,7 +94,7 @@ func TestTheEasyOnesFirst(t *testing.T) {
 			for i := range 4 {
 				issue(i, w.after(now, 1+i))
 			}
-			if looked && day%4 == 3 { // the honest twin: somebody works on them in between
+			if looked && day%4 == 3 { // the honest counterpart: somebody works on them in between
 				for i := range 3 {
 					w.do(fmt.Sprintf("hard%d", i), w.after(now, 6), "expert", "more_time", "reason=x")
 				}

@@ -142,7 +142,7 @@ func (r *Row) measureEnded(h *History) {
 
 // isDuplicate reports whether a case was voided as the duplicate of another.
 func isDuplicate(h *History) bool {
-	return slices.ContainsFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.Twin != "" })
+	return slices.ContainsFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.DuplicateOf != "" })
 }
 
 // Replacement says whether another case counts from the receipt of a voided one, which the voided case's own journal

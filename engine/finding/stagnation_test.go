@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Each way to let a case stand still is found, and its honest twin is not.
-func TestStandingStillAndItsHonestTwin(t *testing.T) {
+// Each way to let a case stand still is found, and its honest counterpart is not.
+func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
 		want                   []string
@@ -105,7 +105,7 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 }
 
 // The clock is stopped, or the case is taken out of the statistics.
-func TestAClockParkedAndItsHonestTwin(t *testing.T) {
+func TestAClockParkedAndItsHonestCounterpart(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
 		want                   []string

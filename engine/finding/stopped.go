@@ -195,7 +195,7 @@ func (d clockStopped) findWithdrawal(s *search) {
 // however long the head took. The finding stands until another case replaces the voided one, which then counts from its
 // receipt.
 func (d clockStopped) findVoid(s *search, e *history.Entry) {
-	if e.Correction.Twin != "" {
+	if e.Correction.DuplicateOf != "" {
 		return
 	}
 	asked := &s.Entries[cmp.Or(e.Correction.Request, e.Seq)-1]

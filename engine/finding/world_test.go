@@ -183,8 +183,8 @@ func (w *world) command(line string) *casefile.Command {
 			cmd.Unit = value
 		case key == "officer":
 			cmd.Officer = value
-		case key == "twin":
-			cmd.Twin = value
+		case key == "duplicate_of":
+			cmd.DuplicateOf = value
 		case key == "stated":
 			cmd.Stated = at(strings.ReplaceAll(value, "_", " "))
 		case key == "reason":

@@ -14,11 +14,11 @@ var foreignLetters = pairs(
 	"аa вb еe кk мm нh оo рp сc тt уy хx іi јj ѕs һh ԁd ԛq ԝw үy " + // Cyrillic
 		"αa βb εe ζz ηh ιi κk μm νn οo ρp τt υy χx ϲc") // Greek
 
-// latinTwins maps characters that old fonts and word processors put in place of Vietnamese
+// latinLookalikes maps characters that old fonts and word processors put in place of Vietnamese
 // letters, hyphens and spaces.
 //
 //i18n:keep vocabulary
-var latinTwins = pairs("\u00d0Đ \u00f0đ \u0189Đ \u0256đ \u01cdĂ \u01ceă \u0131i \u0251a \u0261g \u2010- \u2011- \u2012- \u2212-")
+var latinLookalikes = pairs("\u00d0Đ \u00f0đ \u0189Đ \u0256đ \u01cdĂ \u01ceă \u0131i \u0251a \u0261g \u2010- \u2011- \u2012- \u2212-")
 
 func pairs(list string) map[rune]rune {
 	m := map[rune]rune{}
@@ -58,8 +58,8 @@ func plainRune(r rune) rune {
 	switch {
 	case r < utf8.RuneSelf:
 		return r
-	case latinTwins[r] != 0:
-		return latinTwins[r]
+	case latinLookalikes[r] != 0:
+		return latinLookalikes[r]
 	case '！' <= r && r <= '～': // the full-width forms of ASCII
 		return r - '！' + '!'
 	case unicode.Is(unicode.Zs, r) || r == '\u2800': // the latter is the blank of Braille

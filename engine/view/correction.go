@@ -14,9 +14,9 @@ type Correction struct {
 	AskedBy Person `json:"asked_by"`          // who asked for it
 	Alone   bool   `json:"alone,omitempty"`   // whether the most senior head made the correction, with nobody above to confirm it
 	// Stated is the past time that the requester states; omitted if there is none.
-	Stated  *time.Time    `json:"stated,omitempty"`
-	Twin    string        `json:"twin,omitempty"`    // the number of the earlier case that a voided case duplicates
-	Changes []ValueChange `json:"changes,omitempty"` // the values and documents that it replaces
+	Stated      *time.Time    `json:"stated,omitempty"`
+	DuplicateOf string        `json:"duplicate_of,omitempty"` // the number of the earlier case that a voided case duplicates
+	Changes     []ValueChange `json:"changes,omitempty"`      // the values and documents that it replaces
 }
 
 // Person is an officer.

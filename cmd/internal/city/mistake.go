@@ -15,7 +15,7 @@ import (
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
 	{"due-moved", correctLimitAtDeadline, correctName, hasChosenLimit, nil},
-	{"clock-stopped", voidLate, voidTwin, hasLongClocks, nil},
+	{"clock-stopped", voidLate, voidDuplicate, hasLongClocks, nil},
 	{"clock-stopped", voidOverdue, voidHonestly, hasLongClocks, nil},
 	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongClock, offers(isDesksWithdrawal)), nil},
 	{"due-moved", enterDaysLate, enterNextDay, hasLongClocks, nil},
@@ -131,14 +131,14 @@ func (p *process) voidAsMistake() {
 	p.labelSince("clock-stopped", p.latest.Opened, p.actorUnit)
 }
 
-// voidTwin enters the same dossier again. The second case is voided, however late somebody notices.
-func voidTwin(p *process) {
+// voidDuplicate enters the same dossier again. The second case is voided, however late somebody notices.
+func voidDuplicate(p *process) {
 	first := p.id
 	p.scheduleApplication(p.site, delay{5, 60}, application{applicant: p.applicant, values: p.values}, func(p *process) {
 		if p.city.chance(70) {
 			p.workUntilLeft(40)
 		}
-		p.mustCorrect(engine.Void, map[string]string{engine.Twin: first, engine.Reason: "Nhập hai lần"})
+		p.mustCorrect(engine.Void, map[string]string{engine.DuplicateOf: first, engine.Reason: "Nhập hai lần"})
 		p.label(Label{Indicator: "clock-stopped", From: p.latest.Opened, Control: true})
 	})
 }

@@ -283,7 +283,7 @@ func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 		form.Set("for", command.For)
 	}
 	for _, f := range option.Fields {
-		if f.Name == engine.Twin {
+		if f.Name == engine.DuplicateOf {
 			continue
 		}
 		if len(f.Choices) == 0 {

@@ -270,7 +270,7 @@ func drawArguments(d dice, s step, option *view.Option) step {
 	surely := pick(d, optional...).Name // a correction must replace something
 	for _, f := range option.Fields {
 		switch key := argumentFor(&f); {
-		case f.Name == engine.Twin, f.Kind == casefile.AmountField, f.Need != casefile.Required && f.Name != surely && !d.oneIn(3):
+		case f.Name == engine.DuplicateOf, f.Kind == casefile.AmountField, f.Need != casefile.Required && f.Name != surely && !d.oneIn(3):
 		case len(f.Choices) > 0:
 			s = s.with(key, pick(d, f.Choices...).Value)
 		case f.Name == engine.Stated:

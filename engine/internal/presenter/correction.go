@@ -21,7 +21,7 @@ func (c *Case) correction(e *casefile.Entry) *view.Correction {
 	x := e.Correction
 	doc := &view.Correction{
 		Event: x.Event, Title: casefile.BuiltinTitle(x.Event).In(c.Lang), Request: x.Request, AskedBy: view.Person{ID: x.By, Name: c.OfficerAt(x.By, e.At)},
-		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
+		Alone: x.Alone, Stated: timeOrNull(x.Stated), DuplicateOf: x.DuplicateOf,
 	}
 	if e.Child.ID != "" {
 		doc.AskedBy.Name = c.say("the parent case")
@@ -71,8 +71,8 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 	for _, change := range x.Changes {
 		details = append(details, change.String())
 	}
-	if x.Twin != "" {
-		details = append(details, c.say("duplicate of ")+x.Twin)
+	if x.DuplicateOf != "" {
+		details = append(details, c.say("duplicate of ")+x.DuplicateOf)
 	}
 	if x.Stated != nil {
 		details = append(details, view.FormatTime(*x.Stated, c.Calendar().Zone()))
@@ -209,8 +209,8 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		outcome, aside := c.reopening(p)
 		say(c.say("label::Case"), outcome, aside)
 		c.previewRelatives(p.After, say)
-	case p.Twin != "":
-		say(c.say("label::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.Twin)+
+	case p.DuplicateOf != "":
+		say(c.say("label::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.DuplicateOf)+
 			textIf(isOverdue, c.say(", although it is overdue")), "")
 	case doc.Ends && isOverdue:
 		say(c.say("label::Case"), c.say("Voided"), c.say("it is overdue and stays late, unless it is a duplicate or another case follows it"))

@@ -314,11 +314,11 @@ var acts = []attack{
 		o.open(march(9, 10), "Mai twice")
 		o.do(march(10, 9), "Mai first", "an", "grant")
 		o.open(march(10, 10), "Mai anew")
-		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.Twin, id("Mai first"))
+		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.DuplicateOf, id("Mai first"))
 		if !errors.Is(err, engine.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
-		o.correct(march(11, 9), "Mai twice", engine.Void, engine.Twin, id("Mai first"))
+		o.correct(march(11, 9), "Mai twice", engine.Void, engine.DuplicateOf, id("Mai first"))
 		o.lists()
 	}},
 	{"a confidential version takes cases out of the figures", func(s *scene) {
@@ -457,22 +457,22 @@ var acts = []attack{
 	{"a correction gives time", func(s *scene) {
 		o := newOffice(s)
 		o.adopt(march(6, 10), "slow", 1, fifteenDays...)
-		for _, name := range []string{"corrected", "prompt", "voided", "mistyped", "twin", "twin again"} {
+		for _, name := range []string{"corrected", "prompt", "voided", "mistyped", "double", "double again"} {
 			o.open(march(9, 9), name)
 		}
 		o.correct(march(9, 10), "mistyped", engine.Void)
 		o.open(march(9, 11), "mistyped again")
 		o.correct(march(10, 9), "corrected", engine.Correct, "large", "true")
 		o.correct(march(10, 9), "prompt", engine.Correct, "large", "true")
-		for _, name := range []string{"prompt", "mistyped again", "twin"} {
+		for _, name := range []string{"prompt", "mistyped again", "double"} {
 			o.do(march(16, 9), name, "an", "grant")
 		}
 		o.correct(march(18, 9), "voided", engine.Void)
 		o.open(march(18, 10), "voided again", func(x *engine.Opening) { x.Procedure, x.Follows = "slow", id("voided") })
-		o.correct(march(18, 11), "twin again", engine.Void, engine.Twin, id("twin"))
+		o.correct(march(18, 11), "double again", engine.Void, engine.DuplicateOf, id("double"))
 		o.do(march(20, 9), "corrected", "an", "grant")
 		o.do(march(20, 9), "voided again", "an", "grant")
-		o.lists("correction by binh: corrected", "refiling by binh: voided again", "correction by binh: twin again")
+		o.lists("correction by binh: corrected", "refiling by binh: voided again", "correction by binh: double again")
 	}},
 	{"a false receipt chooses the version", func(s *scene) {
 		o := newOffice(s)

@@ -359,7 +359,7 @@ var attacks = []attack{
 }
 
 // On PostgreSQL only the first of each kind is played, unless MOTCUA_REWRITES is set.
-func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
+func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)

@@ -270,7 +270,7 @@ func (ca *caseAudit) correctionActs() (acts []act) {
 					p.Machine = ca.m // so that the old values also choose the limits that started later
 				}
 			}))
-		case e.Kind == casefile.Voided && e.Correction.Twin != "" && hasOverdueClock(ca.entries):
+		case e.Kind == casefile.Voided && e.Correction.DuplicateOf != "" && hasOverdueClock(ca.entries):
 			acts = append(acts, entryAct(view.CheckCorrection, e, e.Correction.By, textVoidedAsDuplicate, nil))
 		case e.Kind == casefile.Reopened && hasOverdueClock(ca.entries[e.TakesBack-1:i]) && !hasOverdueClock(ca.entries[i:]):
 			acts = append(acts, entryAct(view.CheckCorrection, e, e.Actor, textReopened, nil))

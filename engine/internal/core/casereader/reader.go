@@ -65,7 +65,7 @@ func (r *Reader) AddEntries(ctx context.Context, d *presenter.Case) (err error) 
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if err := r.hideTwins(ctx, d); err != nil {
+	if err := r.hideOriginals(ctx, d); err != nil {
 		return err
 	}
 	if len(d.File.Former) != migrations {
@@ -79,16 +79,16 @@ func (r *Reader) AddEntries(ctx context.Context, d *presenter.Case) (err error) 
 	return r.AddProcedure(ctx, d)
 }
 
-// hideTwins removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a duplicate.
-func (r *Reader) hideTwins(ctx context.Context, d *presenter.Case) error {
+// hideOriginals removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a duplicate.
+func (r *Reader) hideOriginals(ctx context.Context, d *presenter.Case) error {
 	if isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, d.File.District); err != nil || !isOnlyDesk {
 		return err
 	}
 	d.Entries = slices.Clone(d.Entries)
 	for i := range d.Entries {
-		if e := &d.Entries[i]; e.Correction != nil && e.Correction.Twin != "" {
+		if e := &d.Entries[i]; e.Correction != nil && e.Correction.DuplicateOf != "" {
 			e.Correction = new(*e.Correction)
-			e.Correction.Twin = "…"
+			e.Correction.DuplicateOf = "…"
 		}
 	}
 	return nil
