@@ -39,7 +39,7 @@ type watch struct {
 	firstSeen           map[string]time.Time // of the troubles that have no start time, by a key
 	probedAt, standbyAt time.Time
 
-	isStandbySilent atomic.Bool // as last seen; it needs no lock
+	isStandbyUnreachable atomic.Bool // as last seen; it needs no lock
 }
 
 // Alerts lists the problems of the server that stop writes, endanger them or slow them down: a synchronous standby
@@ -80,7 +80,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		return nil, err
 	}
 	if waited > 0 {
-		all = append(all, view.Alert{What: "write_standby", Left: stallGrace - waited, Cause: standbySilent, Remedy: standbyRemedy})
+		all = append(all, view.Alert{What: "write_standby", Left: stallGrace - waited, Cause: standbyUnreachable, Remedy: standbyRemedy})
 	}
 	if v.standbys > 0 {
 		s.watch.standbyAt = now
@@ -153,7 +153,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 }
 
 // waitForStandby returns how long the oldest commit has waited for a standby. If none waits, it starts one when a probe
-// is due. So a silent standby costs one connection of the server, and no more. The caller holds s.watch.mu.
+// is due. So an unreachable standby costs one connection of the server, and no more. The caller holds s.watch.mu.
 func (s *Store) waitForStandby(ctx context.Context, v server, now time.Time) (time.Duration, error) {
 	if !v.waitsForStandby {
 		return 0, nil
@@ -193,14 +193,14 @@ func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	s.watch.isStandbySilent.Store(w.duration() > standbyTimeout)
+	s.watch.isStandbyUnreachable.Store(w.duration() > standbyTimeout)
 	return w.duration(), nil
 }
 
-// checkStandby refuses a write while the standby is known to be silent. Each write that waits for it keeps a process of
+// checkStandby refuses a write while the standby is known to be unreachable. Each write that waits for it keeps a process of
 // the server, even after its connection is closed, so a province would soon leave none for reading.
 func (s *Store) checkStandby(ctx context.Context) error {
-	if !s.watch.isStandbySilent.Load() {
+	if !s.watch.isStandbyUnreachable.Load() {
 		return nil
 	}
 	if waited, err := s.readStandbyWait(ctx); err != nil || waited <= standbyTimeout {
@@ -210,9 +210,9 @@ func (s *Store) checkStandby(ctx context.Context) error {
 }
 
 var (
-	standbySilent = i18n.T("Nothing can be saved, because the database's synchronous standby does not answer.")
-	standbyRemedy = i18n.T("The operator restores the standby or its network.")
-	followTheLog  = i18n.T("The server's operator reads the server log, which names what to fix.")
+	standbyUnreachable = i18n.T("Nothing can be saved, because the database's synchronous standby does not answer.")
+	standbyRemedy      = i18n.T("The operator restores the standby or its network.")
+	followTheLog       = i18n.T("The server's operator reads the server log, which names what to fix.")
 
 	noSynchronousStandby = view.Alert{
 		What: "standby", Left: standbyGrace,

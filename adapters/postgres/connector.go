@@ -217,7 +217,7 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	return &deadlineConn{Conn: conn, timeout: d.timeout}, nil
 }
 
-// deadlineConn is a connection that fails if the server is silent for longer than timeout. It turns
+// deadlineConn is a connection that fails if the server sends nothing for longer than timeout. It turns
 // an EOF into an ordinary network error.
 type deadlineConn struct {
 	net.Conn

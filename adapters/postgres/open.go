@@ -325,7 +325,7 @@ func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bo
 
 // migrate applies the pending migrations. A lock lets only one node do so at a time.
 func migrate(ctx context.Context, c Config) error {
-	conn, err := c.connector(migrationTimeout) // a migration may be silent for long
+	conn, err := c.connector(migrationTimeout) // a migration may send nothing for long
 	if err != nil {
 		return err
 	}

@@ -144,7 +144,7 @@ type borrowedConn struct {
 	ended    <-chan error
 }
 
-// Close implements [driver.Conn]. It gives the connection back, and waits for that unless the network is silent.
+// Close implements [driver.Conn]. It gives the connection back, and waits for that unless the network is unresponsive.
 func (c *borrowedConn) Close() error {
 	close(c.returned)
 	select {

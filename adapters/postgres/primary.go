@@ -107,8 +107,8 @@ type hostReply struct {
 	err error
 }
 
-// isSilent reports whether the host has neither answered nor refused the connection.
-func (r hostReply) isSilent() bool {
+// isUnreachable reports whether the host has neither answered nor refused the connection.
+func (r hostReply) isUnreachable() bool {
 	failure, ok := errors.AsType[net.Error](r.err)
 	return ok && failure.Timeout()
 }
@@ -121,7 +121,7 @@ type primary struct {
 	host     int
 	instance instance
 	isChosen bool
-	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is silent,
+	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is unreachable,
 	// because writes would otherwise go to whichever of the two answers first.
 	contested uint64
 }
@@ -240,7 +240,7 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 		p.isChosen = p.isChosen && replies[p.host].err != nil
 		return p.refusal(hosts, replies)
 	}
-	if p.contested != 0 && p.contested == replies[best].timeline && slices.ContainsFunc(replies, hostReply.isSilent) {
+	if p.contested != 0 && p.contested == replies[best].timeline && slices.ContainsFunc(replies, hostReply.isUnreachable) {
 		return p.refusal(hosts, replies)
 	}
 	p.contested = 0

@@ -126,7 +126,7 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 }
 
 // A network that swallows packets is not waited for beyond the bound.
-func TestASilentNetworkIsNotWaitedFor(t *testing.T) {
+func TestAnUnresponsiveNetworkIsNotWaitedFor(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))

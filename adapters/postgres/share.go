@@ -26,7 +26,7 @@ const (
 //
 //   - a district has two connections for its writes;
 //   - all districts whose last write gave up on a lock have a quarter of the pool together;
-//   - the writes of all districts leave about an eighth of the pool to reads, because a silent standby stops them all;
+//   - the writes of all districts leave about an eighth of the pool to reads, because an unreachable standby stops them all;
 //   - the transactions that run a program's function have half of the pool;
 //   - on Citus each worker has an equal part, and so have the statements that ask all workers.
 //

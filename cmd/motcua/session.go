@@ -201,8 +201,8 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 		return err
 	}
 	if a.IsStoreMissing(ctx) {
-		silent := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
-		trial, err := silent.openInMemory(ctx)
+		quiet := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
+		trial, err := quiet.openInMemory(ctx)
 		if err != nil {
 			return err
 		}

@@ -498,7 +498,7 @@ func TestASubscriptionNoticesAShorterHistory(t *testing.T) {
 
 // A restored database calls no handler and accepts no token until it is approved, and then catches up. The approval
 // may come from another process, and does not cover a later restore.
-func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
+func TestACopySendsNothingUntilItIsApproved(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	c.Subscribe("mail", nil)
 	survivor := c.Open("")
@@ -506,7 +506,7 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 	Must(t, err)
 	restored := c.MustBackUp(backup.Options{})
 	mail, door := restored.Subscribe("mail", nil), newAccess(restored)
-	wantSilence := func(id, handled string) {
+	wantPaused := func(id, handled string) {
 		t.Helper()
 		Must(t, restored.RunOnce(ctx))
 		mail.Want(t, id, handled)
@@ -514,7 +514,7 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 			t.Errorf("the token gets %v", err)
 		}
 	}
-	wantSilence(survivor.Case, "")
+	wantPaused(survivor.Case, "")
 
 	if _, err := admin.For(restored.Engine.As(engine.Identity{District: "ward", Officer: "binh"})).Approve(ctx, ""); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a clerk approves: %v", err)
@@ -524,7 +524,7 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 	if Must(t, err); len(shown.Epochs) != 2 || shown.Epochs[1].LastNumber != survivor.Number {
 		t.Fatalf("the approval shows %+v", shown)
 	}
-	wantSilence(survivor.Case, "")
+	wantPaused(survivor.Case, "")
 	Must(t, ErrOf(admin.For(other.Engine.Operator()).Approve(ctx, shown.Base)))
 	Must(t, restored.RunOnce(ctx))
 	mail.Want(t, survivor.Case, "opened")
@@ -534,7 +534,7 @@ func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
 	if _, err := admin.For(other.Engine.Operator()).Approve(ctx, shown.Base); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("an old form approves a later epoch: %v", err)
 	}
-	wantSilence(restored.Open("").Case, "")
+	wantPaused(restored.Open("").Case, "")
 	restored.CheckAudit()
 }
 

@@ -42,7 +42,7 @@ const (
 	minRepeated = 10  // open cases of which none changes in a working day
 	minLost     = 5   // open cases that leave the list at once, being more than half
 	maxLostDays = 2   // working days between two lists that count as "at once"
-	maxSilence  = 90  // days before a list's date in which no case was received or ended
+	maxIdleDays = 90  // days before a list's date in which no case was received or ended
 	maxDueJump  = 180 // days by which a due date moves between two lists
 )
 
@@ -167,7 +167,7 @@ func (l *List) checkDay() []Doubt {
 	switch {
 	case filed > l.Day:
 		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
-	case active != 0 && l.Day-active > maxSilence && len(l.Cases) > 2:
+	case active != 0 && l.Day-active > maxIdleDays && len(l.Cases) > 2:
 		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but shows nothing after %s. Check the date in the file's name.", written(l.Day), written(active))}}
 	}
 	return nil

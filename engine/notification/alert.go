@@ -110,7 +110,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
 		return err
 	}
-	isSilent, err := nf.Node.Epochs.IsSilent(ctx, district)
+	isPaused, err := nf.Node.Epochs.IsOutboundPaused(ctx, district)
 	if err != nil || nf.Node.Epochs.IsTrial() {
 		return errmap.Wrap(err)
 	}
@@ -128,7 +128,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	}
 	for _, item := range append(waiting[officer], own...) {
 		isDone := false
-		if !isSilent {
+		if !isPaused {
 			isDone, err = r.sendAlert(ctx, item, now)
 		}
 		if err != nil || !isDone && by != register.CommandLine {

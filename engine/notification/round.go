@@ -59,7 +59,7 @@ func (r *round) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if isSilent, err := r.Node.Epochs.IsSilent(ctx, r.districtID); isSilent {
+	if isPaused, err := r.Node.Epochs.IsOutboundPaused(ctx, r.districtID); isPaused {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}

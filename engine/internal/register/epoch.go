@@ -30,7 +30,7 @@ type Epoch struct {
 	// LastNumber is the last case number that survived, or "" if none was issued lately. It is never that of a
 	// confidential case.
 	LastNumber string `json:"last_number,omitempty"`
-	// NeedsApproval makes the district silent until a record of [ApprovalKind] follows.
+	// NeedsApproval pauses the district's outbound messages until a record of [ApprovalKind] follows.
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 	// Occasion identifies what caused the epoch, so that several nodes that detect it begin only one.
 	Occasion string `json:"occasion,omitempty"`

@@ -28,7 +28,7 @@ func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.
 	}
 	next := withMigration(this, step+allowing(this))
 	third := withMigration(next, allowing(next))
-	silent := withMigration(third, "select 1;")
+	undeclared := withMigration(third, "select 1;")
 	opens := func(release fstest.MapFS, reading bool, want error) store.Store {
 		t.Helper()
 		s, err := open(release, reading)
@@ -71,7 +71,7 @@ func Upgrade(t *testing.T, files fs.FS, schema, step string, open func(steps fs.
 	opens(next, false, nil)
 	opens(this, false, store.ErrNewer)
 	opens(this, true, store.ErrNewer)
-	opens(silent, false, nil)
+	opens(undeclared, false, nil)
 	opens(third, false, store.ErrNewer)
 }
 

@@ -27,12 +27,12 @@ const (
 	// maxAsked is how many districts of a host are read one by one at a time. If that many have
 	// failed and none has answered, the host is down.
 	maxAsked = 4
-	// silenceMemory is how long nobody waits again for a district that has timed out.
-	silenceMemory = 10 * time.Second
+	// unreachableMemory is how long nobody waits again for a district that has timed out.
+	unreachableMemory = 10 * time.Second
 )
 
-// errSilent is the error of a district that has timed out.
-var errSilent = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
+// errUnreachable is the error of a district that has timed out.
+var errUnreachable = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
 
 // MissingError reports that some districts could not be read, while others could.
 type MissingError struct {
@@ -49,7 +49,7 @@ func (e *MissingError) Error() string {
 func (e *MissingError) Unwrap() error { return e.Cause }
 
 // Unreachable returns the *MissingError of a district that is known not to answer.
-func Unreachable(district string) error { return &MissingError{[]string{district}, errSilent} }
+func Unreachable(district string) error { return &MissingError{[]string{district}, errUnreachable} }
 
 // Missing returns the districts that a *MissingError names, or else the error.
 func Missing(err error) ([]string, error) {
@@ -60,18 +60,18 @@ func Missing(err error) ([]string, error) {
 }
 
 // Directory knows which districts there are, where they are kept, and which of them have lately
-// been silent. It is safe for concurrent use.
+// been unreachable. It is safe for concurrent use.
 type Directory struct {
 	store store.Store
 
-	mu       sync.Mutex
-	hosts    map[string]string    // by district, as last listed; only those with a host
-	silentAt map[string]time.Time // by district
+	mu            sync.Mutex
+	hosts         map[string]string    // by district, as last listed; only those with a host
+	unreachableAt map[string]time.Time // by district
 }
 
 // New returns the directory of a store.
 func New(s store.Store) *Directory {
-	return &Directory{store: s, silentAt: map[string]time.Time{}}
+	return &Directory{store: s, unreachableAt: map[string]time.Time{}}
 }
 
 // Names returns the sorted names of all districts, without asking any. Some may not exist.
@@ -100,38 +100,38 @@ func (d *Directory) Host(name string) string {
 	return d.hosts[name]
 }
 
-// group returns districts by their host, apart from those that are silent.
-func (d *Directory) group(names []string) (byHost map[string][]string, silent []string) {
+// group returns districts by their host, apart from those that are unreachable.
+func (d *Directory) group(names []string) (byHost map[string][]string, unreachable []string) {
 	byHost = map[string][]string{}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, name := range names {
-		if at, ok := d.silentAt[name]; ok && time.Since(at) < silenceMemory {
-			silent = append(silent, name)
+		if at, ok := d.unreachableAt[name]; ok && time.Since(at) < unreachableMemory {
+			unreachable = append(unreachable, name)
 		} else {
 			byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
 		}
 	}
-	return byHost, silent
+	return byHost, unreachable
 }
 
-// setSilent records whether districts are silent.
-func (d *Directory) setSilent(isSilent bool, names ...string) {
+// setUnreachable records whether districts are unreachable.
+func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, name := range names {
-		if delete(d.silentAt, name); isSilent {
-			d.silentAt[name] = time.Now()
+		if delete(d.unreachableAt, name); isUnreachable {
+			d.unreachableAt[name] = time.Now()
 		}
 	}
 }
 
-// Probe asks one silent district of each host, and lets the result stand for the others. So a
+// Probe asks one unreachable district of each host, and lets the result stand for the others. So a
 // running node finds out that they are back, and no request has to wait for them meanwhile.
 func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()
-	for name := range d.silentAt {
+	for name := range d.unreachableAt {
 		byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
 	}
 	d.mu.Unlock()
@@ -141,7 +141,7 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 			r := readPatiently(ctx, names[0], func(ctx context.Context, names []string) ([]store.District, error) {
 				return d.store.Districts(ctx, names...)
 			})
-			d.setSilent(r.err == errSilent, names...)
+			d.setUnreachable(r.err == errUnreachable, names...)
 		})
 	}
 	probes.Wait()

@@ -31,7 +31,7 @@ func (read Read[T]) start(ctx context.Context, names []string) <-chan reply[T] {
 	return done
 }
 
-// readPatiently reads one district, or fails with errSilent.
+// readPatiently reads one district, or fails with errUnreachable.
 func readPatiently[T any](ctx context.Context, name string, read Read[T]) reply[T] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -39,7 +39,7 @@ func readPatiently[T any](ctx context.Context, name string, read Read[T]) reply[
 	case r := <-read.start(ctx, []string{name}):
 		return r
 	case <-time.After(concurrent.Timeout):
-		return reply[T]{err: errSilent}
+		return reply[T]{err: errUnreachable}
 	}
 }
 
@@ -53,10 +53,10 @@ func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error
 // Ask reads a district for work that can go on without it. If the district fails, or does not
 // answer within a second, the error is a *MissingError.
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
-	r := reply[T]{err: errSilent}
-	if _, silent := d.group([]string{name}); len(silent) == 0 {
+	r := reply[T]{err: errUnreachable}
+	if _, unreachable := d.group([]string{name}); len(unreachable) == 0 {
 		r = readPatiently(ctx, name, read)
-		d.setSilent(r.err == errSilent, name)
+		d.setUnreachable(r.err == errUnreachable, name)
 	}
 	if r.err != nil && ctx.Err() == nil {
 		r.err = &MissingError{[]string{name}, r.err}
@@ -76,9 +76,9 @@ func Gather[T any](ctx context.Context, d *Directory, names []string, read Read[
 		}
 		return []T{value}, nil
 	}
-	byHost, silent := d.group(names)
+	byHost, unreachable := d.group(names)
 	all := gathered[T]{failed: map[string]error{}}
-	all.fail(errSilent, silent...)
+	all.fail(errUnreachable, unreachable...)
 	results := make(chan gathered[T], len(byHost))
 	for host, names := range byHost {
 		go func() { results <- readHost(ctx, host, names, read) }()
@@ -88,7 +88,7 @@ func Gather[T any](ctx context.Context, d *Directory, names []string, read Read[
 		all.values = append(all.values, r.values...)
 		for name, err := range r.failed {
 			all.fail(err, name)
-			d.setSilent(err == errSilent, name)
+			d.setUnreachable(err == errUnreachable, name)
 		}
 	}
 	if len(all.failed) == 0 {

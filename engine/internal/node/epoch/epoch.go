@@ -173,7 +173,7 @@ const inheritableItem = "inheritable"
 
 // Inherited returns the epoch with which a new district must begin, or the zero Epoch. If all other districts have
 // lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
-// approval, the database may be a copy for testing, and the new district must be silent too.
+// approval, the database may be a copy for testing, and the new district must send nothing either.
 func (k *Keeper) Inherited(ctx context.Context, now time.Time) (e register.Epoch, err error) {
 	if _, found, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem); !found {
 		return e, err

@@ -3,7 +3,7 @@
 // The [Keeper] then begins an epoch: a record in a district's register that says that work may be lost, and that keeps
 // new case numbers apart from the lost ones. It also stops the node's background work and clears its caches, so that
 // nothing of the lost history is written into the new one. While an epoch awaits approval, nothing of the district may
-// leave the process: see [Keeper.IsSilent].
+// leave the process: see [Keeper.IsOutboundPaused].
 //
 // The package copies no data; backup and restore are in package storecopy.
 package epoch
@@ -103,22 +103,22 @@ func (k *Keeper) MarkAsTrial() { k.isTrial = true }
 // IsTrial reports whether [Keeper.MarkAsTrial] has been called.
 func (k *Keeper) IsTrial() bool { return k.isTrial }
 
-// IsSilent reports whether nothing of a district may leave the process: no notification, no webhook, and no call of a
+// IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no call of a
 // handler or worker. That is so while the district or one that it continues awaits approval, after it has left, and
-// always in a trial. Whatever sends must ask first. It reads the store only if the district was silent before.
-func (k *Keeper) IsSilent(ctx context.Context, district string) (bool, error) {
+// always in a trial. Whatever sends must ask first. It reads the store only if the district was paused before.
+func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, error) {
 	if k.isTrial {
 		return true, nil
 	}
 	for names := []string{district}; len(names) > 0; names = names[1:] {
-		isSilent := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
+		isPaused := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
 		state, err := k.registers.Get(ctx, names[0])
 		if err != nil {
 			return true, err
 		}
-		if isSilent(state) {
+		if isPaused(state) {
 			state, err = k.registers.Refresh(ctx, names[0])
-			if err != nil || isSilent(state) {
+			if err != nil || isPaused(state) {
 				return true, err
 			}
 		}

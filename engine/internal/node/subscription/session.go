@@ -85,7 +85,7 @@ func (p *session) prepare(ctx context.Context, started func()) (ok bool, err err
 	if err != nil {
 		return false, err
 	}
-	if isSilent, err := p.dispatcher.epochs.IsSilent(ctx, p.district); isSilent {
+	if isPaused, err := p.dispatcher.epochs.IsOutboundPaused(ctx, p.district); isPaused {
 		return false, err
 	}
 	cursors, err := p.dispatcher.store.Cursors(ctx, p.district)
@@ -144,7 +144,7 @@ func (p *session) load(ctx context.Context) error {
 	if err := p.reader.Load(ctx); err != nil {
 		return err
 	}
-	state, err := p.dispatcher.registers.Refresh(ctx, p.district) // another node may have begun an epoch that silences the district
+	state, err := p.dispatcher.registers.Refresh(ctx, p.district) // another node may have begun an epoch that pauses the district's messages
 	if err != nil {
 		return err
 	}
@@ -319,7 +319,7 @@ func (p *session) endTurn(id uuid.UUID, err error) (hasMore bool) {
 
 // take does one turn. A handler's failure parks the case; an error means that not even this was possible.
 func (p *session) take(ctx context.Context, t turn) error {
-	if isSilent, err := p.dispatcher.epochs.IsSilent(ctx, p.district); isSilent { // an epoch has begun during the session
+	if isPaused, err := p.dispatcher.epochs.IsOutboundPaused(ctx, p.district); isPaused { // an epoch has begun during the session
 		return cmp.Or(err, store.ErrFenced)
 	}
 	p.mu.Lock()
