@@ -249,7 +249,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	if err != nil || len(stored) != 2 {
 		t.Fatal(stored, err)
 	}
-	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the sweep must find each file's case
+	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the cleanup must find each file's case
 	if err != nil {
 		t.Fatal(err)
 	}

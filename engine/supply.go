@@ -91,7 +91,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	if err != nil {
 		return doc, err
 	}
-	e.uploads.forget(sender)
+	e.uploads.reset(sender)
 	return e.Receipt(ctx, number, code, lang)
 }
 

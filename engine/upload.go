@@ -55,8 +55,8 @@ func (l *uploadLedger) of(sender string) *uploads {
 	return l.bySender[sender]
 }
 
-// forget gives a sender their whole quota back.
-func (l *uploadLedger) forget(sender string) {
+// reset gives a sender their whole quota back.
+func (l *uploadLedger) reset(sender string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.bySender, sender)
@@ -100,7 +100,7 @@ func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota in
 	return p, nil
 }
 
-// releaseUploads forgets the uploads that have expired. Once a quarter of the quota is used, it also
+// releaseUploads drops the uploads that have expired. Once a quarter of the quota is used, it also
 // asks the store which have been handed in, through any engine.
 func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) error {
 	now := e.core.Config.Now()
@@ -125,7 +125,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 	return nil
 }
 
-// release forgets the uploads that match. It calls match with the lock held.
+// release drops the uploads that match. It calls match with the lock held.
 func (own *uploads) release(match func(*upload) bool) {
 	own.mu.Lock()
 	defer own.mu.Unlock()

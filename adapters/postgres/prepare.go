@@ -41,7 +41,7 @@ type preparingConn struct {
 	server    instance
 
 	route      route
-	since      time.Time // when statements were last forgotten
+	since      time.Time // when statements were last closed
 	statements map[string]*statement
 }
 
@@ -89,7 +89,7 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (_
 		return nil, nil
 	}
 	if now := time.Now(); now.Sub(c.since) > planLife {
-		if err := c.forget(); err != nil {
+		if err := c.closeStatements(); err != nil {
 			return nil, err
 		}
 		c.since = now
@@ -116,8 +116,8 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (_
 	return s.prepared, nil
 }
 
-// forget closes the prepared statements.
-func (c *preparingConn) forget() error {
+// closeStatements closes the prepared statements.
+func (c *preparingConn) closeStatements() error {
 	for query, s := range c.statements {
 		delete(c.statements, query)
 		if s.prepared != nil {

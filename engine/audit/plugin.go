@@ -67,7 +67,7 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	return false, failures
 }
 
-// run takes an audit from the queue to its result. The caller holds the district's claim. An audit that is interrupted
+// run takes an audit from the queue to its result. The caller holds the district's lease. An audit that is interrupted
 // stays in the queue.
 func (w *worker) run(ctx context.Context, s scope) error {
 	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, s.name())

@@ -88,9 +88,9 @@ func TestASecondNodeTakesOverAnAuditOnlyIfTheFirstDies(t *testing.T) {
 		Must(t, second.RunOnce(t.Context()))
 		wantJob(t, second.Client, audit.AuditRunning, 0, 2)
 
-		l.isCut.Store(true) // the claim is neither renewed nor released
+		l.isCut.Store(true) // the lease is neither renewed nor released
 		if <-ended == nil {
-			t.Error("the first node has not noticed the loss of its claim")
+			t.Error("the first node has not noticed the loss of its lease")
 		}
 		Must(t, second.RunOnce(t.Context()))
 		wantJob(t, second.Client, audit.AuditDone, 2, 2)

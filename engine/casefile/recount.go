@@ -159,9 +159,9 @@ func (r *recounter) step(e *Entry) error {
 	case e.Kind == Expired && e.Deadline.Class == Overdue && run != nil:
 		run.overdues = append(run.overdues, e.Seq)
 	case e.Kind == Lifted:
-		r.forget(func(seq int64) bool { return seq == e.Deadline.Lifts })
+		r.drop(func(seq int64) bool { return seq == e.Deadline.Lifts })
 	case e.Kind == TakenBack, e.Kind == Reopened:
-		r.forget(func(seq int64) bool { return seq >= e.TakesBack })
+		r.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
 	if err := Apply(r.c, e); err != nil {
 		return err
@@ -284,8 +284,8 @@ func (r *recounter) resolveShare(step *recordedRun) (err error) {
 	return err
 }
 
-// forget drops what the entries that were undone had recorded.
-func (r *recounter) forget(isUndone func(seq int64) bool) {
+// drop removes what the entries that were undone had recorded.
+func (r *recounter) drop(isUndone func(seq int64) bool) {
 	r.runs = slices.DeleteFunc(r.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
 	for _, run := range r.runs {
 		run.overdues = slices.DeleteFunc(run.overdues, isUndone)

@@ -419,7 +419,7 @@ func (t *Timer) applyRecount(change *TimerChange) {
 	t.Expired = t.Expired && t.endedLate()
 }
 
-// clearLateness forgets the due date of a past limit whose expiry was lifted without a recount.
+// clearLateness drops the due date of a past limit whose expiry was lifted without a recount.
 func (t *Timer) clearLateness(expiry *passedDeadline) {
 	if past := t.pastLimitOf(expiry); past == nil || !past.endedLate() {
 		return

@@ -148,8 +148,8 @@ func (l *limiter) takeCode(now time.Time, s codeSource) bool {
 	return true
 }
 
-// forgetCodes ends the delay after a right code.
-func (l *limiter) forgetCodes(s codeSource) {
+// resetCodes ends the delay after a right code.
+func (l *limiter) resetCodes(s codeSource) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.codes, s)

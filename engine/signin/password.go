@@ -214,7 +214,7 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 	} else if !errors.Is(err, engine.ErrUnauthenticated) {
 		return "", err
 	}
-	a.limiter.forgetCodes(source)
+	a.limiter.resetCodes(source)
 	_, err = a.saveGrant(ctx, kv.Seen, used, 4*factorStep)
 	return "", err
 }

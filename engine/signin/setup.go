@@ -15,13 +15,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// setupDistrict is where the links and claims of the set-up are stored, because no district exists yet.
+// setupDistrict is where the links and leases of the set-up are stored, because no district exists yet.
 const setupDistrict = "setup"
 
-// A set-up must finish within setupTimeout. The claim of one that was killed lapses after claimLife.
+// A set-up must finish within setupTimeout. The lease of one that was killed lapses after setupLeaseLife.
 const (
-	setupTimeout = time.Minute
-	claimLife    = 2 * setupTimeout
+	setupTimeout   = time.Minute
+	setupLeaseLife = 2 * setupTimeout
 )
 
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
@@ -95,10 +95,10 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 	if invitation = a.SetupInvitation(ctx, s.Link, s.Attempt); invitation != "" {
 		return invitation, nil
 	}
-	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger claims nothing
+	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger gets no lease
 		return "", err
 	}
-	release, err := a.claimSetup(ctx)
+	release, err := a.leaseSetup(ctx)
 	defer release()
 	if err != nil {
 		return "", err
@@ -135,15 +135,15 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 
 func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
-// claimSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
-// claim before it reads the others', so of two at least one sees the other and gives way.
-func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
-	own, err := a.saveGrant(ctx, kv.SetupClaim, grant{district: setupDistrict, name: rand.Text()}, claimLife)
-	release = func() { _ = kv.SetupClaim.Delete(ctx, a.items, setupDistrict, own.name) } // or it lapses
+// leaseSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
+// lease before it reads the others', so of two at least one sees the other and gives way.
+func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
+	own, err := a.saveGrant(ctx, kv.SetupLease, grant{district: setupDistrict, name: rand.Text()}, setupLeaseLife)
+	release = func() { _ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) } // or it lapses
 	if err != nil {
 		return release, err
 	}
-	all, err := a.listGrants(ctx, kv.SetupClaim, setupDistrict)
+	all, err := a.listGrants(ctx, kv.SetupLease, setupDistrict)
 	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
 		err = &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again")}
 	}

@@ -238,7 +238,7 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 		return 0, errmap.Wrap(err)
 	}
 	for _, log := range hook.Logs {
-		if err := call.Node.Subscriptions.Forget(ctx, log, hook.subscription()); err != nil {
+		if err := call.Node.Subscriptions.Purge(ctx, log, hook.subscription()); err != nil {
 			return 0, errmap.Wrap(err)
 		}
 	}

@@ -203,7 +203,7 @@ func (p *Proxy) cut(l *link, how Cut) {
 	_ = l.client.Close()
 }
 
-// drop forgets a connection whose server has gone.
+// drop removes a connection whose server has gone.
 func (p *Proxy) drop(l *link) {
 	_, _ = l.client.Close(), l.server.Close()
 	p.mu.Lock()

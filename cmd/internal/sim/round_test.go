@@ -38,7 +38,7 @@ func (q *inquiry) isAgreed() bool { return q.ending.Event == "agree" }
 // its new answer must not move the parent.
 func (q *inquiry) awaitsHead() bool { return q.doubted > 0 && !q.isDeclined }
 
-func (q *inquiry) forgetEnding() {
+func (q *inquiry) undoEnding() {
 	q.ended = 0
 	q.outcome = ""
 	q.ending = view.Entry{}
@@ -96,7 +96,7 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 			q.doubted = q.ended
 		}
 		q.wasReopenedLate = !r.isCurrent(q)
-		q.forgetEnding()
+		q.undoEnding()
 	}
 	if e.Kind.ChangesState() {
 		r.visits = append(r.visits, e.Seq)
@@ -119,7 +119,7 @@ func (r *rounds) undoFrom(seq int64) {
 	}
 	for _, q := range r.current() {
 		if q.isRecalled() {
-			q.forgetEnding()
+			q.undoEnding()
 		}
 	}
 }

@@ -171,7 +171,7 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 	return err == nil, Wrap(err)
 }
 
-// putMark stores a file with a random name, and returns the name. It attaches the file, so that the sweep of unused
+// putMark stores a file with a random name, and returns the name. It attaches the file, so that the cleanup of unused
 // uploads does not remove it.
 func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) {
 	id := make([]byte, sha256.Size)

@@ -254,7 +254,7 @@ func (b *batcher[Q, A]) nextBatch(l *lane[Q, A]) (ctx context.Context, bt *batch
 		if j.abandoned && l.isTroubled {
 			return true
 		}
-		if len(bt.jobs) == b.maxBatch || !b.claim(bt, &j.request) {
+		if len(bt.jobs) == b.maxBatch || !b.reserveKeys(bt, &j.request) {
 			return false
 		}
 		if j.batch = bt; !j.abandoned {
@@ -271,8 +271,8 @@ func (b *batcher[Q, A]) nextBatch(l *lane[Q, A]) (ctx context.Context, bt *batch
 	return ctx, bt
 }
 
-// claim takes all keys of a request, or none.
-func (b *batcher[Q, A]) claim(bt *batch[Q, A], q *Q) bool {
+// reserveKeys takes all keys of a request, or none.
+func (b *batcher[Q, A]) reserveKeys(bt *batch[Q, A], q *Q) bool {
 	if b.keys == nil {
 		return true
 	}

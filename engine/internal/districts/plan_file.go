@@ -92,12 +92,12 @@ func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*org
 		return nil, err
 	}
 	p.Base = source.FormatDistrict(base)
-	return base, svc.forgetUnchangedCalendar(p, p.District)
+	return base, svc.dropUnchangedCalendar(p, p.District)
 }
 
-// forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
+// dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
-func (svc *Service) forgetUnchangedCalendar(p *Plan, district string) error {
+func (svc *Service) dropUnchangedCalendar(p *Plan, district string) error {
 	kept, err := overlayOf(svc.Node.Registers.Cached(district))
 	if err != nil || kept.Base == nil {
 		return err

@@ -90,8 +90,8 @@ var (
 	Seen = declare("seen", ToBackup, Nobody)
 	// Setup holds the links that can create the first district, each under the hash of its secret.
 	Setup = declare("setup", ToBackup, Nobody)
-	// SetupClaim holds the claims of the nodes that are creating the first district.
-	SetupClaim = declare("setup-claim", ToBackup, Nobody)
+	// SetupLease holds the leases of the nodes that are creating the first district.
+	SetupLease = declare("setup-lease", ToBackup, Nobody)
 )
 
 // The tables that concern the whole store. Their items are kept under [WholeStore], so a backup

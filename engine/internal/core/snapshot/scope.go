@@ -63,7 +63,7 @@ func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 }
 
 // logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
-// forgets the missing districts in which the caller had no post when they were last read.
+// drops the missing districts in which the caller had no post when they were last read.
 func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	home, org, err := s.Today.Districts.LineageOf(ctx, s.Who.District)
 	if err != nil {

@@ -188,7 +188,7 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 		if err != nil {
 			return Published{}, err
 		}
-		return parent.opinion(key.child)
+		return parent.opinionProcedure(key.child)
 	}
 	all, err := m.definitions(ctx)
 	if err != nil {
@@ -221,7 +221,7 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 		if err != nil {
 			return Published{}, err
 		}
-		return parent.opinion(child)
+		return parent.opinionProcedure(child)
 	}
 	key := Version{name, number}
 	m.mu.RLock()

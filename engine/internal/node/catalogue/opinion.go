@@ -15,8 +15,8 @@ import (
 // opinionKey names an opinion by the rules hash of its parent and the name of the child.
 type opinionKey struct{ parent, child string }
 
-// opinion returns the derived procedure of a child, or store.ErrNotFound.
-func (p Published) opinion(child string) (Published, error) {
+// opinionProcedure returns the derived procedure of a child, or store.ErrNotFound.
+func (p Published) opinionProcedure(child string) (Published, error) {
 	derived := p.Machine.Opinion(child)
 	if derived == nil {
 		return Published{}, fmt.Errorf("opinion %q of procedure %q version %d: %w", child, p.Name, p.Version, store.ErrNotFound)
@@ -50,7 +50,7 @@ func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Publish
 		m.mu.Lock()
 		m.opinions[rulesHash] = opinionKey{candidate, child}
 		m.mu.Unlock()
-		return parent.opinion(child)
+		return parent.opinionProcedure(child)
 	}
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
 }
@@ -66,7 +66,7 @@ func opinionWithTexts(all []store.Definition, latest Published, textsHash string
 		if err != nil {
 			return Published{}, err
 		}
-		if found, err := parent.opinion(child); err != nil || found.TextsHash == textsHash {
+		if found, err := parent.opinionProcedure(child); err != nil || found.TextsHash == textsHash {
 			return found, err
 		}
 	}

@@ -14,7 +14,7 @@ import (
 const (
 	// leasePrefix begins the name of the cursor that is a subscription's lease in a district. A lease
 	// counts renewals, and a store's check takes any cursor not named "renewal-…" for a position in the log.
-	leasePrefix = "renewal-claim:"
+	leasePrefix = "renewal-lease:"
 	// In each period a lease is renewed leaseRenewals times, and a node that waits for
 	// it looks leasePolls times.
 	leaseRenewals = 3
@@ -66,7 +66,7 @@ func (l *Lease) Acquire(ctx context.Context) error {
 // release frees a lease that is held.
 func (l *Lease) release(ctx context.Context) error { return l.cursor.MoveTo(ctx, l.cursor.value+1) }
 
-var errLapsed = errors.New("the claim could not be renewed in time")
+var errLapsed = errors.New("the lease could not be renewed in time")
 
 // Steps are what [Lease.Run] does while it holds the lease. Only Renew runs concurrently with
 // another step, which is Work.

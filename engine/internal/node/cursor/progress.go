@@ -86,7 +86,7 @@ func (p *Progress) SetSaved(position int64) {
 	p.saved = max(p.saved, position)
 }
 
-// Rewind forgets what was handled after the stored cursor.
+// Rewind drops what was handled after the stored cursor.
 func (p *Progress) Rewind() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -19,7 +19,7 @@ const (
 	// PageSize is how many records a reader handles at a time.
 	PageSize = 256
 	// maxOwnRanges is how many of its own commits a node remembers for a reader. Beyond that
-	// it forgets them, and the reader reads the log.
+	// it drops them, and the reader reads the log.
 	maxOwnRanges = 4096
 	// maxUnsaved is how many entries a reader may pass without work before it saves its
 	// cursor. After a restart they are read again.

@@ -75,7 +75,7 @@ func (k *Keeper) see(state *register.State, position int64) {
 	}
 }
 
-// takeSightings returns and forgets the sightings of some districts, or of all if none is named.
+// takeSightings returns and drops the sightings of some districts, or of all if none is named.
 func (k *Keeper) takeSightings(districts ...string) map[string]sighting {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -107,8 +107,8 @@ func (dp *Dispatcher) RequestRetry(ctx context.Context, district, subscription s
 	return kv.Parked.PutBytes(ctx, dp.store, district, subscription, []byte(record.RandomID()))
 }
 
-// Forget erases the parked cases and dead letters of a subscription that has ended in a district.
-func (dp *Dispatcher) Forget(ctx context.Context, district, subscription string) error {
+// Purge erases the parked cases and dead letters of a subscription that has ended in a district.
+func (dp *Dispatcher) Purge(ctx context.Context, district, subscription string) error {
 	var deletions []store.Item
 	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter, kv.Rejecter} {
 		items, err := table.Items(ctx, dp.store, district)

@@ -68,7 +68,7 @@ func (s *subscriber) retryBy(at time.Time) {
 	s.nextTry = calendar.Sooner(s.nextTry, at)
 }
 
-// isRetryDue reports whether a parked case is to be tried now. With clear it then forgets when the
+// isRetryDue reports whether a parked case is to be tried now. With clear it then discards when the
 // others are, so the caller must call retryBy for each.
 func (s *subscriber) isRetryDue(now time.Time, clear bool) bool {
 	s.mu.Lock()

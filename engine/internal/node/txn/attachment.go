@@ -17,9 +17,9 @@ import (
 const (
 	// AttachmentLife is how long an upload waits for the command that hands it in.
 	AttachmentLife = 24 * time.Hour
-	// attachmentSweepInterval is how often unattached uploads are removed. It is also their grace
+	// uploadCleanupInterval is how often unattached uploads are removed. It is also their grace
 	// period after AttachmentLife: a command decided in time is durable by then.
-	attachmentSweepInterval = time.Hour
+	uploadCleanupInterval = time.Hour
 )
 
 // AttachmentName returns the name under which the attachment with a commitment is stored.
@@ -72,17 +72,17 @@ func (cs *Cases) isAttached(ctx context.Context, attachment casefile.Commitment,
 }
 
 // RemoveUnusedUploads is the job that removes uploads that no command handed in, at most once in
-// attachmentSweepInterval. It reports a failure instead of returning it: no case depends on the sweep, so
+// uploadCleanupInterval. It reports a failure instead of returning it: no case depends on the cleanup, so
 // an unreachable attachment store must not make RunOnce fail.
 func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error) {
 	now := cs.localNow()
-	if last := cs.attachmentsSweptAt.Load(); cs.attachments == nil || last != nil && now.Sub(*last) < attachmentSweepInterval {
+	if last := cs.uploadsCleanedAt.Load(); cs.attachments == nil || last != nil && now.Sub(*last) < uploadCleanupInterval {
 		return false, nil
 	}
 	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped would expire every upload
 		return false, nil
 	}
-	cs.attachmentsSweptAt.Store(&now)
+	cs.uploadsCleanedAt.Store(&now)
 	ctx, done := cs.epochs.UntilRolledBack(ctx)
 	defer done()
 	cs.health.ReportFailure(ctx, new(health.FailureLog), "", cs.removeUnattached(ctx, now), "cannot delete attachments that were never submitted")
@@ -91,7 +91,7 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 
 // removeUnattached removes expired uploads, but attaches those that a case turns out to have.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
-	old, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-attachmentSweepInterval))
+	old, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-uploadCleanupInterval))
 	if err != nil {
 		return err
 	}

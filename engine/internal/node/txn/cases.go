@@ -58,11 +58,11 @@ type Cases struct {
 	instantDelivery bool
 	onCommit        func(Committed)
 
-	committer          *batch.Committer
-	rows               *batch.RowLoader
-	cache              rowCache
-	locks              caseLocks
-	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
+	committer        *batch.Committer
+	rows             *batch.RowLoader
+	cache            rowCache
+	locks            caseLocks
+	uploadsCleanedAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
 
 // New returns the cases of a store, with an empty cache.
