@@ -193,7 +193,7 @@ func (m applicantMatcher) searchRecent(ctx context.Context, r *request, log, tex
 	}
 	recent, err := m.Store.Summaries(ctx, store.SummaryQuery{
 		District: log, Procedure: r.opening.Procedure, Search: store.SearchTerms{Prefixes: [2]string{text}},
-		Changed: store.Span{From: r.now.Add(-resubmissionWindow)}, Order: store.ByChange, Descending: true, Limit: maxNamesakes,
+		Changed: store.TimeRange{From: r.now.Add(-resubmissionWindow)}, Order: store.ByChange, Descending: true, Limit: maxNamesakes,
 	})
 	if err != nil {
 		return nil, err

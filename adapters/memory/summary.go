@@ -88,7 +88,7 @@ func (d *district) matchesQuery(q *store.SummaryQuery, r *store.Summary) bool {
 	}
 	return matches(q.Procedure, r.Procedure) && matches(q.State, r.State) && matches(q.Outcome, r.Outcome) &&
 		matches(q.Unit, r.Unit) && matches(q.Officer, r.Officer) && hasStatus(q.Status, r.Outcome) &&
-		store.Span{Until: q.Late}.Contains(r.Late) && q.Due.Contains(r.Due) && q.Opened.Contains(r.Opened) && q.Changed.Contains(r.Changed)
+		store.TimeRange{Until: q.Late}.Contains(r.Late) && q.Due.Contains(r.Due) && q.Opened.Contains(r.Opened) && q.Changed.Contains(r.Changed)
 }
 
 // AwaitingAnswer implements [store.Summaries].

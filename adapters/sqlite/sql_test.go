@@ -162,7 +162,7 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		"ended, by due":        {store.SummaryQuery{Status: store.Ended, Order: store.ByDue}, "PRIMARY KEY (district_id=?)", false},
 		"somebody's":           {store.SummaryQuery{Officer: "o"}, "summary_late (district_id=?)", true},
 		"of a unit, late":      {store.SummaryQuery{Unit: "u", Late: now, Order: store.ByDue}, "summary_due (district_id=?", false},
-		"due within some days": {store.SummaryQuery{Due: store.Span{From: now}}, "summary_late (district_id=?)", true},
+		"due within some days": {store.SummaryQuery{Due: store.TimeRange{From: now}}, "summary_late (district_id=?)", true},
 	} {
 		c.q.District, c.q.Limit = "d", 50
 		clear(s.prepared)

@@ -95,14 +95,14 @@ func normalise(d Data) Data {
 	return d
 }
 
-// Overlay returns a district's calendar: c with the district's closures added and, if the district
+// WithOverrides returns a district's calendar: c with the district's closures added and, if the district
 // has sessions, with those instead of its own. If both close a date, the closed hours are combined
 // under the district's title. A closure also closes a swapped working day. A year that the district
 // has announced is no longer provisional.
 //
 // A district cannot add a working day to the week. Its sessions on the weekly days of rest of c become
 // counter hours. If it has no other sessions, those of c stay in force.
-func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
+func (c *Calendar) WithOverrides(o Overrides) (*Calendar, error) {
 	d := c.data
 	d.Name += "+" + o.District
 	if len(o.Sessions) > 0 {

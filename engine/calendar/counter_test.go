@@ -33,10 +33,10 @@ func sessions(t *testing.T, items ...string) (list []calendar.Sessions) {
 	return list
 }
 
-func overlaid(t *testing.T, base *calendar.Calendar, o calendar.Overlay) *calendar.Calendar {
+func withOverrides(t *testing.T, base *calendar.Calendar, o calendar.Overrides) *calendar.Calendar {
 	t.Helper()
 	o.District = "ward"
-	c, err := base.Overlay(o)
+	c, err := base.WithOverrides(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestCounterHoursAreNotCounted(t *testing.T) {
 		"in one season":     {"sat 08:00-12:00 03-01..08-31", "mon-fri 08:00-12:00 13:00-17:00"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := overlaid(t, shipped(t, "vietnam"), calendar.Overlay{Sessions: sessions(t, items...)})
+			c := withOverrides(t, shipped(t, "vietnam"), calendar.Overrides{Sessions: sessions(t, items...)})
 			check(t, c, []row{
 				{"over a weekend", "5 working days", "2026-03-02T09:00", "", "2026-03-09T17:00"},
 				{"received on Saturday", "5 working days", "2026-03-07T09:00", "", "2026-03-13T17:00"},
@@ -73,7 +73,7 @@ func TestCounterHoursAreNotCounted(t *testing.T) {
 }
 
 func TestCounterHours(t *testing.T) {
-	c := overlaid(t, shipped(t, "vietnam"), calendar.Overlay{
+	c := withOverrides(t, shipped(t, "vietnam"), calendar.Overrides{
 		Sessions: sessions(t, "sat 07:00-11:00 06-01..08-31", "sat 08:00-12:00"),
 		Closures: []calendar.Closure{
 			{Date: calendar.DateOf(2026, 3, 14), Title: someWords},
@@ -112,13 +112,13 @@ func TestTheBaseCalendarDecidesWhichDaysCount(t *testing.T) {
 	} {
 		d := shipped(t, "weekdays").Data()
 		d.Sessions = sessions(t, x.base...)
-		c := overlaid(t, must(t, d), calendar.Overlay{Sessions: sessions(t, "mon-sat 08:00-12:00")})
+		c := withOverrides(t, must(t, d), calendar.Overrides{Sessions: sessions(t, "mon-sat 08:00-12:00")})
 		check(t, c, []row{{fmt.Sprint(x.base), "1 working day", "2026-03-06T09:00", "", x.due}})
 	}
 }
 
 func TestCounterHoursAreStored(t *testing.T) {
-	c := overlaid(t, shipped(t, "weekdays"), calendar.Overlay{Sessions: sessions(t, "mon-sat 08:00-12:00")})
+	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: sessions(t, "mon-sat 08:00-12:00")})
 	if want := `"counter":[{"days":"sat","hours":["08:00-12:00"]}]`; !strings.Contains(c.JSON(), want) {
 		t.Errorf("%s lacks %s", c.JSON(), want)
 	}
@@ -129,8 +129,8 @@ func TestCounterHoursAreStored(t *testing.T) {
 	if got := must(t, back).Version(); got != c.Version() {
 		t.Errorf("%s is read back as %s", c.Version(), got)
 	}
-	if len(overlaid(t, c, calendar.Overlay{}).Data().Counter) != 1 {
-		t.Error("an overlay without sessions drops the counter hours")
+	if len(withOverrides(t, c, calendar.Overrides{}).Data().Counter) != 1 {
+		t.Error("overrides without sessions drop the counter hours")
 	}
 	back.Counter[0].Hours = []calendar.Span{{From: 720, To: 480}}
 	if _, err := calendar.New(back); !refused(err) {
@@ -144,14 +144,14 @@ func TestAClosedWeekendHasNoCounterHours(t *testing.T) {
 	d := shipped(t, "weekdays").Data()
 	d.Name = "weekdays+ward"
 	d.Sessions = own
-	c := overlaid(t, shipped(t, "weekdays"), calendar.Overlay{Sessions: own})
+	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: own})
 	if c.Version() != must(t, d).Version() || strings.Contains(c.JSON(), "counter") {
 		t.Error(c.JSON())
 	}
 }
 
 func TestAProofExplainsCounterHours(t *testing.T) {
-	c := overlaid(t, shipped(t, "weekdays"), calendar.Overlay{Sessions: sessions(t, "sat 08:00-12:00")})
+	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: sessions(t, "sat 08:00-12:00")})
 	for _, words := range []string{"2 working days", "16 working hours"} {
 		p, err := c.Proof(calendar.Question{Limit: limit(t, words), Start: at("2026-03-06T09:00")})
 		if err != nil {

@@ -31,7 +31,7 @@ type Data struct {
 	// Dates says how people write dates. No count depends on it.
 	Dates DateOrder `json:"dates,omitempty"`
 	// Counter holds the hours in which a district's counter is open on weekly days of rest. No count
-	// depends on them. A calendar file has none; [Calendar.Overlay] sets them.
+	// depends on them. A calendar file has none; [Calendar.WithOverrides] sets them.
 	Counter []Sessions `json:"counter,omitempty"`
 }
 
@@ -60,9 +60,9 @@ type WorkedDay struct {
 	Basis []string  `json:"basis,omitempty"` // the decisions that order it
 }
 
-// Overlay holds a district's changes to its base calendar. Sessions on the base's working days,
+// Overrides holds a district's changes to its base calendar. Sessions on the base's working days,
 // if any, replace all of the base's; those on other days are counter hours. Closures and Worked are added.
-type Overlay struct {
+type Overrides struct {
 	District string      `json:"district"`
 	Sessions []Sessions  `json:"sessions,omitempty"`
 	Closures []Closure   `json:"closures,omitempty"`

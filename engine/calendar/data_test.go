@@ -91,13 +91,13 @@ func TestNewRefuses(t *testing.T) {
 	}
 }
 
-func TestOverlay(t *testing.T) {
+func TestOverrides(t *testing.T) {
 	base := shipped(t, "vietnam")
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	hours := []calendar.Span{{From: 450, To: 690}, {From: 810, To: 1020}}
 	title := i18n.Text{VI: "Mất điện", EN: "Power cut"}
 	swap, tet := calendar.DateOf(2026, 8, 22), calendar.DateOf(2026, 2, 16)
-	d, err := base.Overlay(calendar.Overlay{
+	d, err := base.WithOverrides(calendar.Overrides{
 		District: "d1",
 		Sessions: []calendar.Sessions{{Days: days, Hours: hours}},
 		Closures: []calendar.Closure{{Date: calendar.DateOf(2026, 12, 24), Title: title}, {Date: swap, Title: title}, {Date: tet, Title: title}},
@@ -119,11 +119,11 @@ func TestOverlay(t *testing.T) {
 	if len(base.Hours(swap)) == 0 || d.Version() == base.Version() || d.Name() != "vietnam+d1" {
 		t.Errorf("base or version is wrong: %s", d.Version())
 	}
-	plain, err := base.Overlay(calendar.Overlay{District: "d2"})
+	plain, err := base.WithOverrides(calendar.Overrides{District: "d2"})
 	if err != nil || !reflect.DeepEqual(plain.Hours(calendar.DateOf(2026, 12, 23)), base.Hours(calendar.DateOf(2026, 12, 23))) {
-		t.Errorf("an empty overlay changes hours: %v", err)
+		t.Errorf("empty overrides change hours: %v", err)
 	}
-	if _, err := base.Overlay(calendar.Overlay{District: "d3", Closures: []calendar.Closure{{Date: calendar.DateOf(2040, 1, 1)}}}); !refused(err) {
+	if _, err := base.WithOverrides(calendar.Overrides{District: "d3", Closures: []calendar.Closure{{Date: calendar.DateOf(2040, 1, 1)}}}); !refused(err) {
 		t.Errorf("closure outside the validity: %v", err)
 	}
 }

@@ -30,7 +30,7 @@ func TestReportedFaults(t *testing.T) {
 func TestClosedInPart(t *testing.T) {
 	date := calendar.DateOf(2026, 3, 5) // a Thursday
 	afternoon := []calendar.Closure{{Date: date, Hours: []calendar.Span{{From: 780, To: 1020}}, Title: someWords}}
-	c, err := shipped(t, "weekdays").Overlay(calendar.Overlay{District: "d1", Closures: afternoon})
+	c, err := shipped(t, "weekdays").WithOverrides(calendar.Overrides{District: "d1", Closures: afternoon})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestClosedInPart(t *testing.T) {
 		hours []calendar.Span
 		open  string
 	}{{[]calendar.Span{{From: 480, To: 600}}, "[10:00-12:00]"}, {[]calendar.Span{{From: 0, To: 800}}, "[]"}, {nil, "[]"}} {
-		both, err := c.Overlay(calendar.Overlay{District: "d2", Closures: []calendar.Closure{{Date: date, Hours: x.hours, Title: someWords}}})
+		both, err := c.WithOverrides(calendar.Overrides{District: "d2", Closures: []calendar.Closure{{Date: date, Hours: x.hours, Title: someWords}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,7 +58,7 @@ func TestClosedInPart(t *testing.T) {
 func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 	days, _ := calendar.ParseWeekdays("tue, thu")
 	base := shipped(t, "weekdays")
-	c, err := base.Overlay(calendar.Overlay{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: base.Hours(calendar.DateOf(2026, 3, 2))}}})
+	c, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: base.Hours(calendar.DateOf(2026, 3, 2))}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 func TestDistrictsInParallel(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
-	early, err := base.Overlay(calendar.Overlay{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 450, To: 990}}}}})
+	early, err := base.WithOverrides(calendar.Overrides{District: "d1", Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 450, To: 990}}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,7 +96,7 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
 	w.do("c", at("03/03/2026 11:00"), "expert", "submit")
-	closed, err := w.calendar.Overlay(calendar.Overlay{District: "d1", Closures: []calendar.Closure{{Date: calendar.DateOf(2026, 3, 2), Title: i18n.Text{VI: "Mất điện", EN: "Power cut"}}}})
+	closed, err := w.calendar.WithOverrides(calendar.Overrides{District: "d1", Closures: []calendar.Closure{{Date: calendar.DateOf(2026, 3, 2), Title: i18n.Text{VI: "Mất điện", EN: "Power cut"}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,7 +78,7 @@ func newWalk(t *rapid.T, m *procedure.Machine) *walk {
 // load records the district's state from now on, with its closures and one of two
 // editions of the indicators.
 func (w *walk) load(at time.Time) {
-	cal, err := vietnam().Overlay(calendar.Overlay{District: "d1", Closures: w.closed})
+	cal, err := vietnam().WithOverrides(calendar.Overrides{District: "d1", Closures: w.closed})
 	if err != nil {
 		w.Fatal(err)
 	}

@@ -287,7 +287,7 @@ func (w *world) nothingBut(ids ...string) {
 // close corrects the district's calendar at an instant: these dates are closed.
 func (w *world) close(recorded string, dates ...string) {
 	w.t.Helper()
-	o := calendar.Overlay{District: "d1"}
+	o := calendar.Overrides{District: "d1"}
 	for _, d := range dates {
 		date, ok := calendar.ParseDate(d)
 		if !ok {
@@ -296,7 +296,7 @@ func (w *world) close(recorded string, dates ...string) {
 		o.Closures = append(o.Closures, calendar.Closure{Date: date, Title: i18n.Text{VI: "Bão", EN: "Storm"}})
 	}
 	var err error
-	if w.calendar, err = w.calendar.Overlay(o); err != nil {
+	if w.calendar, err = w.calendar.WithOverrides(o); err != nil {
 		w.t.Fatal(err)
 	}
 	w.calendars[w.calendar.Version()] = w.calendar

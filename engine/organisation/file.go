@@ -40,7 +40,7 @@ type File struct {
 	Province string
 	// Answers names the other districts that may ask the units of this one for an opinion.
 	Answers []string
-	// Calendar names the base calendar, which the next four overlay; see [calendar.Overlay].
+	// Calendar names the base calendar, which the next four override; see [calendar.Overrides].
 	Calendar  string
 	Sessions  []calendar.Sessions
 	Closures  []calendar.Closure
@@ -108,9 +108,9 @@ func (f *File) DisplayName(officer string) string {
 	return "«" + officer + "»"
 }
 
-// Overlay returns the file's changes to its base calendar.
-func (f *File) Overlay() calendar.Overlay {
-	return calendar.Overlay{District: f.District, Sessions: f.Sessions, Closures: f.Closures, Worked: f.Worked, Announced: f.Announced}
+// Overrides returns the file's changes to its base calendar.
+func (f *File) Overrides() calendar.Overrides {
+	return calendar.Overrides{District: f.District, Sessions: f.Sessions, Closures: f.Closures, Worked: f.Worked, Announced: f.Announced}
 }
 
 // Unit is an office of the district.

@@ -119,7 +119,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) (later []uuid.UUID
 	// The second query includes open cases, so that it finds any that changes while the first is read.
 	for _, query := range []store.SummaryQuery{
 		{Status: store.Open, Order: store.ByDue},
-		{Changed: store.Span{From: r.from}, Order: store.ByChange},
+		{Changed: store.TimeRange{From: r.from}, Order: store.ByChange},
 	} {
 		query.District = r.district
 		if !r.withLater {
@@ -211,7 +211,7 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 
 // endPosition returns the position of the first case that was opened after the period, or endOfLog.
 func (r *periodReader) endPosition(ctx context.Context) (int64, error) {
-	after := store.Span{From: r.to.Add(history.LogSkew)}
+	after := store.TimeRange{From: r.to.Add(history.LogSkew)}
 	next, err := r.store.Summaries(ctx, store.SummaryQuery{District: r.district, Opened: after, Limit: 1})
 	if err != nil || len(next) == 0 {
 		return endOfLog, err

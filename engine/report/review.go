@@ -182,7 +182,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 	}
 	for _, query := range []store.SummaryQuery{
 		{Status: store.Open, Order: store.ByDue},
-		{Status: store.Ended, Order: store.ByChange, Changed: store.Span{From: from}, Opened: store.Span{Until: to}},
+		{Status: store.Ended, Order: store.ByChange, Changed: store.TimeRange{From: from}, Opened: store.TimeRange{Until: to}},
 	} {
 		query.District = log
 		for s, err := range store.AllSummaries(ctx, o.Store, query) {
@@ -200,7 +200,7 @@ func (o *overview) casesToReview(ctx context.Context, log string, from, to time.
 
 // needsReview reports whether a summary shows a finding or a delay, or may be out of date.
 func needsReview(s *store.Summary, now time.Time) bool {
-	past := store.Span{Until: now}
+	past := store.TimeRange{Until: now}
 	hasFindings := s.Found != "" && s.Found != store.ChildMark
 	return hasFindings || s.SettledLate || past.Contains(s.Late) || past.Contains(s.RefreshAt)
 }

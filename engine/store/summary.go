@@ -57,8 +57,8 @@ type SummaryQuery struct {
 	Status    Status
 	// Late selects rows whose Late is set and before this time.
 	Late time.Time
-	// Due, Opened and Changed select rows whose field of that name is within the span.
-	Due, Opened, Changed Span
+	// Due, Opened and Changed select rows whose field of that name is within the range.
+	Due, Opened, Changed TimeRange
 	// Search selects the cases that match the terms.
 	Search SearchTerms
 	// Order sorts the rows, and Descending reverses that order.
@@ -85,12 +85,12 @@ func (s *SearchTerms) Matches(p PrivateValue) bool {
 	})
 }
 
-// Span is the time from From, inclusive, to Until, exclusive. A zero bound is open.
-type Span struct{ From, Until time.Time }
+// TimeRange is the time from From, inclusive, to Until, exclusive. A zero bound is open.
+type TimeRange struct{ From, Until time.Time }
 
-// Contains reports whether t is within the span. Only the zero Span contains the zero time.
-func (s Span) Contains(t time.Time) bool {
-	return s == (Span{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
+// Contains reports whether t is within the range. Only the zero TimeRange contains the zero time.
+func (s TimeRange) Contains(t time.Time) bool {
+	return s == (TimeRange{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
 }
 
 // Order sorts cases by one of their timestamps, with the zero time last, and then by id.

@@ -59,9 +59,9 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	if err := store.CheckLimit(q.Limit); err != nil {
 		return nil, err
 	}
-	spans := [...]store.Span{store.ByOpening: q.Opened, store.ByDue: q.Due, store.ByChange: q.Changed}
+	spans := [...]store.TimeRange{store.ByOpening: q.Opened, store.ByDue: q.Due, store.ByChange: q.Changed}
 	for i := range spans {
-		if spans[i] == (store.Span{}) {
+		if spans[i] == (store.TimeRange{}) {
 			spans[i].Until = never.Add(time.Microsecond)
 		} else if spans[i].Until.IsZero() {
 			spans[i].Until = never
@@ -122,7 +122,7 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 // OnlyOpen reports whether only open cases can match q. Such a query should not read ended cases,
 // of which there are far more.
 func OnlyOpen(q *store.SummaryQuery) bool {
-	return q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.Span{})
+	return q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.TimeRange{})
 }
 
 // summariesStatement returns the statement for q. Statements are written for the ascending order

@@ -89,7 +89,7 @@ func (svc *Service) RecordAdoptions(ctx context.Context, district string, list [
 	var (
 		l    Loaded
 		cal  *calendar.Calendar
-		kept keptOverlay
+		kept keptOverrides
 	)
 	if a := list[0]; a.Calendar != nil {
 		if cal, kept, err = RebasedCalendar(state, a.Calendar); err != nil {
@@ -106,7 +106,7 @@ func (svc *Service) RecordAdoptions(ctx context.Context, district string, list [
 				if err != nil {
 					return nil, err
 				}
-				return s.WithOverlay(records, jsonOf(kept), by, now)
+				return s.WithOverrides(records, jsonOf(kept), by, now)
 			}
 			var facts []organisation.Fact
 			for _, a := range list {

@@ -16,12 +16,12 @@ import (
 // RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and closures,
 // and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
 // ErrInvalid.
-func RebasedCalendar(district *register.State, data *calendar.Data) (*calendar.Calendar, keptOverlay, error) {
-	kept, err := overlayOf(district)
+func RebasedCalendar(district *register.State, data *calendar.Data) (*calendar.Calendar, keptOverrides, error) {
+	kept, err := overridesOf(district)
 	if err != nil {
 		return nil, kept, err
 	}
-	return overlaid(data, kept.Overlay)
+	return withOverrides(data, kept.Overrides)
 }
 
 // BaseCalendarName returns the name of the calendar on which a district's calendar is based.
@@ -33,20 +33,20 @@ func BaseCalendarName(d calendar.Data) string {
 // CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
 func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" + d.Edition }
 
-// keptOverlay is how a district's file described its calendar: as a base calendar and an overlay of the district's
+// keptOverrides is how a district's file described its calendar: as a base calendar and overrides of the district's
 // own hours and closures. The register holds it as JSON.
-type keptOverlay struct {
+type keptOverrides struct {
 	// Version is the version of the resulting calendar.
 	Version string `json:"version"`
 	// Name is the name of the base calendar. Base is nil if that calendar was adopted, or comes from Config.Calendars.
-	Name    string           `json:"name"`
-	Base    *calendar.Data   `json:"base,omitempty"`
-	Overlay calendar.Overlay `json:"overlay"`
+	Name      string             `json:"name"`
+	Base      *calendar.Data     `json:"base,omitempty"`
+	Overrides calendar.Overrides `json:"overlay"`
 }
 
-// overlayOf returns the description of the latest calendar in a register.
-func overlayOf(s *register.State) (kept keptOverlay, err error) {
-	err = json.Unmarshal([]byte(s.LatestOverlay()), &kept)
+// overridesOf returns the description of the latest calendar in a register.
+func overridesOf(s *register.State) (kept keptOverrides, err error) {
+	err = json.Unmarshal([]byte(s.LatestOverrides()), &kept)
 	return kept, errmap.Wrap(err)
 }
 
@@ -74,12 +74,12 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 //   - the calendar from Config.Calendars.
 func (svc *Service) loadCalendar(
 	f *organisation.File, local source.Lookup, adopted *calendar.Data,
-) (_ *calendar.Calendar, kept keptOverlay, err error) {
+) (_ *calendar.Calendar, kept keptOverrides, err error) {
 	if adopted != nil {
-		return overlaid(adopted, f.Overlay())
+		return withOverrides(adopted, f.Overrides())
 	}
 	if state := svc.Node.Registers.Cached(f.District); state != nil && state.LatestCalendar() != nil {
-		if kept, err = overlayOf(state); err != nil {
+		if kept, err = overridesOf(state); err != nil {
 			return nil, kept, err
 		}
 	}
@@ -102,27 +102,27 @@ func (svc *Service) loadCalendar(
 	if err != nil {
 		return nil, kept, errs.Invalid(err)
 	}
-	cal, err := base.Overlay(f.Overlay())
+	cal, err := base.WithOverrides(f.Overrides())
 	if err != nil {
 		return nil, kept, errs.Invalid(err)
 	}
-	if kept = (keptOverlay{Version: cal.Version(), Name: f.Calendar, Overlay: f.Overlay()}); isOwn {
+	if kept = (keptOverrides{Version: cal.Version(), Name: f.Calendar, Overrides: f.Overrides()}); isOwn {
 		kept.Base = new(base.Data())
 	}
 	return cal, kept, nil
 }
 
-// overlaid returns an adopted base calendar with a district's overlay, and the description of the result.
-func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, keptOverlay, error) {
+// withOverrides returns an adopted base calendar with a district's overrides, and the description of the result.
+func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calendar, keptOverrides, error) {
 	cal, err := calendar.New(*base)
 	if err != nil {
-		return nil, keptOverlay{}, errs.Invalid(err)
+		return nil, keptOverrides{}, errs.Invalid(err)
 	}
-	cal, err = cal.Overlay(o)
+	cal, err = cal.WithOverrides(o)
 	if err != nil {
-		return nil, keptOverlay{}, errs.Invalid(err)
+		return nil, keptOverrides{}, errs.Invalid(err)
 	}
-	return cal, keptOverlay{Version: cal.Version(), Name: base.Name, Overlay: o}, nil
+	return cal, keptOverrides{Version: cal.Version(), Name: base.Name, Overrides: o}, nil
 }
 
 // adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names

@@ -29,7 +29,7 @@ type checkedFile struct {
 	opts      LoadOptions
 	before    *organisation.View // the district as it was when the file was checked, or nil
 	calendar  *calendar.Calendar
-	overlay   keptOverlay
+	overrides keptOverrides
 	framework *finding.Framework // nil keeps the one in force
 	machines  map[string]catalogue.Published
 	// publish stores those procedures in machines that the store lacks.
@@ -67,7 +67,7 @@ func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOp
 		own, _ := file.Beside(f.Calendar) // loadRules reports a calendar that is missing
 		f.warnings = append(f.warnings, source.CalendarWarnings(f.Calendar+".yaml", own)...)
 	}
-	if f.calendar, f.overlay, f.framework, err = svc.loadRules(f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
+	if f.calendar, f.overrides, f.framework, err = svc.loadRules(f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
 		return nil, err
 	}
 	f.warnings = append(f.warnings, counterWarnings(f.DistrictFile, f.calendar)...)
@@ -192,10 +192,10 @@ func (svc *Service) holdBackEarly(
 // exists, it returns the calendar in force and a nil framework.
 func (svc *Service) loadRules(
 	f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
-) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
+) (cal *calendar.Calendar, kept keptOverrides, framework *finding.Framework, err error) {
 	state := svc.Node.Registers.Cached(f.District)
 	if keeps && state != nil {
-		kept, err = overlayOf(state)
+		kept, err = overridesOf(state)
 		return state.LatestCalendar(), kept, nil, err
 	}
 	if cal, kept, err = svc.loadCalendar(f, local, adopted); err != nil {

@@ -29,7 +29,7 @@ func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisa
 	if err != nil {
 		return nil, 0, err
 	}
-	kept, err := overlayOf(state)
+	kept, err := overridesOf(state)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -84,10 +84,10 @@ func (svc *Service) checkNamesAreRecorded(ctx context.Context, state *register.S
 }
 
 // fileOf returns a state of a register as a district file, without its title and its base.
-func (svc *Service) fileOf(ctx context.Context, state *register.State, people map[string]organisation.Person, kept keptOverlay) (*organisation.File, error) {
+func (svc *Service) fileOf(ctx context.Context, state *register.State, people map[string]organisation.Person, kept keptOverrides) (*organisation.File, error) {
 	orgs := &organisations{service: svc, ctx: ctx}
 	f := state.Timeline.Latest().File(state.District, people)
-	o := kept.Overlay
+	o := kept.Overrides
 	f.Calendar = kept.Name
 	f.Sessions = o.Sessions
 	f.Closures = o.Closures

@@ -158,7 +158,7 @@ func (svc *Service) recordFile(ctx context.Context, f *organisation.File, checke
 				return nil, err
 			}
 		}
-		records, err = s.WithOverlay(records, jsonOf(checked.overlay), by, now)
+		records, err = s.WithOverrides(records, jsonOf(checked.overrides), by, now)
 		if err != nil || s.Position > 0 {
 			return records, err
 		}

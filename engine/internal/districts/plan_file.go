@@ -98,7 +98,7 @@ func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*org
 // dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
 func (svc *Service) dropUnchangedCalendar(p *Plan, district string) error {
-	kept, err := overlayOf(svc.Node.Registers.Cached(district))
+	kept, err := overridesOf(svc.Node.Registers.Cached(district))
 	if err != nil || kept.Base == nil {
 		return err
 	}

@@ -126,7 +126,7 @@ func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisatio
 			people[id] = person
 		}
 	}
-	kept, err := overlayOf(then)
+	kept, err := overridesOf(then)
 	if err != nil {
 		return nil, err
 	}

@@ -174,7 +174,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			}
 			return r.Say("webhook %s added: the entries of cases are posted to %s", id, w.Host)
 		})
-	case register.OverlayKind:
+	case register.OverridesKind:
 		return r.Say("the description of the calendar was updated; working days and hours stay the same"), nil
 	case register.TitleKind:
 		return describeAs(ch, func(_ string, _, title *i18n.Text) string {

@@ -28,14 +28,14 @@ const (
 	ApprovalKind     = "approval"      // the epochs so far were approved; the key is the id of [State.LastSignOut]
 	OmissionKind     = "omission"      // a scheduled file was not recorded, or not all of it; the key is its id
 	ScheduleKind     = "schedule"      // changes were scheduled for a date, or are no longer scheduled
-	OverlayKind      = "overlay"       // a file describes the calendar in force in another way
+	OverridesKind    = "overlay"       // a file describes the calendar in force in another way
 	TitleKind        = "title"         // the district got the title in the body
 	WithdrawalKind   = "withdrawal"    // a version of a procedure was withdrawn from all districts, or that was lifted
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverlayKind, TitleKind, WithdrawalKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind:
 		return true
 	}
 	return false
@@ -132,8 +132,8 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		}
 	case ScheduleKind:
 		err = s.addSchedule(r)
-	case OverlayKind:
-		s.overlay = r.Body
+	case OverridesKind:
+		s.overrides = r.Body
 	case OmissionKind:
 		err = json.Unmarshal([]byte(r.Body), new(Omission))
 	default:

@@ -47,9 +47,9 @@ type Record struct {
 	Body string
 	// Virtual is set in the first record of a district whose database has a virtual clock.
 	Virtual bool
-	// Overlay is set in a calendar record. It says in JSON which part of the calendar is the district's own, so that
+	// Overrides is set in a calendar record. It says in JSON which part of the calendar is the district's own, so that
 	// the district's file can be rebuilt.
-	Overlay string
+	Overrides string
 	// Title is set in the first record, to the district's first title in JSON. Later titles have records of TitleKind.
 	Title string
 	// Prev is the hash of the previous record, or zero for the first.
@@ -72,7 +72,7 @@ const (
 	tagBody
 	tagBy
 	tagVirtual
-	tagOverlay
+	tagOverrides
 	tagTitle
 )
 
@@ -94,7 +94,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagBody, r.Body)
 	w.Text(tagBy, r.By)
 	w.Bool(tagVirtual, r.Virtual)
-	w.Text(tagOverlay, r.Overlay)
+	w.Text(tagOverrides, r.Overrides)
 	w.Text(tagTitle, r.Title)
 	return w.Bytes()
 }
@@ -104,19 +104,19 @@ func (r *Record) encode(dst []byte) []byte {
 func Decode(b []byte) (Record, error) {
 	r := journal.NewReader(b)
 	rec := Record{
-		Prev:     r.Hash(tagPrev),
-		District: r.Text(tagDistrict),
-		Position: r.Int(tagPosition),
-		At:       r.Instant(tagAt),
-		Kind:     r.Text(tagKind),
-		Key:      r.Text(tagKey),
-		Body:     r.Text(tagBody),
-		By:       r.Text(tagBy),
-		Virtual:  r.Bool(tagVirtual),
-		Overlay:  r.Text(tagOverlay),
-		Title:    r.Text(tagTitle),
-		Bytes:    b,
-		Hash:     journal.Hash(b),
+		Prev:      r.Hash(tagPrev),
+		District:  r.Text(tagDistrict),
+		Position:  r.Int(tagPosition),
+		At:        r.Instant(tagAt),
+		Kind:      r.Text(tagKind),
+		Key:       r.Text(tagKey),
+		Body:      r.Text(tagBody),
+		By:        r.Text(tagBy),
+		Virtual:   r.Bool(tagVirtual),
+		Overrides: r.Text(tagOverrides),
+		Title:     r.Text(tagTitle),
+		Bytes:     b,
+		Hash:      journal.Hash(b),
 	}
 	return rec, r.Done()
 }

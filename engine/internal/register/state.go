@@ -55,7 +55,7 @@ type State struct {
 
 	withdrawals      []Withdrawal
 	schedule         Schedule
-	overlay          string // of the latest calendar
+	overrides        string // of the latest calendar
 	headBeforeEpochs [32]byte
 }
 
@@ -141,7 +141,7 @@ func (s *State) fold(records []Record) error {
 				reason = s.addEpoch(r)
 			case ApprovalKind:
 				reason = s.addApproval(r)
-			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverlayKind:
+			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverridesKind:
 				reason = s.addEvidence(r)
 			case RevisionKind:
 				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {
@@ -223,7 +223,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 		return journal.Differs("key", r.Key, c.Version())
 	}
 	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: c})
-	s.overlay = r.Overlay
+	s.overrides = r.Overrides
 	return reason
 }
 
@@ -346,8 +346,8 @@ func (s *State) LatestCalendar() *calendar.Calendar {
 	return s.calendars[len(s.calendars)-1].calendar
 }
 
-// LatestOverlay returns the description of the calendar recorded last, as in [Record.Overlay], or "".
-func (s *State) LatestOverlay() string { return s.overlay }
+// LatestOverrides returns the description of the calendar recorded last, as in [Record.Overrides], or "".
+func (s *State) LatestOverrides() string { return s.overrides }
 
 // Organisation returns the Timeline.
 func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
@@ -385,7 +385,7 @@ var ErrBackdated = errors.New("dated before the last record of the register")
 var ErrInvalidFile = errors.New("not a valid file for this district")
 
 // RecordsForFile returns the records that bring the register in line with a district
-// file, or none if nothing changed. cal is the file's base calendar with its overlay
+// file, or none if nothing changed. cal is the file's base calendar with its overrides
 // applied. A nil framework keeps the one in force. by is an officer or CommandLine, and
 // at is truncated to microseconds. The caller appends the records; s is not modified.
 // The error wraps ErrInvalidFile, ErrBackdated or ErrLeft.
@@ -419,14 +419,14 @@ func (s *State) RecordsForCalendar(cal *calendar.Calendar, facts []organisation.
 	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
 }
 
-// WithOverlay adds the description of the calendar to the result of RecordsForFile or RecordsForCalendar. It becomes
-// a part of the record that changes the calendar. If only the description changes, it gets a record of OverlayKind.
-func (s *State) WithOverlay(records []Record, overlay, by string, at time.Time) ([]Record, error) {
+// WithOverrides adds the description of the calendar to the result of RecordsForFile or RecordsForCalendar. It becomes
+// a part of the record that changes the calendar. If only the description changes, it gets a record of OverridesKind.
+func (s *State) WithOverrides(records []Record, overrides, by string, at time.Time) ([]Record, error) {
 	switch {
 	case len(records) > 0 && records[0].Kind == CalendarKind:
-		records[0].Overlay = overlay
-	case overlay != s.overlay:
-		records = slices.Insert(records, 0, Record{Kind: OverlayKind, Body: overlay})
+		records[0].Overrides = overrides
+	case overrides != s.overrides:
+		records = slices.Insert(records, 0, Record{Kind: OverridesKind, Body: overrides})
 	default:
 		return records, nil
 	}

@@ -103,16 +103,16 @@ func (c *calendarChange) touches(from, to time.Time) bool {
 func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
 	for _, c := range changes[1:] {
-		var o calendar.Overlay
+		var o calendar.Overrides
 		for _, closure := range c.after.Data().Closures {
 			if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
 				o.Closures = append(o.Closures, closure)
 			}
 		}
-		next, err := cal.Overlay(o)
+		next, err := cal.WithOverrides(o)
 		if err == nil && !hasSameSessions(c.before, c.after) {
 			d := next.Data()
-			d.Sessions = c.after.Data().Sessions // an overlay could not add a working day to the week
+			d.Sessions = c.after.Data().Sessions // overrides could not add a working day to the week
 			next, err = calendar.New(d)
 		}
 		if err == nil { // otherwise the later change depends on the first

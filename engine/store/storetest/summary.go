@@ -102,9 +102,9 @@ var summaryChecks = []Check{
 			"nobody's":        {store.SummaryQuery{Officer: "minh"}, func(store.Summary) bool { return false }},
 			"late by hour 20": {store.SummaryQuery{Late: hour(20)}, func(r store.Summary) bool { return !r.Late.IsZero() && r.Late.Before(hour(20)) }},
 			"granted":         {store.SummaryQuery{Outcome: "granted"}, func(r store.Summary) bool { return r.Outcome == "granted" }},
-			"due by hour 20":  {store.SummaryQuery{Due: store.Span{Until: hour(20)}}, func(r store.Summary) bool { return !r.Due.IsZero() && r.Due.Before(hour(20)) }},
-			"due from hour 9": {store.SummaryQuery{Due: store.Span{From: hour(9)}}, func(r store.Summary) bool { return !r.Due.IsZero() && !r.Due.Before(hour(9)) }},
-			"a day's": {store.SummaryQuery{Opened: store.Span{From: hour(3), Until: hour(6)}, Changed: store.Span{From: hour(11)}},
+			"due by hour 20":  {store.SummaryQuery{Due: store.TimeRange{Until: hour(20)}}, func(r store.Summary) bool { return !r.Due.IsZero() && r.Due.Before(hour(20)) }},
+			"due from hour 9": {store.SummaryQuery{Due: store.TimeRange{From: hour(9)}}, func(r store.Summary) bool { return !r.Due.IsZero() && !r.Due.Before(hour(9)) }},
+			"a day's": {store.SummaryQuery{Opened: store.TimeRange{From: hour(3), Until: hour(6)}, Changed: store.TimeRange{From: hour(11)}},
 				func(r store.Summary) bool {
 					return !r.Opened.Before(hour(3)) && r.Opened.Before(hour(6)) && !r.Changed.Before(hour(11))
 				}},

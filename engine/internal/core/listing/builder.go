@@ -222,7 +222,7 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
 	s := &summaryStream{more: true, loaded: loaded, matches: b.matchesSummary, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: b.q.Procedure, State: b.q.State, Outcome: b.q.Outcome, Unit: b.q.Unit, Officer: b.q.Officer,
-		Due: store.Span(b.q.Due), Opened: store.Span(b.q.Opened), Changed: store.Span(b.q.Changed), Search: b.search,
+		Due: store.TimeRange(b.q.Due), Opened: store.TimeRange(b.q.Opened), Changed: store.TimeRange(b.q.Changed), Search: b.search,
 		Order: b.order, Descending: b.descending, Limit: b.batchSize()/b.logCount + 1,
 	}}
 	switch {

@@ -28,7 +28,7 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 // takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
 // If the query can match only open cases, or those opened in a period, it leaves out most of the others.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) (ids []uuid.UUID, err error) {
-	filter := store.SummaryQuery{District: log, Opened: store.Span(b.q.Opened)}
+	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.q.Opened)}
 	if b.q.Open || b.q.Mine != "" {
 		filter.Status = store.Open
 	}

@@ -142,7 +142,7 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 	if err != nil {
 		return nil, err
 	}
-	q := store.SummaryQuery{District: district, Status: store.Ended, Changed: store.Span{From: since}, Order: store.ByChange}
+	q := store.SummaryQuery{District: district, Status: store.Ended, Changed: store.TimeRange{From: since}, Order: store.ByChange}
 	for row, err := range store.AllSummaries(ctx, s.store, q) {
 		if err != nil {
 			return nil, err
