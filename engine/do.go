@@ -86,7 +86,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(exec
 	}
 	defer func() { err = x.Rights.UnlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
-		if err := x.Node.Scheduler.FireFamily(ctx, r.key, r.now); err != nil {
+		if err := x.Node.Scheduler.FireDescendants(ctx, r.key, r.now); err != nil {
 			return Result{}, errmap.Wrap(err)
 		}
 	}

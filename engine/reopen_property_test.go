@@ -30,7 +30,7 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 	Must(t, err)
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
-		f := newFamily(t)
+		f := newCaseTree(t)
 		w := &erring{City: f.City, r: r, now: Monday, cases: []string{f.id}}
 		for range 30 {
 			switch oneOf(w, "step", "child", "child", "child", "work", "correct", "correct", "pass") {

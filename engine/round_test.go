@@ -38,7 +38,7 @@ func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			// The added move would carry the case off at any answer.
-			f := newFamily(t, "      sign: {title: Ký", "      heard: {title: Có ý kiến | Heard, after: any child, to: refused}\n      sign: {title: Ký")
+			f := newCaseTree(t, "      sign: {title: Ký", "      heard: {title: Có ý kiến | Heard, after: any child, to: refused}\n      sign: {title: Ký")
 			f.inChild(0, "agree", march(3, 9))
 			f.inChild(1, "agree", march(3, 9))
 			f.inChild(0, engine.Reopen, march(3, 10))
@@ -63,7 +63,7 @@ func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
 
 // An objection can miss its deadline through no fault of the office, as when a restore has lost it.
 func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
-	f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+	f := newCaseTree(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
 	f.inChild(1, "agree", march(3, 9))
 	Must(t, f.Advance(t.Context(), march(9, 9)))
 	f.inChild(0, engine.Reopen, march(9, 10))
@@ -89,7 +89,7 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 
 // The request is reopened on Monday 9 March, so the office has until Tuesday at 17:00.
 func TestAnOfficeCannotStallACaseByReopeningItsSilence(t *testing.T) {
-	f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+	f := newCaseTree(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
 	Must(t, f.Advance(t.Context(), march(9, 9)))
 	f.inChild(0, engine.Reopen, march(9, 10))
 	f.do("", confirm("chi", march(9, 14)))
@@ -115,7 +115,7 @@ func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
 		"with a closure":    {`closures: [{date: "2026-03-03", to: "2026-03-04", title: Bão | Storm}]`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFamily(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+			f := newCaseTree(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
 			check := func(when string) {
 				found := f.CaseOf("police", f.parent().Children[0].ID).Findings
 				if slices.ContainsFunc(found, func(y view.Finding) bool { return y.Indicator == "overdue" }) != x.isLate {
@@ -152,7 +152,7 @@ func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
 }
 
 func TestTheCaseShowsWhichRequestsCount(t *testing.T) {
-	f := newFamily(t,
+	f := newCaseTree(t,
 		`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`,
 		"      sign: {title: Ký", "      again: {title: Hỏi lại | Ask again, sends_back: true, to: ask}\n      sign: {title: Ký",
 		"      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
@@ -224,7 +224,7 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 
 func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
 	edits := []string{`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`}
-	f := newFamily(t, edits...)
+	f := newCaseTree(t, edits...)
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	renamed := strings.NewReplacer(append(edits, "version: 1", "version: 2", "      fire: {", "      safety: {")...).Replace(works)

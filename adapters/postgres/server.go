@@ -114,7 +114,7 @@ func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
 	if err != nil {
 		return err
 	}
-	err = s.settle(ctx, v, func(r store.Rewind) error {
+	err = s.reconcile(ctx, v, func(r store.Rewind) error {
 		if r.Occasion == "" {
 			return nil
 		}
@@ -143,7 +143,7 @@ func (s *Store) CheckServer(ctx context.Context) error {
 	if s.readOnly {
 		return nil
 	}
-	return s.settle(ctx, v, func(r store.Rewind) error {
+	return s.reconcile(ctx, v, func(r store.Rewind) error {
 		if r.Occasion == "" {
 			return nil
 		}
@@ -242,7 +242,7 @@ func (s *Store) reconnect(ctx context.Context, v server) error {
 		return err
 	}
 	defer side.Close()
-	err = side.settle(ctx, v, func(r store.Rewind) (err error) {
+	err = side.reconcile(ctx, v, func(r store.Rewind) (err error) {
 		for _, f := range handlers {
 			err = errors.Join(err, f(ctx, side, r))
 		}
@@ -270,8 +270,8 @@ func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 	return Open(ctx, c)
 }
 
-// settle compares a server with the record, has handle deal with the result, and then renews the record.
-func (s *Store) settle(ctx context.Context, v server, handle func(store.Rewind) error) error {
+// reconcile compares a server with the record, has handle deal with the result, and then renews the record.
+func (s *Store) reconcile(ctx context.Context, v server, handle func(store.Rewind) error) error {
 	var r recordedServer
 	if err := s.get(ctx, &r, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err

@@ -48,7 +48,7 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	rows = append(rows, []string{
 		p.Say("Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Say("%d {day|days}", v.AgeDays) + ")",
 	})
-	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.familyRows(&v))...)
+	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.relativeRows(&v))...)
 	p.writeDoubt("", v.Doubt)
 	if v.EarlierObjection != "" {
 		p.Line("%s", v.EarlierObjection)
@@ -173,8 +173,8 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	return rows
 }
 
-// familyRows returns rows for the parent, the children, the predecessor and the followers.
-func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
+// relativeRows returns rows for the parent, the children, the predecessor and the followers.
+func (p *Printer) relativeRows(v *view.CaseDetail) (rows [][]string) {
 	if v.Parent != nil {
 		rows = append(rows, []string{p.Say("Parent case:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
 	}

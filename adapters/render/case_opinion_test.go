@@ -12,7 +12,7 @@ func TestAnOpinionIsShownByItsAnswer(t *testing.T) {
 		Title: "Fire safety", Number: "1.1", DistrictTitle: "Ward", Procedure: "permit--fire",
 		Outcome: new("done"), StateTitle: "Agreed by silence", Silent: true,
 	}
-	rows := NewPrinter(i18n.EN).familyRows(&view.CaseDetail{Children: []view.Child{opinion}})
+	rows := NewPrinter(i18n.EN).relativeRows(&view.CaseDetail{Children: []view.Child{opinion}})
 	if got, want := rows[0][1], "Fire safety 1.1 (Ward): Agreed by silence"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -27,7 +27,7 @@
 // timer records when it started, paused and resumed, its limit and its due date. Expiries, warnings
 // and automatic moves are computed from the case as alarms. Decide takes the earliest alarm at or
 // before now, turns it into one entry, applies that entry to a working copy of the case, and
-// repeats. The code calls this settling. A command adds one entry, and then alarms fire again,
+// repeats. A command adds one entry, and then alarms fire again,
 // because the command may have made one due at once. Each entry is applied once: [Decision.After]
 // is the result.
 //

@@ -60,7 +60,7 @@ func TestRefusalsNameTheirReason(t *testing.T) {
 	w.refused(t, "2026-03-17 11:00", "dao open", CodeNoSuchMove)
 }
 
-func TestARefusedCommandKeepsWhatWasSettled(t *testing.T) {
+func TestARefusedCommandKeepsTheTimersThatFired(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-05 10:00", "lam checked", CodeNotYours)
 	if w.kinds(2) != "warned expired" || w.journal[1].Command != "" || w.journal[1].Actor != Engine {

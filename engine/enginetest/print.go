@@ -271,7 +271,7 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	}
 }
 
-func (r *runner) formatChildEvent(a *casefile.FamilyEvent) string {
+func (r *runner) formatChildEvent(a *casefile.RelativeEvent) string {
 	var parts []string
 	if a.Outcome != "" {
 		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+r.formatTime(a.EndedAt))

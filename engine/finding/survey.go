@@ -277,7 +277,7 @@ func (s *Survey) Finish() error {
 
 // finishCase collects the findings and counts of a case that has ended or is open at To.
 func (s *Survey) finishCase(h *history.History) error {
-	if err := h.Settle(s.To); err != nil {
+	if err := h.FireTimers(s.To); err != nil {
 		return err
 	}
 	s.addLiftings(h)

@@ -51,7 +51,7 @@ type checker struct {
 	at      time.Time         // its instant
 	index   int               // its index in the case
 	missed  []string          // timed moves that fell due before it and that the log has not made
-	buf     casefile.Decision // reused for settling and forcing
+	buf     casefile.Decision // reused for firing timers and forcing
 	scratch casefile.Decision // the result of the latest try
 }
 
@@ -104,7 +104,7 @@ func (k *checker) checkEvent() error {
 	k.at = calendar.Later(calendar.Truncate(e.At), k.c.At)
 	k.tally.checked = true
 	before := k.c.State
-	if err := k.settle(); err != nil {
+	if err := k.fireTimers(); err != nil {
 		return err
 	}
 	k.tally.chargeTime(k.cal, &k.c, k.at, e.Unit)
@@ -123,9 +123,9 @@ func (k *checker) checkEvent() error {
 	return nil
 }
 
-// settle applies what fell due until the event, and lists in k.missed the timed moves that
+// fireTimers applies what fell due until the event, and lists in k.missed the timed moves that
 // the engine would have made by then.
-func (k *checker) settle() error {
+func (k *checker) fireTimers() error {
 	k.missed = nil
 	if !k.c.Started() || k.c.Ended() {
 		return nil

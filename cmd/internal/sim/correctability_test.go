@@ -94,8 +94,8 @@ func standing(c *view.CaseDetail) string {
 func (*correctability) atEnd(w *world) {
 	for _, m := range w.mistakes {
 		w.pair(w.steps[:m.index+1], m.index, func(pair *world) {
-			family := pair.family(m.label)
-			for _, label := range family {
+			tree := pair.caseTree(m.label)
+			for _, label := range tree {
 				if slices.ContainsFunc(pair.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Moved || e.Kind == casefile.Resumed }) {
 					return // the time alone moved a case, so the correction was not prompt
 				}
@@ -106,7 +106,7 @@ func (*correctability) atEnd(w *world) {
 					c.Version, c.Clocks = current, deref(m.after[m.label]).Clocks
 				}
 			}
-			for _, label := range family {
+			for _, label := range tree {
 				if got, want := standing(cmp.Or(m.after[label], new(view.CaseDetail))), standing(pair.cases[label]); got != want {
 					w.fail("after a corrected mistake, case %s has\n%s; without the mistake it has\n%s", label, got, want)
 				}

@@ -29,12 +29,12 @@ func (w *world) do(s step) bool {
 		return false
 	}
 	w.deliver(wr)
-	w.settle()
+	w.catchUp()
 	return wr.isAccepted
 }
 
-// settle does the background work without letting time pass.
-func (w *world) settle() {
+// catchUp does the background work without letting time pass.
+func (w *world) catchUp() {
 	w.pass(0)
 	w.observe()
 }
@@ -64,8 +64,8 @@ func (w *world) lacksHead(label, unit string) bool {
 	return units[i].Parent == nil || w.lacksHead(label, *units[i].Parent)
 }
 
-// family returns the labels of a case, its parent and its siblings or children.
-func (w *world) family(label string) []string {
+// caseTree returns the labels of a case, its parent and its siblings or children.
+func (w *world) caseTree(label string) []string {
 	root, _, _ := strings.Cut(label, ".")
 	return filter(sortedKeys(w.cases), func(other string) bool { return other == root || strings.HasPrefix(other, root+".") })
 }
@@ -82,14 +82,14 @@ func drawMisstep(w *world, d dice, s step) (step, bool) {
 func (w *world) misstep(s step) {
 	label := s.get("case")
 	unit := deref(deref(w.cases[label]).Holder).Unit
-	isDisputed := slices.ContainsFunc(w.family(label), func(relative string) bool { return w.cases[relative].Pending != nil })
+	isDisputed := slices.ContainsFunc(w.caseTree(label), func(relative string) bool { return w.cases[relative].Pending != nil })
 	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != nil || !w.do(s) {
 		w.pass(s.duration("for"))
 		return
 	}
 	hasEnded := w.cases[label].Outcome != nil
 	w.pass(s.duration("for"))
-	w.settle()
+	w.catchUp()
 	m, undo := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", s.get("by"))
 	switch {
 	case w.do(undo.with("event", engine.TakeBack)):
@@ -99,7 +99,7 @@ func (w *world) misstep(s step) {
 		return w.do(step("correct").with("case", label).with("by", by).with("event", engine.Reopen))
 	}):
 		m.obstacle = "nobody can reopen the case"
-	case !w.confirm(label) || slices.ContainsFunc(w.family(label), func(relative string) bool { return !w.confirm(relative) }):
+	case !w.confirm(label) || slices.ContainsFunc(w.caseTree(label), func(relative string) bool { return !w.confirm(relative) }):
 		return // the heads have left
 	}
 	m.after = w.cases
@@ -120,13 +120,13 @@ func (w *world) misentry(s step) {
 		wr := w.prepareOpening(s)
 		if wr != nil {
 			w.deliver(wr)
-			w.settle()
+			w.catchUp()
 		}
 		return wr != nil && wr.isAccepted
 	}
 	isEntered := w.cases[label] == nil && enter(opening.with("floors", map[bool]int{true: 1, false: 3}[w.flawless == w.index]))
 	w.pass(s.duration("for"))
-	w.settle()
+	w.catchUp()
 	if !isEntered || w.flawless == w.index {
 		return
 	}
@@ -146,7 +146,7 @@ func (w *world) misentry(s step) {
 		return // the heads have left
 	case s.get("remedy") == "void":
 		w.labels[w.cases[label].ID] = label + "-void"
-		w.settle()
+		w.catchUp()
 		if !enter(opening.with("floors", 1).with("follows", label+"-void").with("received", s.get("for"))) {
 			m.obstacle = "the application cannot be entered again"
 		} else if !w.confirm(label) {

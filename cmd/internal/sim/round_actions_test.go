@@ -23,8 +23,8 @@ func drawRound(w *world, d dice, s step) (step, bool) {
 	if label == "" {
 		return s, false
 	}
-	family := w.family(label)
-	pending := filter(family, func(relative string) bool { return w.cases[relative].Pending != nil })
+	tree := w.caseTree(label)
+	pending := filter(tree, func(relative string) bool { return w.cases[relative].Pending != nil })
 	events := shuffled(d, askingEvents)[:3]
 	switch {
 	case d.oneIn(20):
@@ -33,7 +33,7 @@ func drawRound(w *world, d dice, s step) (step, bool) {
 		label = pick(d, pending...)
 		events = []string{pick(d, engine.Confirm, engine.Confirm, engine.Confirm, engine.Decline)}
 	case !d.oneIn(3):
-		label = pick(d, family...)
+		label = pick(d, tree...)
 		events = shuffled(d, answeringEvents)[:3]
 	}
 	s, ok := w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && slices.Contains(events, o.Event) })

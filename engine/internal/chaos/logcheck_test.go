@@ -100,8 +100,8 @@ func TestTheLogCheckNoticesABrokenPromise(t *testing.T) {
 			entry(b, "kid", casefile.Entry{Seq: 2, Kind: casefile.Moved, Outcome: "done"})
 		},
 		"told twice": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.ChildEnded, Child: casefile.FamilyEvent{ID: "kid"}})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.ChildEnded, Child: casefile.FamilyEvent{ID: "kid"}})
+			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.ChildEnded, Child: casefile.RelativeEvent{ID: "kid"}})
+			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.ChildEnded, Child: casefile.RelativeEvent{ID: "kid"}})
 		},
 		"under fence 1, after 7 under 2": func(l *ledger, _ *logCheck) {
 			l.record("n1", &line{What: reportFence, District: "north", Fence: 1, Position: 8})

@@ -23,7 +23,7 @@ const (
 // unique index, which turns lost and doubled changes into failures of whole batches;
 // they show only once that index is made non-unique.
 //
-// There is no mutant without the fence check. Commands settle most of what falls due, so
+// There is no mutant without the fence check. Commands fire most of what falls due, so
 // a storm meets a write under a lost lease only by luck. The store suite shows that the
 // check is there, and TestTheLogCheckNoticesABrokenPromise that a storm would complain.
 var mutants = []struct {

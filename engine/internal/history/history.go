@@ -64,7 +64,7 @@ type History struct {
 
 // Of builds the history of a case from its journal, ignoring entries after until. It
 // keeps the entries, so the caller must not change them afterwards. Errors come from
-// casefile.Apply or from [History.Settle]. former are the versions that the case has migrated from.
+// casefile.Apply or from [History.FireTimers]. former are the versions that the case has migrated from.
 func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) (*History, error) {
 	h := New(r, m)
 	if h.Versions = append(h.Versions, former...); len(former) > 0 {
@@ -76,8 +76,8 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 	return h, nil
 }
 
-// Continue appends the next entries of the journal and settles, as [Of] does. An earlier
-// [History.Settle] must have added nothing. After an error the history is unusable.
+// Continue appends the next entries of the journal and fires the due timers, as [Of] does. An earlier
+// [History.FireTimers] must have added nothing. After an error the history is unusable.
 func (h *History) Continue(entries []casefile.Entry, until time.Time) error {
 	h.Entries = slices.Grow(h.Entries, len(entries))
 	for i := range entries {
@@ -88,7 +88,7 @@ func (h *History) Continue(entries []casefile.Entry, until time.Time) error {
 			return err
 		}
 	}
-	return h.Settle(until)
+	return h.FireTimers(until)
 }
 
 // New returns an empty history, for callers that read a log with the interleaved
@@ -197,9 +197,9 @@ func blankEnding(x *Entry) {
 	*x = Entry{Entry: &blank, Before: x.Before, Machine: x.Machine, DayCalendar: x.DayCalendar}
 }
 
-// Settle appends the entries that fall due until an instant and are not written yet,
+// FireTimers appends the entries that fall due until an instant and are not written yet,
 // exactly as the next sweep will write them. Errors come from deciding or applying them.
-func (h *History) Settle(until time.Time) error {
+func (h *History) FireTimers(until time.Time) error {
 	h.Until = until
 	if h.Machine == nil || !h.Case.Started() || !until.After(h.Case.At) {
 		return nil
@@ -223,7 +223,7 @@ func (h *History) Settle(until time.Time) error {
 func (h *History) Wake() time.Time {
 	var d casefile.Decision
 	if h.Machine != nil && h.Case.Started() && !h.Case.Ended() {
-		_ = casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, h.Until, &d) // Settle reports its errors
+		_ = casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, h.Until, &d) // FireTimers reports its errors
 	}
 	return d.Wake
 }

@@ -369,7 +369,7 @@ var acts = []attack{
 		o.do(march(17, 9), "a day late", "an", "grant")
 		o.do(march(17, 9), "large", "an", "grant")
 		o.do(march(20, 9), "hopeless", "an", "grant")
-		o.play(load(march(23, 8), "binh", closedOn("2026-03-10")), settle(march(23, 9)))
+		o.play(load(march(23, 8), "binh", closedOn("2026-03-10")), fireTimers(march(23, 9)))
 		o.lists("closure by binh: a day late", "closure by binh: a day late, large")
 		o.finds("due-moved") // the closure has a finding, and the cases have none
 		o.finds("overdue", "hopeless")
@@ -378,7 +378,7 @@ var acts = []attack{
 		o := newOffice(s)
 		o.open(march(9, 9), "a day late")
 		o.do(march(17, 9), "a day late", "an", "grant")
-		o.play(settle(march(17, 10)))
+		o.play(fireTimers(march(17, 10)))
 		s.engine = o.engineOn(withoutCommits{s.store})
 		if o.try(load(march(18, 8), "binh", closedOn("2026-03-10"))) == nil {
 			o.Fatal("the closure has reached the case")

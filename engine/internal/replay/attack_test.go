@@ -249,7 +249,7 @@ var attacks = []attack{
 			"this happened between 05/03/2026 10:00 and 05/03/2026 13:00")
 	}},
 	{"a journal is cut short", func(s *scene) {
-		cut := without(week(), "sign late", "settle")
+		cut := without(week(), "sign late", "fire timers")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
 		s.isCaught(s.seals, view.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
@@ -283,7 +283,7 @@ var attacks = []attack{
 				Command: engine.Command{Values: map[string]string{"name": "Lê Văn Giấy", engine.Reason: "the power was out"}},
 			})
 			return err
-		}}, settle(thursday.Add(time.Hour)), witness(thursday.Add(4*time.Hour)))
+		}}, fireTimers(thursday.Add(time.Hour)), witness(thursday.Add(4*time.Hour)))
 		s.hasNoFindings()
 
 		s.db.exec(s, "insert into @clock (one) values (1)")

@@ -63,7 +63,7 @@ func (w *ward) wantOnTime(n int) {
 // frauds are the attacks that leave the sealed history alone, and change what people read of it.
 var frauds = []attack{
 	{"a timer is switched off", func(s *scene) {
-		s.play(open(thursday, "new"), settle(thursday))
+		s.play(open(thursday, "new"), fireTimers(thursday))
 		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
@@ -87,7 +87,7 @@ var frauds = []attack{
 	{"findings are removed from lists and totals", func(s *scene) {
 		s.configure = func(c *engine.Config) { c.Indicators = nil } // the standard ones
 		s.start(s.store)
-		s.play(load(thursday, "an", wardFile), open(thursday.Add(time.Minute), "new"), settle(thursday.Add(7*day)))
+		s.play(load(thursday, "an", wardFile), open(thursday.Add(time.Minute), "new"), fireTimers(thursday.Add(7*day)))
 		s.onBoth("")
 		for _, column := range []string{"asked", "found"} {
 			if s.db.exec(s, "update @summary set "+column+" = '' where "+column+" <> ''") == 0 {
@@ -135,7 +135,7 @@ var frauds = []attack{
 		s.onBoth(view.CheckSummary, "in case lists")
 	}},
 	{"summaries are removed that the cursor has passed", func(s *scene) {
-		s.play(open(thursday, "new"), settle(thursday), move(thursday, "new", "pass", "an"))
+		s.play(open(thursday, "new"), fireTimers(thursday), move(thursday, "new", "pass", "an"))
 		s.db.exec(s, "update @reader set position = (select max(position) - 1 from @journal) where reader = 'summary'")
 		s.onBoth("")
 		s.db.exec(s, "delete from @summary where opened_at = (select max(opened_at) from @summary)")
@@ -166,11 +166,11 @@ var frauds = []attack{
 		o.play(load(march(9, 8), "an", wardFile)) // records the standard indicators
 		o.open(march(9, 9), "new")
 		o.do(march(9, 10), "new", "an", engine.Remind)
-		o.play(settle(march(9, 11)))
+		o.play(fireTimers(march(9, 11)))
 		o.finds("idle")
 		const ofNew = " where opened_at = (select max(opened_at) from @summary)"
 		s.db.exec(s, "create table @early as select found, asked, again_at from @summary"+ofNew)
-		o.play(settle(march(12, 9)))
+		o.play(fireTimers(march(12, 9)))
 		o.finds("idle", "new") // two working days after the reminder, and without a new entry
 		s.db.exec(s, "update @summary set (found, asked, again_at) = (select * from @early)"+ofNew)
 		s.db.exec(s, "drop table @early")
@@ -310,7 +310,7 @@ func TestObsoleteSummariesAreNotShown(t *testing.T) {
 	for i := range 340 { // each has three entries in the end
 		w.play(open(thursday, strconv.Itoa(i)))
 	}
-	w.play(settle(thursday.Add(7 * day)))
+	w.play(fireTimers(thursday.Add(7 * day)))
 	rows, err := w.store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Status: store.Ended, Limit: 2})
 	must(t, err)
 	for _, row := range rows {

@@ -35,7 +35,7 @@ func beforeMigration(t *testing.T) *ward {
 		_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
 		must(t, err)
 	}
-	w.play(load(monday.Add(time.Hour), "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)), settle(migrationTime))
+	w.play(load(monday.Add(time.Hour), "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)), fireTimers(migrationTime))
 	return w
 }
 

@@ -41,11 +41,11 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 			h.steps = append(h.steps, s)
 		}
 	}
-	settleInOrder := func(at time.Time) { // a sweep takes cases in any order, and a forger needs the same log each time
+	fireTimersInOrder := func(at time.Time) { // a sweep takes cases in any order, and a forger needs the same log each time
 		for _, name := range cases {
 			play(move(at, name, "sign", "binh"))
 		}
-		play(settle(at))
+		play(fireTimers(at))
 	}
 	work := func(n int) {
 		for range n {
@@ -62,7 +62,7 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 			case kind < 9:
 				play(erase(at, name, "an"))
 			case kind < 10:
-				settleInOrder(at)
+				fireTimersInOrder(at)
 			case kind < 11:
 				play(load(at, "an", strings.Replace(wardFile, "| Office", "| Office "+strconv.Itoa(len(h.steps)), 1)))
 			default:
@@ -88,7 +88,7 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 	}
 	work(2 + r.IntN(6))
 	play(open(now.Add(time.Hour), "last"))
-	settleInOrder(now.Add(time.Hour))
+	fireTimersInOrder(now.Add(time.Hour))
 	h.quiet, h.end = now.Add(time.Hour), now.Add(3*time.Hour)
 	play(witness(h.end))
 	h.seals = w.seals

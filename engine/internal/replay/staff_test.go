@@ -47,7 +47,7 @@ func newConsultingOffice(s *scene, bound string, names ...string) *office {
 
 func (o *office) consult(at time.Time, name, unit string) {
 	o.Helper()
-	o.play(command(at, name, "an", auth.SignedIn, engine.Command{Event: "consult", ChildUnits: map[string]string{"planning": unit}}), settle(at))
+	o.play(command(at, name, "an", auth.SignedIn, engine.Command{Event: "consult", ChildUnits: map[string]string{"planning": unit}}), fireTimers(at))
 }
 
 // answer answers the nth request of a case.
@@ -60,7 +60,7 @@ func (o *office) answer(at time.Time, name string, nth int, officer, event strin
 	}
 	_, err := o.as(officer, auth.SignedIn).Do(o.Context(), fmt.Sprintf("%s.%d", o.numbers[name], nth), cmd)
 	must(o, err)
-	o.play(settle(at))
+	o.play(fireTimers(at))
 }
 
 // deskOnLeave returns the district's file with both officers of the desk on leave between two days of March.
@@ -122,7 +122,7 @@ var staffActs = []attack{
 	{"a role is taken from everybody, and given back", func(s *scene) {
 		o := newOffice(s)
 		o.open(march(9, 9), "excused")
-		o.play(load(march(10, 9), "chi", strings.ReplaceAll(wardFile, "roles: [desk]", "roles: []")), settle(march(18, 9)))
+		o.play(load(march(10, 9), "chi", strings.ReplaceAll(wardFile, "roles: [desk]", "roles: []")), fireTimers(march(18, 9)))
 		o.lists("vacancy by chi: excused")
 		o.play(load(march(19, 8), "an", wardFile))
 		o.do(march(19, 9), "excused", "an", "grant")

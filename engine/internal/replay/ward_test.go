@@ -201,9 +201,9 @@ func erase(at time.Time, name, head string) step {
 	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Erase, Field: "name", Values: map[string]string{engine.Reason: "asked to"}})
 }
 
-// settle writes what has fallen due, and the summaries.
-func settle(at time.Time) step {
-	return step{"settle", at, func(w *ward) error { return w.engine.RunOnce(w.Context()) }}
+// fireTimers writes what has fallen due, and the summaries.
+func fireTimers(at time.Time) step {
+	return step{"fire timers", at, func(w *ward) error { return w.engine.RunOnce(w.Context()) }}
 }
 
 // witness has the witness take the seal of every district.
@@ -272,7 +272,7 @@ func week() []step {
 		move(monday.Add(day), "good", "sign", "chi"),
 		witness(monday.Add(day + time.Hour)),
 		move(monday.Add(3*day), "late", "sign", "chi"),
-		settle(thursday), witness(thursday),
+		fireTimers(thursday), witness(thursday),
 	}
 }
 

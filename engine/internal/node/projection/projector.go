@@ -200,7 +200,7 @@ func (p *Projector) project(ctx context.Context, k store.Key) error {
 	if p.done[k] {
 		return nil
 	}
-	f := family{Projector: p}
+	f := caseTree{Projector: p}
 	err := f.run(ctx, k)
 	for i := range f.members {
 		p.done[f.members[i].key] = true

@@ -99,10 +99,10 @@ func (s *Scheduler) deliverPage(ctx context.Context, w *districtWorker, page []s
 	return arrived.Load()
 }
 
-// FireFamily fires the timers of the open descendants of a case up to now, and delivers their
+// FireDescendants fires the timers of the open descendants of a case up to now, and delivers their
 // messages. A command that moves a virtual clock forward needs that, because nobody else
 // does it before the command is decided. A missing case is no error.
-func (s *Scheduler) FireFamily(ctx context.Context, k store.Key, now time.Time) error {
+func (s *Scheduler) FireDescendants(ctx context.Context, k store.Key, now time.Time) error {
 	row, err := s.cases.CaseRow(ctx, k)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -127,7 +127,7 @@ func (s *Scheduler) FireFamily(ctx context.Context, k store.Key, now time.Time) 
 				return err
 			}
 		}
-		if err := s.FireFamily(ctx, child, now); err != nil {
+		if err := s.FireDescendants(ctx, child, now); err != nil {
 			return err
 		}
 		if _, err := s.cases.FireTimers(ctx, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {

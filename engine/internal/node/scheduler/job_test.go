@@ -36,7 +36,7 @@ func runFor(t *testing.T, n *node.Node, poll, duration time.Duration) {
 	n.Scheduler.Run(ctx, poll)
 }
 
-func TestSettleCallsJobsInOrderUntilNoneHasMore(t *testing.T) {
+func TestJobsAreCalledInOrderUntilNoneHasMore(t *testing.T) {
 	var calls []string
 	job := func(name string, beforeCases bool, repeats int, err error) scheduler.Job {
 		return scheduler.Job{Name: name, BeforeCases: beforeCases, Do: func(context.Context) (bool, error) {

@@ -98,7 +98,7 @@ func New(config Config) *Scheduler {
 		wakeup:        config.Wakeup,
 		id:            uuid.New(),
 		workers:       districtWorkers{store: config.Store, subscriptions: config.Subscriptions, byName: map[string]*districtWorker{}},
-		sweepTurns:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxSettling)),
+		sweepTurns:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
 	}
 	s.courier = newCourier(config, &s.workers)
 	return s

@@ -20,9 +20,9 @@ const (
 	// commit takes so long that it writes an earlier timer. To be safe, a sweep starts at
 	// the very beginning once in every sweepOverlap.
 	sweepOverlap = 10 * time.Minute
-	// maxSettling is how many cases all sweeps together work on at a time: two batches, one
+	// maxFiring is how many cases all sweeps together work on at a time: two batches, one
 	// being decided while the other is committed.
-	maxSettling = 2 * batch.MaxChanges
+	maxFiring = 2 * batch.MaxChanges
 	// CasePage is how many case rows are read at a time.
 	CasePage = 500
 )
@@ -53,12 +53,12 @@ func (w *districtWorker) recordSweep(from store.PageKey, now time.Time) {
 // hold back the others.
 func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time) (fired bool, err error) {
 	var (
-		settling        sync.WaitGroup
+		firing          sync.WaitGroup
 		changed, fenced atomic.Bool
 		errs            concurrent.Errors
 	)
-	slots := make(chan struct{}, s.clock.Parallelism(maxSettling)) // these do not pass on, as turns do
-	settle := func(row *store.Row, fence int64, endTurn func()) {
+	slots := make(chan struct{}, s.clock.Parallelism(maxFiring)) // these do not pass on, as turns do
+	fireTimers := func(row *store.Row, fence int64, endTurn func()) {
 		defer func() { endTurn(); <-slots }()
 		res, err := s.cases.Execute(ctx, txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 		if len(res.Entries) > 0 {
@@ -84,10 +84,10 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 		for i := range due {
 			slots <- struct{}{}
 			endTurn := s.sweepTurns.Take()
-			settling.Go(func() { settle(&due[i], fence, endTurn) })
+			firing.Go(func() { fireTimers(&due[i], fence, endTurn) })
 		}
 	}
-	settling.Wait()
+	firing.Wait()
 	if err = errors.Join(errs.Join(), err); err == nil && !more {
 		w.recordSweep(from, now)
 	}

@@ -74,7 +74,7 @@ func (d *decider) takePassed(now time.Time) error {
 	e := d.draft(now, Corrected)
 	e.Event = EventCorrect
 	e.Actor = actor
-	e.Child = FamilyEvent{ID: p.From, Seq: p.Seq}
+	e.Child = RelativeEvent{ID: p.From, Seq: p.Seq}
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
 	e.Data = append(e.Data, data...)
 	e.Documents = append(e.Documents, attachments...)

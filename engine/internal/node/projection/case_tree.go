@@ -12,13 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// family is a case with all its relatives: its parent, its children, theirs, and so on.
-type family struct {
+// caseTree is a case with all its relatives: its parent, its children, theirs, and so on.
+type caseTree struct {
 	*Projector
 	members []member
 }
 
-// member is a case of a family.
+// member is a case of a case tree.
 type member struct {
 	key       store.Key
 	seq       int64
@@ -29,45 +29,45 @@ type member struct {
 	delivered int64 // the last entry that was checked for messages
 }
 
-// run projects the family of a case. It fires the earliest timer of any member,
+// run projects the case tree of a case. It fires the earliest timer of any member,
 // delivers the resulting messages, and repeats.
-func (f *family) run(ctx context.Context, k store.Key) error {
-	if err := f.add(ctx, k); err != nil {
+func (t *caseTree) run(ctx context.Context, k store.Key) error {
+	if err := t.add(ctx, k); err != nil {
 		return err
 	}
 	for {
-		if err := f.deliver(ctx); err != nil {
+		if err := t.deliver(ctx); err != nil {
 			return err
 		}
 		next := -1
-		for i := range f.members {
-			if w := f.members[i].wake; !w.IsZero() && !w.After(f.until) && (next < 0 || w.Before(f.members[next].wake)) {
+		for i := range t.members {
+			if w := t.members[i].wake; !w.IsZero() && !w.After(t.until) && (next < 0 || w.Before(t.members[next].wake)) {
 				next = i
 			}
 		}
-		if len(f.members) == 1 || next < 0 { // no order to keep, or no timer left
-			if changed, err := f.fireAll(ctx); err != nil || !changed {
+		if len(t.members) == 1 || next < 0 { // no order to keep, or no timer left
+			if changed, err := t.fireAll(ctx); err != nil || !changed {
 				return err
 			}
-		} else if _, err := f.fire(ctx, next, f.members[next].wake); err != nil {
+		} else if _, err := t.fire(ctx, next, t.members[next].wake); err != nil {
 			return err
 		}
 	}
 }
 
 // add adds a case and all its relatives. A child that is not opened yet is added by deliver.
-func (f *family) add(ctx context.Context, k store.Key) error {
-	if slices.ContainsFunc(f.members, func(m member) bool { return m.key == k }) {
+func (t *caseTree) add(ctx context.Context, k store.Key) error {
+	if slices.ContainsFunc(t.members, func(m member) bool { return m.key == k }) {
 		return nil
 	}
-	row, err := f.cases.CaseRow(ctx, k)
+	row, err := t.cases.CaseRow(ctx, k)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	c, _, err := f.cases.Read(ctx, &row)
+	c, _, err := t.cases.Read(ctx, &row)
 	if err != nil {
 		return err
 	}
@@ -75,35 +75,35 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	if !m.hasParent && len(c.Children) == 0 {
 		m.delivered = row.Seq // it has no recipient for a message
 	}
-	f.members = append(f.members, m)
+	t.members = append(t.members, m)
 	for _, ref := range c.Relatives() {
 		relative, err := record.RelativeKey(k, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}
 		if relative.District != k.District {
-			if err := f.districts.Reach(ctx, relative.District); err != nil {
+			if err := t.districts.Reach(ctx, relative.District); err != nil {
 				return err
 			}
 		}
-		if err := f.add(ctx, relative); err != nil {
+		if err := t.add(ctx, relative); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// deliver delivers the family's messages in the order of their instants, until none is left.
-func (f *family) deliver(ctx context.Context) error {
+// deliver delivers the case tree's messages in the order of their instants, until none is left.
+func (t *caseTree) deliver(ctx context.Context) error {
 	for {
-		messages, err := f.newMessages(ctx)
+		messages, err := t.newMessages(ctx)
 		if err != nil || len(messages) == 0 {
 			return err
 		}
 		slices.SortStableFunc(messages, func(a, b scheduler.Message) int { return a.Entry.At.Compare(b.Entry.At) })
 		for i := range messages {
 			msg := &messages[i]
-			if _, err := f.courier.Deliver(ctx, msg); err != nil {
+			if _, err := t.courier.Deliver(ctx, msg); err != nil {
 				return err
 			}
 			for _, req := range msg.Entry.ChildRequests {
@@ -111,29 +111,29 @@ func (f *family) deliver(ctx context.Context) error {
 				if err != nil {
 					return err
 				}
-				if err := f.add(ctx, child); err != nil {
+				if err := t.add(ctx, child); err != nil {
 					return err
 				}
 			}
 		}
-		if err := f.refresh(ctx); err != nil {
+		if err := t.refresh(ctx); err != nil {
 			return err
 		}
 	}
 }
 
 // newMessages returns the undelivered messages that members have written since the last call.
-func (f *family) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
-	for i := range f.members {
-		m := &f.members[i]
+func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
+	for i := range t.members {
+		m := &t.members[i]
 		if m.delivered == m.seq {
 			continue
 		}
-		delivered, err := f.deliveredUpTo(ctx, m.key.District)
+		delivered, err := t.deliveredUpTo(ctx, m.key.District)
 		if err != nil {
 			return nil, err
 		}
-		for rec, err := range f.store.Journal(ctx, m.key.District, m.key.Case, m.delivered) {
+		for rec, err := range t.store.Journal(ctx, m.key.District, m.key.Case, m.delivered) {
 			if err != nil {
 				return nil, err
 			}
@@ -154,10 +154,10 @@ func (f *family) newMessages(ctx context.Context) (messages []scheduler.Message,
 }
 
 // refresh rereads the members that messages may have changed.
-func (f *family) refresh(ctx context.Context) error {
-	for i := range f.members {
-		m := &f.members[i]
-		row, err := f.cases.CaseRow(ctx, m.key)
+func (t *caseTree) refresh(ctx context.Context) error {
+	for i := range t.members {
+		m := &t.members[i]
+		row, err := t.cases.CaseRow(ctx, m.key)
 		if err != nil {
 			return err
 		}
@@ -171,9 +171,9 @@ func (f *family) refresh(ctx context.Context) error {
 }
 
 // fire fires the timers of member i up to now.
-func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, err error) {
-	m := &f.members[i]
-	res, err := f.cases.FireTimers(ctx, m.key, now)
+func (t *caseTree) fire(ctx context.Context, i int, now time.Time) (changed bool, err error) {
+	m := &t.members[i]
+	res, err := t.cases.FireTimers(ctx, m.key, now)
 	if err != nil {
 		return false, err
 	}
@@ -191,12 +191,12 @@ func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, 
 
 // fireAll fires the timers of every member that is open or was late up to the given time, because the
 // register may have changed since its last timer.
-func (f *family) fireAll(ctx context.Context) (changed bool, err error) {
-	for i := range f.members {
-		if m := &f.members[i]; !m.isOpen && !m.isLate {
+func (t *caseTree) fireAll(ctx context.Context) (changed bool, err error) {
+	for i := range t.members {
+		if m := &t.members[i]; !m.isOpen && !m.isLate {
 			continue
 		}
-		settled, err := f.fire(ctx, i, f.until)
+		settled, err := t.fire(ctx, i, t.until)
 		if changed = changed || settled; err != nil {
 			return changed, err
 		}

@@ -22,7 +22,7 @@ const (
 const WaitParent = "parent"
 
 // childReopened records in a parent that a child's ending was undone. If the parent has moved or ended
-// since it learned of that ending, settling then asks its head whether it returns.
+// since it learned of that ending, fireTimers then asks its head whether it returns.
 func (d *decider) childReopened(now time.Time) error {
 	from := d.cmd.Sender
 	ch := d.c.Child(from.Case)
@@ -35,7 +35,7 @@ func (d *decider) childReopened(now time.Time) error {
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
 	e := d.draft(now, ChildReopened)
 	e.Event = EventChildReopened
-	e.Child = FamilyEvent{ID: ch.ID, Seq: from.Seq}
+	e.Child = RelativeEvent{ID: ch.ID, Seq: from.Seq}
 	e.Child.WasActedOn = ch.EndedSeq < d.c.fold.visitSeq && d.c.IsCurrent(ch) && !ch.isReturnDeclined && !isTooLate
 	if ch.Replied && !d.c.Ended() && d.c.IsCurrent(ch) {
 		// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
@@ -194,7 +194,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	if err := d.restore(e, wait); err != nil {
 		return err
 	}
-	return d.settleWithoutMove(now, true)
+	return d.fireTimersWithoutMove(now, true)
 }
 
 // notifyOfReopening adds to the draft that restores a snapshot its notices: the children that cancelled moves have
@@ -304,7 +304,7 @@ func (d *decider) parentReopened(now time.Time) error {
 	}
 	e := d.draft(now, Notified)
 	e.Event = EventParentReopened
-	e.Child = FamilyEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
+	e.Child = RelativeEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
 	if !c.Ended() {
 		return d.emit(e)
 	}

@@ -11,14 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// maxSettled bounds the entries that one decision settles. Compile proves that automatic
+// maxFired bounds the entries that one decision fires. Compile proves that automatic
 // moves form no cycle (C17), so only a bug can reach it.
-const maxSettled = 100_000
+const maxFired = 100_000
 
-// settle fires the alarms at or before now, one entry at a time, and sets Wake to the
+// fireTimers fires the alarms at or before now, one entry at a time, and sets Wake to the
 // next one.
-func (d *decider) settle(now time.Time) error {
-	for range maxSettled {
+func (d *decider) fireTimers(now time.Time) error {
+	for range maxFired {
 		if ch := d.c.doubtedChild(); ch != nil {
 			if err := d.askToReturn(ch); err != nil {
 				return err
@@ -37,7 +37,7 @@ func (d *decider) settle(now time.Time) error {
 			return err
 		}
 	}
-	return fmt.Errorf("casefile: case %q never finishes settling in state %q", d.c.ID, d.c.State)
+	return fmt.Errorf("casefile: case %q never finishes firing timers in state %q", d.c.ID, d.c.State)
 }
 
 // draftAlarm drafts the entry of an alarm at the alarm's instant. If that is before the
@@ -154,7 +154,7 @@ func (d *decider) skipIfRefused(a *alarm, err error) error {
 }
 
 // liftAfter lifts the deadlines that passed after a late move took effect, because the
-// case was in another state by then. Settling records again those that still apply.
+// case was in another state by then. fireTimers records again those that still apply.
 func (d *decider) liftAfter(from time.Time) error {
 	for i := 0; i < len(d.c.fold.deadlines); {
 		passed := &d.c.fold.deadlines[i]

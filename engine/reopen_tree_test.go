@@ -101,14 +101,14 @@ states:
   recalled: {title: Đã thu hồi | Recalled, outcome: cancelled}
 `
 
-// family is a case of works in the ward, with its children at the police, where Dũng is the only officer.
-type family struct {
+// caseTree is a case of works in the ward, with its children at the police, where Dũng is the only officer.
+type caseTree struct {
 	*City
 	id string
 }
 
-// newFamily opens such a case. edits are pairs of old and new text in the procedures.
-func newFamily(t testing.TB, edits ...string) family {
+// newCaseTree opens such a case. edits are pairs of old and new text in the procedures.
+func newCaseTree(t testing.TB, edits ...string) caseTree {
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(name string) ([]byte, error) {
@@ -117,24 +117,24 @@ func newFamily(t testing.TB, edits ...string) family {
 	})
 	c.Load(Replaced(Police, "opinion", "advice"))
 	c.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "licence", "works"))
-	f := family{c, mustOpen(c, engine.Opening{Procedure: "works", Command: engine.Command{Actor: "binh", At: Monday}})}
+	f := caseTree{c, mustOpen(c, engine.Opening{Procedure: "works", Command: engine.Command{Actor: "binh", At: Monday}})}
 	Must(t, c.RunOnce(t.Context()))
 	return f
 }
 
-func (f family) parent() *casefile.Case { return f.Row("ward", f.id) }
+func (f caseTree) parent() *casefile.Case { return f.Row("ward", f.id) }
 
-func (f family) child(n int) *casefile.Case { return f.Row("police", f.parent().Children[n].ID) }
+func (f caseTree) child(n int) *casefile.Case { return f.Row("police", f.parent().Children[n].ID) }
 
 // do sends a command to the parent, and delivers what follows from it.
-func (f family) do(code string, cmd engine.Command) {
+func (f caseTree) do(code string, cmd engine.Command) {
 	f.T.Helper()
 	expect(f.City, code, f.id, cmd)
 	Must(f.T, f.RunOnce(f.T.Context()))
 }
 
 // tryInChild makes a move in a child or reopens it, and delivers nothing.
-func (f family) tryInChild(n int, event string, at time.Time) error {
+func (f caseTree) tryInChild(n int, event string, at time.Time) error {
 	cmd := engine.Command{Event: event, Actor: "dung", At: at, Values: map[string]map[string]string{
 		"object": {"ground": "hẹp"}, engine.Reopen: {engine.Reason: "nhầm nút"},
 	}[event]}
@@ -142,14 +142,14 @@ func (f family) tryInChild(n int, event string, at time.Time) error {
 	return err
 }
 
-func (f family) inChild(n int, event string, at time.Time) {
+func (f caseTree) inChild(n int, event string, at time.Time) {
 	f.T.Helper()
 	Must(f.T, f.tryInChild(n, event, at))
 	Must(f.T, f.RunOnce(f.T.Context()))
 }
 
 // want compares the state of the parent, and the end of its journal.
-func (f family) want(state, kinds string) {
+func (f caseTree) want(state, kinds string) {
 	f.T.Helper()
 	if got := EntryKinds(f.Entries("ward", f.id)); f.parent().State != state || !strings.HasSuffix(got, kinds) {
 		f.T.Fatalf("in %s after «%s», want %s after «%s»", f.parent().State, got, state, kinds)
@@ -159,7 +159,7 @@ func (f family) want(state, kinds string) {
 // A parent that returns to a wait from before its clock started is no longer late.
 func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
 	for days, want := range map[int][]string{1: nil, 4: {"correction by chi"}} {
-		f := newFamily(t, "within: 8 working days", "within: 2 working days, starts: [sign]")
+		f := newCaseTree(t, "within: 8 working days", "within: 2 working days, starts: [sign]")
 		f.inChild(0, "agree", Monday.Add(time.Hour))
 		f.inChild(1, "agree", Monday.Add(time.Hour))
 		f.inChild(0, engine.Reopen, Monday.AddDate(0, 0, days))
@@ -183,7 +183,7 @@ func confirm(head string, at time.Time) engine.Command {
 }
 
 func TestAWaitingParentWaitsForAReopenedChild(t *testing.T) {
-	f := newFamily(t)
+	f := newCaseTree(t)
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(0, engine.Reopen, march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -197,8 +197,8 @@ func TestAWaitingParentWaitsForAReopenedChild(t *testing.T) {
 }
 
 func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
-	refused := func() family {
-		f := newFamily(t)
+	refused := func() caseTree {
+		f := newCaseTree(t)
 		f.inChild(1, "agree", march(3, 9))
 		f.inChild(0, "object", march(3, 9))
 		f.inChild(0, engine.Reopen, march(3, 10))
@@ -231,7 +231,7 @@ func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
 }
 
 func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
-	f := newFamily(t)
+	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(5, 9)})
@@ -261,7 +261,7 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 }
 
 func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
-	f := newFamily(t)
+	f := newCaseTree(t)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
 	f.inChild(0, engine.Reopen, march(2, 10))
@@ -284,7 +284,7 @@ func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
 }
 
 func TestNoConditionIsDecidedOnAnAnswerInDoubt(t *testing.T) {
-	f := newFamily(t, "after: all children, to: collect", `after: all children, choose: [{when: "outcomes.all(o, o == 'done')", to: collect}, {to: refused}]`)
+	f := newCaseTree(t, "after: all children, to: collect", `after: all children, choose: [{when: "outcomes.all(o, o == 'done')", to: collect}, {to: refused}]`)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
 	f.inChild(0, engine.Reopen, march(2, 10))
@@ -298,7 +298,7 @@ func TestNoConditionIsDecidedOnAnAnswerInDoubt(t *testing.T) {
 }
 
 func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
-	f := newFamily(t,
+	f := newCaseTree(t,
 		"\ndata:", "\ndocuments: {plan: Bản vẽ | Plan}\ndata:",
 		"by: [desk], issues: receipt", `by: [applicant, desk], needs: ["plan?"], issues: receipt`,
 		"by: parent, to: asked", `by: parent, needs: ["plan?"], to: asked`,
@@ -318,7 +318,7 @@ func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
 
 // The head is asked only once the request before has been answered.
 func TestAReturnWaitsForAnotherRequest(t *testing.T) {
-	f := newFamily(t)
+	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	f.do("", because(engine.Void, "binh", march(3, 10)))
@@ -331,7 +331,7 @@ func TestAReturnWaitsForAnotherRequest(t *testing.T) {
 }
 
 func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
-	f := newFamily(t)
+	f := newCaseTree(t)
 	due := f.child(1).Visit.Due
 	f.inChild(0, "agree", march(2, 10))
 	f.do("", engine.Command{Event: "withdraw", Actor: "binh", At: march(2, 11)})
@@ -353,7 +353,7 @@ func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
 }
 
 func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
-	f := newFamily(t, "      recall:", "      silent: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall:")
+	f := newCaseTree(t, "      recall:", "      silent: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall:")
 	f.do("", engine.Command{Event: "withdraw", Actor: "binh", At: march(2, 11)})
 	f.do("", because(engine.Reopen, "binh", march(6, 9)))
 	f.do("", confirm("chi", march(6, 9)))
@@ -368,7 +368,7 @@ func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
 
 // A return restores values from before an erasure and dues from before a closure, and must undo neither.
 func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
-	f := newFamily(t, "ground: {type: string,", "ground: {type: string, personal: true,")
+	f := newCaseTree(t, "ground: {type: string,", "ground: {type: string, personal: true,")
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
 	erase := because(engine.Erase, "chi", march(3, 10))
@@ -384,20 +384,20 @@ func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
 	f.CheckAudit()
 }
 
-// Several messages of one case wait to be delivered. The family ends the same, whichever of them fails once.
+// Several messages of one case wait to be delivered. The case tree ends the same, whichever of them fails once.
 func TestAMessageWaitsForAFailedOneOfItsCase(t *testing.T) {
 	var now time.Time // a command without a time delivers nothing
-	stories := map[string]func(f *family){
-		"opened and withdrawn": func(f *family) {
+	stories := map[string]func(f *caseTree){
+		"opened and withdrawn": func(f *caseTree) {
 			f.id = mustOpen(f.City, engine.Opening{Procedure: "works", Command: engine.Command{Actor: "binh"}})
 			expect(f.City, "", f.id, engine.Command{Event: "withdraw", Actor: "binh"})
 		},
-		"withdrawn and reopened": func(f *family) {
+		"withdrawn and reopened": func(f *caseTree) {
 			expect(f.City, "", f.id, engine.Command{Event: "withdraw", Actor: "binh"})
 			expect(f.City, "", f.id, because(engine.Reopen, "binh", now))
 			expect(f.City, "", f.id, confirm("chi", now))
 		},
-		"a child ends twice": func(f *family) {
+		"a child ends twice": func(f *caseTree) {
 			f.inChild(0, "agree", now)
 			Must(f.T, errors.Join(f.tryInChild(0, engine.Reopen, now), f.tryInChild(0, "object", now)))
 		},
@@ -405,7 +405,7 @@ func TestAMessageWaitsForAFailedOneOfItsCase(t *testing.T) {
 	for name, tell := range stories {
 		var want string
 		for call, fired := 0, true; fired; call++ {
-			f := newFamily(t)
+			f := newCaseTree(t)
 			tell(&f)
 			s := storetest.NewFaulty(f.Store)
 			node := AnotherNode(t, s, nil)
