@@ -117,7 +117,7 @@ func (c *Command) isForOneCase() bool {
 			return true
 		}
 	}
-	if len(c.Documents)+len(c.Lacks)+len(c.Items)+len(c.Amounts) > 0 {
+	if len(c.Documents)+len(c.Lacks)+len(c.ExtraDocuments)+len(c.Amounts) > 0 {
 		return true
 	}
 	return c.Base != "" || c.Answer != 0 || c.Finding != "" || c.Field != "" || c.InTx != nil

@@ -146,10 +146,10 @@ type Command struct {
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
-	// Items are further documents that a supplement request asks for, each described in free text: at most 20, of up
+	// ExtraDocuments are further documents that a supplement request asks for, each described in free text: at most 20, of up
 	// to 300 characters. The text is personal data. The case calls them "item-1", "item-2" and so on, and they are
 	// supplied under those names in Documents.
-	Items []string
+	ExtraDocuments []string
 	// Finding is optional: the ID of a finding that AnswerFinding must cover, even if it has an
 	// answer already.
 	Finding string

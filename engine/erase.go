@@ -99,10 +99,10 @@ func (x executor) selectErased(ctx context.Context, r *request, d *presenter.Cas
 	if id, err := erasable.Find("", field); err == nil {
 		field = id
 	}
-	_, isItem := casefile.ItemTitle(field)
+	_, isExtra := casefile.ExtraDocumentTitle(field)
 	r.erase = []casefile.Document{}
 	for _, p := range private {
-		isSelected := p.Name == field || isItem && p.Name == record.ItemWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone)
+		isSelected := p.Name == field || isExtra && p.Name == record.ExtraDocumentWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone)
 		if isSelected && len(p.Value) > 0 {
 			r.erase = append(r.erase, erasedValue(d.Machine, p))
 		}
@@ -113,7 +113,7 @@ func (x executor) selectErased(ctx context.Context, r *request, d *presenter.Cas
 // erasedValue returns what an erasure records of a private value. For a document, the record names its files.
 func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
 	erased := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
-	if _, isItem := casefile.ItemTitle(p.Name); isItem || m.Document(p.Name) != nil {
+	if _, isExtra := casefile.ExtraDocumentTitle(p.Name); isExtra || m.Document(p.Name) != nil {
 		_, erased.Files, _ = record.DecodeFiles(p.Value)
 	}
 	return erased
@@ -138,7 +138,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 			add(p.Name, f.Title)
 		} else if d := m.Document(p.Name); d != nil {
 			add(p.Name, d.Title)
-		} else if title, isItem := casefile.ItemTitle(strings.TrimPrefix(p.Name, "@")); isItem {
+		} else if title, isExtra := casefile.ExtraDocumentTitle(strings.TrimPrefix(p.Name, "@")); isExtra {
 			add(strings.TrimPrefix(p.Name, "@"), title)
 		} else if p.Name == Reason {
 			add(Reason, i18n.T("Reason"))

@@ -50,7 +50,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if err != nil {
 		return doc, err
 	}
-	if d.File.Items > 0 { // their words are the labels of their fields
+	if d.File.ExtraDocuments > 0 { // their words are the labels of their fields
 		if err := x.Read.AddPrivate(ctx, d); err != nil {
 			return doc, err
 		}

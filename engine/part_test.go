@@ -78,7 +78,7 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	before := c.lookUp()
 	_, err := c.police.Do(t.Context(), c.child(0), engine.Command{
-		Event: "request", Actor: "dung", Lacks: []string{"plan"}, Items: []string{"A deed"},
+		Event: "request", Actor: "dung", Lacks: []string{"plan"}, ExtraDocuments: []string{"A deed"},
 		Values: map[string]string{engine.Reason: "Trần Thị B showed Nguyễn An no exit"},
 	})
 	Must(t, err)

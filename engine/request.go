@@ -280,7 +280,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		}
 		cmd.Documents = append(cmd.Documents, attachment)
 	}
-	if err := r.addItems(cmd, c.Items); err != nil {
+	if err := r.addExtraDocuments(cmd, c.ExtraDocuments); err != nil {
 		return nil, err
 	}
 	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
@@ -394,23 +394,23 @@ func (r *request) document(name string) (document casefile.Document, err error) 
 	return document, nil
 }
 
-// addItems adds Command.Items to what a command asks for, and their words to r.private. The case
-// has had some items before.
-func (r *request) addItems(cmd *casefile.Command, before int) error {
-	for _, words := range r.cmd.Items {
+// addExtraDocuments adds Command.ExtraDocuments to what a command asks for, and their words to r.private. The case
+// has had some extra documents before.
+func (r *request) addExtraDocuments(cmd *casefile.Command, before int) error {
+	for _, words := range r.cmd.ExtraDocuments {
 		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
 			continue // it counts as absent, like a blank value
 		}
-		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
+		if len(cmd.ExtraDocuments) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
 			return errs.New(ErrInvalid, "a request can name 20 other documents, each in up to 300 characters").
 				WithHint("only name each document, and explain in the reason")
 		}
-		name := casefile.ItemName(before + len(cmd.Items) + 1)
-		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
+		name := casefile.ExtraDocumentName(before + len(cmd.ExtraDocuments) + 1)
+		commitment, err := r.conceal(record.ExtraDocumentWords(name), []byte(words))
 		if err != nil {
 			return err
 		}
-		cmd.Items = append(cmd.Items, casefile.Document{Name: name, Commitment: commitment})
+		cmd.ExtraDocuments = append(cmd.ExtraDocuments, casefile.Document{Name: name, Commitment: commitment})
 		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
 	}
 	return nil
@@ -480,7 +480,7 @@ func (r *request) contentHash() [32]byte {
 		w.Text(16, o.Received)
 	}
 	w.Uint(17, uint64(c.Answer))
-	for _, words := range c.Items {
+	for _, words := range c.ExtraDocuments {
 		w.Item(18, words)
 	}
 	return sha256.Sum256(w.Bytes())

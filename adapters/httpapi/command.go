@@ -11,7 +11,7 @@ import (
 // commandOf returns the engine's command for a form. key is the Idempotency-Key, or "".
 func commandOf(f *wire.Form, event, key string) engine.Command {
 	return engine.Command{
-		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Answer: f.Answer, Lacks: f.Lacks, Items: f.Items,
+		ID: key, Event: event, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Answer: f.Answer, Lacks: f.Lacks, ExtraDocuments: f.Items,
 		Values: f.Values, Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
 }

@@ -326,7 +326,7 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Officer = form.Get("officer")
 	cmd.Lacks = form["lacks"]
 	cmd.Answer, _ = strconv.ParseInt(form.Get("answer"), 10, 64) // 0 names none
-	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
+	cmd.ExtraDocuments = slices.Collect(strings.Lines(form.Get(itemsField)))
 }
 
 // readDocuments copies the papers of a form into a command.

@@ -177,7 +177,7 @@ func TestTheLookupSaysWhatToDo(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100")
 	at := "/lookup?" + url.Values{"number": {opened.Number}, "letters": {p.receiptCode(opened.Number)}}.Encode()
 	_, err = p.in("xa-a").Do(t.Context(), opened.Number, engine.Command{
-		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, Items: []string{"Hợp đồng thuê đất"},
+		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, ExtraDocuments: []string{"Hợp đồng thuê đất"},
 		Values: map[string]string{"reason": "đất không đứng tên ông đỗ minh."},
 	})
 	p.check(err)
@@ -194,7 +194,7 @@ func TestTheLookupOfAConfidentialCase(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "\nroles:", "\nconfidential: true\nroles:", 1))
 	number := p.fileCase("Đỗ Minh")
 	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{
-		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, Items: []string{"Ảnh nhà ông Kha"}, Values: map[string]string{"reason": "Chưa rõ ông Kha xây khi nào"},
+		Event: "ask", Actor: "an", Lacks: []string{"drawing"}, ExtraDocuments: []string{"Ảnh nhà ông Kha"}, Values: map[string]string{"reason": "Chưa rõ ông Kha xây khi nào"},
 	})
 	p.check(err)
 	page := p.get("", "/lookup?"+url.Values{"number": {number}, "letters": {p.receiptCode(number)}}.Encode())

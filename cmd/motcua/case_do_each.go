@@ -115,7 +115,7 @@ func (f *commandFlags) flagForOneCase() string {
 		return "--doc"
 	case len(f.Documents) > 0:
 		return "--on-paper"
-	case len(f.Items) > 0:
+	case len(f.ExtraDocuments) > 0:
 		return "--item"
 	case f.Answer != 0:
 		return "--answer"

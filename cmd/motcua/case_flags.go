@@ -76,7 +76,7 @@ func (f *commandFlags) addForAnyEvent(a *app, c *cobra.Command) {
 	f.addValues(a, c)
 	f.addUnit(a, c)
 	p := a.Flags(c)
-	p.Add(&f.Items, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
+	p.Add(&f.ExtraDocuments, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
 	p.Add(&f.Officer, "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
 	p.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }

@@ -24,7 +24,7 @@ import (
 //	11 register         23 wait                  35 takes back (seq)
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
-//	38 officer          39 answer (seq)          40 item {} *
+//	38 officer          39 answer (seq)          40 extra document {} *
 //	41 no take-back     45 service               50 migration {}
 //	                                             51 issued file {} *
 //
@@ -141,7 +141,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	}
 	str(c, 38, &e.Officer)
 	num(c, 39, &e.Answer)
-	c.documents(40, &e.Items)
+	c.documents(40, &e.ExtraDocuments)
 	c.boolean(41, &e.NoTakeBack)
 	str(c, 45, &e.Service)
 	for i := 0; each(c, 46, &e.Readers, i); i++ {

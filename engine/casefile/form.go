@@ -48,7 +48,7 @@ const (
 	ValueField     FieldKind = "value"      // the value of a data field; in Command.Given
 	ReasonField    FieldKind = "reason"     // a reason or note, as any text; in Command.Given
 	DocumentField  FieldKind = "document"   // a document to hand in; in Command.Documents
-	LacksField     FieldKind = "lacks"      // the documents to ask for, among the choices or in free text; in Command.Lacks and Items
+	LacksField     FieldKind = "lacks"      // the documents to ask for, among the choices or in free text; in Command.Lacks and ExtraDocuments
 	AmountField    FieldKind = "amount"     // how much to extend a limit, by default the most allowed; in Command.Amounts
 	UnitField      FieldKind = "unit"       // the unit that gets the case; in Command.Unit
 	ChildUnitField FieldKind = "child_unit" // the unit that gets a child case; in Command.Units
@@ -168,14 +168,14 @@ func (f *formBuilder) commandFor(o *Option, cmd *Command) *Command {
 		return !acceptsInput(mv, in.Name) && (in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil)
 	})
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool {
-		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil || f.c.hasItem(x.Name) && o.Move != nil && !takesItems(f.m, f.c, mv)
+		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil || f.c.hasExtraDocument(x.Name) && o.Move != nil && !takesExtraDocuments(f.m, f.c, mv)
 	})
 	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return findExtension(mv, a.Clock) == nil })
 	if o.Move != nil && cmd.Event == "" { // the officer is meant for an assignment or a question
 		out.Officer = ""
 	}
 	if !acceptsInput(mv, procedure.NeedLacks) {
-		out.Lacks, out.Items = nil, nil
+		out.Lacks, out.ExtraDocuments = nil, nil
 	}
 	return &out
 }
@@ -190,7 +190,7 @@ func trimToForm(o *Option, cmd *Command) *Command {
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool { return !has(x.Name, DocumentField) })
 	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(u ChildUnit) bool { return !has(u.Child, ChildUnitField) })
 	if !has(procedure.NeedLacks, LacksField) {
-		out.Lacks, out.Items = nil, nil
+		out.Lacks, out.ExtraDocuments = nil, nil
 	}
 	if !has(unitName, UnitField) {
 		out.Unit = ""
@@ -232,7 +232,7 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
 		}
 		for _, name := range d.c.Lacks {
-			if d.c.hasItem(name) && takesItems(d.m, d.c, o.Move) {
+			if d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, o.Move) {
 				o.Fields = append(o.Fields, d.needField(o.Move, procedure.Need{Name: name, Optional: true}, now))
 			}
 		}
@@ -373,7 +373,7 @@ func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time)
 			}
 		}
 		for _, doc := range d.c.Documents {
-			if d.c.hasItem(doc.Name) {
+			if d.c.hasExtraDocument(doc.Name) {
 				f.Choices = append(f.Choices, Choice{doc.Name, d.titleOf(doc.Name)})
 			}
 		}

@@ -97,7 +97,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
-		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) && !(d.c.hasItem(name) && takesItems(d.m, d.c, mv)) {
+		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) && !(d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, mv)) {
 			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 		}
 	}
@@ -144,7 +144,7 @@ func (d *decider) copyInput(e *Entry) error {
 	}
 	for _, doc := range d.cmd.Documents {
 		switch {
-		case d.m.Document(doc.Name) == nil && !d.c.hasItem(doc.Name):
+		case d.m.Document(doc.Name) == nil && !d.c.hasExtraDocument(doc.Name):
 			return d.refuseUnwanted(textNoDocument(d.m, doc.Name), doc.Name)
 		case findDocument(e.Documents, doc.Name) != nil:
 			return d.refuse(CodeNeeds, textGivenTwice(d.titleOf(doc.Name)), doc.Name)
@@ -153,11 +153,11 @@ func (d *decider) copyInput(e *Entry) error {
 		}
 		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
 	}
-	if err := d.copyItems(e); err != nil {
+	if err := d.copyExtraDocuments(e); err != nil {
 		return err
 	}
 	for _, name := range d.cmd.Lacks {
-		if d.m.Document(name) == nil && !d.c.hasItem(name) && findDocument(e.Items, name) == nil {
+		if d.m.Document(name) == nil && !d.c.hasExtraDocument(name) && findDocument(e.ExtraDocuments, name) == nil {
 			return d.refuseUnwanted(textNoDocument(d.m, name), name)
 		}
 	}

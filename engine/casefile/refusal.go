@@ -207,7 +207,7 @@ func (d *decider) titleOf(name string) i18n.Text {
 	if clock := d.m.Clock(name); clock != nil {
 		return clock.Title
 	}
-	if title, ok := ItemTitle(name); ok {
+	if title, ok := ExtraDocumentTitle(name); ok {
 		return title
 	}
 	return i18n.Verbatim(name)

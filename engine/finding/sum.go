@@ -227,8 +227,8 @@ func (s *Sum) unit(x unitKey) *UnitWork {
 // countStep charges an entry to the unit that held the case until then.
 func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	c, moved := e.Before, e.Kind.ChangesState()
-	if len(e.Items) > 0 && !e.At.Before(s.From) {
-		s.unit(unitKey{f.district, cmp.Or(c.Holder.Unit, e.Holder.Unit)}).Items += len(e.Items)
+	if len(e.ExtraDocuments) > 0 && !e.At.Before(s.From) {
+		s.unit(unitKey{f.district, cmp.Or(c.Holder.Unit, e.Holder.Unit)}).Items += len(e.ExtraDocuments)
 	}
 	if !moved && e.Holder.Unit == c.Holder.Unit && !e.IsReturnToWait() && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
 		return

@@ -95,7 +95,7 @@ var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 
 // erasedTitle names a value or document that was erased.
 func (c *Case) erasedTitle(name string) string {
-	if title, isItem := casefile.ItemTitle(strings.TrimPrefix(name, "@")); isItem {
+	if title, isExtra := casefile.ExtraDocumentTitle(strings.TrimPrefix(name, "@")); isExtra {
 		return title.In(c.Lang)
 	}
 	switch title := c.title(c.Labels.Data, name); {
@@ -109,15 +109,15 @@ func (c *Case) erasedTitle(name string) string {
 	return c.DocumentTitle(name)
 }
 
-// DocumentTitle returns what a document is called. An item is called by the words that asked for it,
+// DocumentTitle returns what a document is called. An extra document is called by the words that asked for it,
 // if the reader may see them.
 func (c *Case) DocumentTitle(name string) string {
-	title, isItem := casefile.ItemTitle(name)
-	if !isItem {
+	title, isExtra := casefile.ExtraDocumentTitle(name)
+	if !isExtra {
 		return c.title(c.Labels.Documents, name)
 	}
 	for _, p := range slices.Backward(c.Private) { // a request that was taken back may have used the name before
-		if p.Name == record.ItemWords(name) && len(p.Value) > 0 {
+		if p.Name == record.ExtraDocumentWords(name) && len(p.Value) > 0 {
 			return string(p.Value)
 		}
 	}

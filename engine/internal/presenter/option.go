@@ -95,7 +95,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 		Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
 		IsAwaited: f.Kind == casefile.DocumentField && slices.Contains(c.File.Lacks, f.Name),
 	}
-	if _, isItem := casefile.ItemTitle(f.Name); isItem {
+	if _, isExtra := casefile.ExtraDocumentTitle(f.Name); isExtra {
 		doc.Title = c.DocumentTitle(f.Name)
 	}
 	for _, choice := range f.Choices {
@@ -103,7 +103,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 		if seq, _ := strconv.Atoi(choice.Value); f.Kind == casefile.AnswerField && seq <= len(c.Entries) {
 			name = c.actor(&c.Entries[seq-1]) + ", " + choice.Title.In(c.Lang)
 		}
-		if _, isItem := casefile.ItemTitle(choice.Value); isItem && f.Kind == casefile.LacksField {
+		if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra && f.Kind == casefile.LacksField {
 			name = c.DocumentTitle(choice.Value)
 		}
 		doc.Choices = append(doc.Choices, view.Choice{Value: choice.Value, Title: cmp.Or(name, choice.Title.In(c.Lang), choice.Value)})

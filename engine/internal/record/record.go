@@ -156,9 +156,9 @@ const ApplicantName = "@applicant"
 // from the name of other reasons, so that erasing those keeps it.
 const ErasureName = "@erasure"
 
-// ItemWords returns the name of the private value that holds the words of an item. The item's own
+// ExtraDocumentWords returns the name of the private value that holds the words of an extra document. The extra document's own
 // name is that of the document which supplies it.
-func ItemWords(item string) string { return "@" + item }
+func ExtraDocumentWords(extra string) string { return "@" + extra }
 
 // Commitments returns the commitments of an entry, keyed by the names of their private values.
 func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
@@ -180,8 +180,8 @@ func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 			commit(e.Documents[i].Name, e.Documents[i].Commitment)
 		}
 	}
-	for _, item := range e.Items {
-		commit(ItemWords(item.Name), item.Commitment)
+	for _, extra := range e.ExtraDocuments {
+		commit(ExtraDocumentWords(extra.Name), extra.Commitment)
 	}
 	if e.Kind == casefile.Erased {
 		commit(ErasureName, e.Reason)

@@ -98,7 +98,7 @@ func (c *City) Act(id, event, actor string) {
 	}
 	if event == "request" {
 		cmd.Lacks = []string{"plan"}
-		cmd.Items = []string{"Sổ hộ khẩu của bà Trần"}
+		cmd.ExtraDocuments = []string{"Sổ hộ khẩu của bà Trần"}
 	}
 	_, err := c.Do(c.T.Context(), id, cmd)
 	Must(c.T, err)

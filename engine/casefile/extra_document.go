@@ -9,55 +9,55 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// An item is a paper that a supplement request names in free words. The journal knows it by its
+// An extra document is one that a supplement request names in free words. The journal knows it by its
 // number in the case and a commitment to the words. It is supplied like a declared document.
 
-const itemPrefix = "item-"
+const extraDocumentPrefix = "item-"
 
-// ItemName returns the name of the nth item of a case, from 1.
-func ItemName(n int) string { return itemPrefix + strconv.Itoa(n) }
+// ExtraDocumentName returns the name of the nth extra document of a case, from 1.
+func ExtraDocumentName(n int) string { return extraDocumentPrefix + strconv.Itoa(n) }
 
-// ItemTitle returns the title of an item for callers who may not read its text. ok is false if name
-// is not that of an item.
-func ItemTitle(name string) (title i18n.Text, ok bool) {
-	n := itemNumber(name)
+// ExtraDocumentTitle returns the title of an extra document for callers who may not read its text. ok is false if name
+// is not that of an extra document.
+func ExtraDocumentTitle(name string) (title i18n.Text, ok bool) {
+	n := extraDocumentNumber(name)
 	return i18n.T("Other document no. %d", n), n > 0
 }
 
-// itemNumber is the inverse of ItemName. It returns 0 for any other name.
-func itemNumber(name string) int {
-	digits, ok := strings.CutPrefix(name, itemPrefix)
+// extraDocumentNumber is the inverse of ExtraDocumentName. It returns 0 for any other name.
+func extraDocumentNumber(name string) int {
+	digits, ok := strings.CutPrefix(name, extraDocumentPrefix)
 	if !ok {
 		return 0
 	}
-	if n, _ := strconv.Atoi(digits); n > 0 && ItemName(n) == name {
+	if n, _ := strconv.Atoi(digits); n > 0 && ExtraDocumentName(n) == name {
 		return n
 	}
 	return 0
 }
 
-// hasItem reports whether an earlier request named the item.
-func (c *Case) hasItem(name string) bool {
-	n := itemNumber(name)
-	return n > 0 && n <= c.Items
+// hasExtraDocument reports whether an earlier request named the extra document.
+func (c *Case) hasExtraDocument(name string) bool {
+	n := extraDocumentNumber(name)
+	return n > 0 && n <= c.ExtraDocuments
 }
 
-// copyItems copies the command's new items into the draft. They must continue the numbers of
+// copyExtraDocuments copies the command's new extra documents into the draft. They must continue the numbers of
 // the case, and be among what the command asks for.
-func (d *decider) copyItems(e *Entry) error {
-	for i, item := range d.cmd.Items {
-		if item.Name != ItemName(d.c.Items+i+1) || item.Commitment.IsZero() || !slices.Contains(d.cmd.Lacks, item.Name) {
-			return d.refuseUnwanted(textNoDocument(d.m, item.Name), item.Name)
+func (d *decider) copyExtraDocuments(e *Entry) error {
+	for i, extra := range d.cmd.ExtraDocuments {
+		if extra.Name != ExtraDocumentName(d.c.ExtraDocuments+i+1) || extra.Commitment.IsZero() || !slices.Contains(d.cmd.Lacks, extra.Name) {
+			return d.refuseUnwanted(textNoDocument(d.m, extra.Name), extra.Name)
 		}
 	}
-	e.Items = slices.Clone(d.cmd.Items)
+	e.ExtraDocuments = slices.Clone(d.cmd.ExtraDocuments)
 	return nil
 }
 
-// takesItems reports whether items may be handed in with a move: the one that ends the wait for
+// takesExtraDocuments reports whether extra documents may be handed in with a move: the one that ends the wait for
 // them, or any that takes a document and leaves the case open.
-func takesItems(m *procedure.Machine, c *Case, mv *procedure.Move) bool {
-	if c.Items == 0 || c.Wait != procedure.WaitsForApplicant || len(mv.Branches) == 0 {
+func takesExtraDocuments(m *procedure.Machine, c *Case, mv *procedure.Move) bool {
+	if c.ExtraDocuments == 0 || c.Wait != procedure.WaitsForApplicant || len(mv.Branches) == 0 {
 		return false
 	}
 	staysOpen := mv.Branches[0].To == "" || m.NextOpenState(mv) != nil
@@ -66,9 +66,9 @@ func takesItems(m *procedure.Machine, c *Case, mv *procedure.Move) bool {
 }
 
 // isSpared reports whether a move can do without a document that it needs. It can if the case has
-// the document and waits for items, so that nobody must bring again what was not asked for.
+// the document and waits for extra documents, so that nobody must bring again what was not asked for.
 func (d *decider) isSpared(name string) bool {
-	return slices.ContainsFunc(d.c.Lacks, d.c.hasItem) && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil
+	return slices.ContainsFunc(d.c.Lacks, d.c.hasExtraDocument) && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil
 }
 
 // isOfficesOwn reports whether a document is one that only the office adds to a case, such as a
@@ -104,7 +104,9 @@ func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 		if !slices.Contains(mv.By, procedure.ByApplicant) || mv.Automatic() || len(mv.Branches) == 0 || isUsedUp(c, mv) {
 			continue
 		}
-		refuses := func(name string) bool { return !acceptsInput(mv, name) && !(c.hasItem(name) && takesItems(m, c, mv)) }
+		refuses := func(name string) bool {
+			return !acceptsInput(mv, name) && !(c.hasExtraDocument(name) && takesExtraDocuments(m, c, mv))
+		}
 		needsMore := func(n procedure.Need) bool {
 			return !n.Optional && !slices.Contains(c.Lacks, n.Name) && !d.isSpared(n.Name)
 		}
