@@ -61,8 +61,8 @@ func (x executor) findOriginal(ctx context.Context, r *request) error {
 	})
 }
 
-// lookAround finds out what other cases and versions mean for a correction of a case, or for the answer to its request.
-func (x executor) lookAround(ctx context.Context, r *request, f *casefile.Case) (err error) {
+// loadCorrectionInputs finds out what other cases and versions mean for a correction of a case, or for the answer to its request.
+func (x executor) loadCorrectionInputs(ctx context.Context, r *request, f *casefile.Case) (err error) {
 	if f.Ended() {
 		r.isFollowed, err = x.IsFollowed(ctx, r.key)
 		return err

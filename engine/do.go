@@ -162,7 +162,7 @@ func (x executor) prepareCorrection(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	return x.lookAround(ctx, r, current.Case)
+	return x.loadCorrectionInputs(ctx, r, current.Case)
 }
 
 // prepareAnswer finds the findings that the actor is answering.

@@ -70,7 +70,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		if err != nil {
 			return doc, errmap.Wrap(err)
 		}
-		doc.ResultDue = d.ForeseeDue(*opening, directory.AfterLastRecord(d.Register, r.now))
+		doc.ResultDue = d.PreviewDue(*opening, directory.AfterLastRecord(d.Register, r.now))
 	} else if doc.Options[0].Possible {
 		if err := x.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err
@@ -85,7 +85,7 @@ func (x executor) caseToOpen(ctx context.Context, r *request, o *Opening) (*pres
 	if _, err := x.beginOpening(ctx, r, o); err != nil {
 		return nil, err
 	}
-	if err := x.foreseePredecessor(ctx, r); err != nil {
+	if err := x.previewPredecessor(ctx, r); err != nil {
 		return nil, err
 	}
 	if err := x.chooseVersion(ctx, r); err != nil {
@@ -153,7 +153,7 @@ func (x executor) options(ctx context.Context, r *request, d *presenter.Case) (_
 			return nil, err
 		}
 	}
-	if err := x.lookAround(ctx, r, d.File); err != nil {
+	if err := x.loadCorrectionInputs(ctx, r, d.File); err != nil {
 		return nil, err
 	}
 	event := r.cmd.Event

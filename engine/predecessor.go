@@ -157,9 +157,9 @@ func (x executor) inferPredecessor(ctx context.Context, r *request, earlier earl
 	return true, nil
 }
 
-// foreseePredecessor gives an opening that will not be sent the case that it would follow, on which its version and
+// previewPredecessor gives an opening that will not be sent the case that it would follow, on which its version and
 // its due date depend.
-func (x executor) foreseePredecessor(ctx context.Context, r *request) error {
+func (x executor) previewPredecessor(ctx context.Context, r *request) error {
 	if who := x.Who; who.IsOutsider() && !who.IsApplicant() {
 		return nil // a service may read the form before it knows for whom it acts
 	}

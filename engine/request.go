@@ -55,7 +55,7 @@ type request struct {
 	duplicateOf string                     // the number of the case that the value DuplicateOf names; only for Void
 	migration   *casefile.MigrationRequest // only for Migrate
 
-	// These are only looked up if they may matter; see [executor.lookAround].
+	// These are only looked up if they may matter; see [executor.loadCorrectionInputs].
 	isFollowed, isOriginalVoided bool
 	versions                     casefile.ReceiptVersions
 }

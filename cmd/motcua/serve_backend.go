@@ -116,15 +116,15 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 	}
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
 	marked := make(chan error, 1)
-	patience := time.After(attachmentsWait)
+	timeout := time.After(attachmentsWait)
 	if s.adoptAttachments {
-		patience = nil
+		timeout = nil
 	}
 	go func() { marked <- admin.MarkAttachments(ctx, eng, s.adoptAttachments) }() // a mount that hangs ignores any context
 	var err error
 	select {
 	case err = <-marked:
-	case <-patience:
+	case <-timeout:
 	}
 	switch {
 	case err == nil && isNewPlace:

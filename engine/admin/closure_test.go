@@ -30,10 +30,10 @@ func TestALoadListsTheCasesThatStopBeingLate(t *testing.T) {
 	c.MustDo(hopeless.Case, "withdraw", "applicant", tuesday.AddDate(0, 0, 2))
 
 	closed := Replaced(Ward, "units:", PowerCut)
-	foreseen, err := c.TryLoad(closed, admin.LoadOptions{DryRun: true})
+	previewed, err := c.TryLoad(closed, admin.LoadOptions{DryRun: true})
 	Must(t, err)
 	done := c.Load(closed)
-	if diff := cmp.Diff(foreseen.NoLongerLate, done.NoLongerLate); diff != "" {
+	if diff := cmp.Diff(previewed.NoLongerLate, done.NoLongerLate); diff != "" {
 		t.Errorf("the dry run differs from the load: %s", diff)
 	}
 	due := tuesday.Add(8 * time.Hour)

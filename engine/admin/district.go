@@ -242,9 +242,9 @@ func (c *call) describeLoad(ctx context.Context, l *districts.Loaded, on calenda
 	for _, w := range l.Warnings {
 		doc.Cautions = append(doc.Cautions, w.Text().In(lang))
 	}
-	if l.Foreseen != nil {
-		l.Foreseen.Lang = lang
-		c.Assume(l.Foreseen)
+	if l.Previewed != nil {
+		l.Previewed.Lang = lang
+		c.Assume(l.Previewed)
 	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, ContinuedDistrict{

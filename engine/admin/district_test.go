@@ -217,7 +217,7 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 	check("after a merger")
 }
 
-func TestADryRunForeseesWhatALoadDoes(t *testing.T) {
+func TestADryRunPreviewsWhatALoadDoes(t *testing.T) {
 	for name, edit := range map[string]func(*organisation.File){
 		"a closed day": closing(3),
 		"a leaver":     func(f *organisation.File) { f.RemoveOfficer("binh") },
@@ -228,15 +228,15 @@ func TestADryRunForeseesWhatALoadDoes(t *testing.T) {
 		text := editedFile(c, edit)
 		before, err := admin.For(c.Client).DistrictHistory(t.Context())
 		Must(t, err)
-		foreseen, err := c.TryLoad(text, admin.LoadOptions{DryRun: true})
+		previewed, err := c.TryLoad(text, admin.LoadOptions{DryRun: true})
 		Must(t, err)
 		if after, err := admin.For(c.Client).DistrictHistory(t.Context()); err != nil || !reflect.DeepEqual(before, after) {
 			t.Errorf("%s: the dry run was recorded (%v)", name, err)
 		}
 		done := c.Load(text)
-		if len(done.MovedDues)+len(done.Reorganised) == 0 || len(foreseen.Changes) == 0 || foreseen.Records != done.Records ||
-			!reflect.DeepEqual(foreseen.MovedDues, done.MovedDues) || !reflect.DeepEqual(foreseen.Reorganised, done.Reorganised) {
-			t.Errorf("%s: foreseen %+v\ndone %+v", name, foreseen, done)
+		if len(done.MovedDues)+len(done.Reorganised) == 0 || len(previewed.Changes) == 0 || previewed.Records != done.Records ||
+			!reflect.DeepEqual(previewed.MovedDues, done.MovedDues) || !reflect.DeepEqual(previewed.Reorganised, done.Reorganised) {
+			t.Errorf("%s: previewed %+v\ndone %+v", name, previewed, done)
 		}
 	}
 }

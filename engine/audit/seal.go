@@ -49,7 +49,7 @@ type SealedLogs struct {
 // occupy more than one processor. A server should therefore keep one Sealer for all requests.
 type Sealer struct {
 	host *core.Engine
-	turn chan struct{} // a semaphore of one slot
+	slot chan struct{} // a semaphore of one slot
 }
 
 // NewSealer returns a Sealer for the store of an engine.
@@ -74,8 +74,8 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 // the log. It returns [engine.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (doc Seal, err error) {
 	select {
-	case s.turn <- struct{}{}:
-		defer func() { <-s.turn }()
+	case s.slot <- struct{}{}:
+		defer func() { <-s.slot }()
 	case <-ctx.Done():
 		return doc, errmap.Wrap(ctx.Err())
 	}

@@ -34,8 +34,8 @@ func (d *decider) allowedOf(l procedure.Limit, total *Timer, start time.Time) pr
 		}
 		if held := int64(held / time.Minute); held < l.Of {
 			hi, lo := bits.Mul64(uint64(l.N), uint64(held))
-			shrunk, _ := bits.Div64(hi, lo, uint64(l.Of)) // cannot overflow, because held is less than Of
-			minutes = int64(shrunk)
+			scaled, _ := bits.Div64(hi, lo, uint64(l.Of)) // cannot overflow, because held is less than Of
+			minutes = int64(scaled)
 		}
 	}
 	return procedure.Limit{Limit: calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}}

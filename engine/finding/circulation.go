@@ -136,7 +136,7 @@ func (s *search) rise(h chain, i int) int {
 // same child case, although nothing new has come to the case since. Units consulted in
 // parallel, and further repetitions by the same unit, share one finding. It ignores a case that was sent
 // back in between, which has to take the same path again, and repetitions that the
-// procedure foresees with at_most.
+// procedure allows with at_most.
 //
 // It cannot know whether the question is the same, whether the unit had a say in the
 // matter, or whom that unit consulted in turn: those are in other journals.

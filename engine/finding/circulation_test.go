@@ -420,7 +420,7 @@ func TestAbolishedOvernight(t *testing.T) {
 
 // Two units are consulted in parallel, as planned. Consulting them again at once is a
 // repetition, but not after the applicant brought a paper, after a correction, or where
-// the procedure foresees it.
+// the procedure allows it.
 func TestAskedAgain(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
@@ -444,7 +444,7 @@ func TestAskedAgain(t *testing.T) {
 	w.wantAll("repeated-consultation 4,5,10,11,16,17,19 4 2h0m0s: held=a")
 }
 
-func TestAskedAsOftenAsForeseen(t *testing.T) {
+func TestAskedAsOftenAsAllowed(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	w.do("02/03/2026 08:05 office place unit=a")

@@ -243,7 +243,7 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	}
 	n := about.notification(settings.Language)
 	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
-	if now.Sub(a.At) <= maxNewsAge && r.plugin.reaches(a.To) && !r.attempt(ctx, n, now) {
+	if now.Sub(a.At) <= maxNotificationAge && r.plugin.reaches(a.To) && !r.attempt(ctx, n, now) {
 		return false, nil
 	}
 	return true, r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))

@@ -29,8 +29,8 @@ import (
 )
 
 const (
-	// maxNewsAge is the age at which an alert, or the news of a case that has ended, is given up.
-	maxNewsAge = 30 * 24 * time.Hour
+	// maxNotificationAge is the age at which an alert, or a notification about a case that has ended, is given up.
+	maxNotificationAge = 30 * 24 * time.Hour
 	// requeuePage is how many cases are read or queued at a time after a restore.
 	requeuePage = 256
 	// unreadPartPause is how long a message waits before a district that did not answer is asked for its part again.
@@ -68,9 +68,9 @@ func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (a *appl
 	return a, nil
 }
 
-// isOwedNews reports whether the applicant is owed a message that is still worth sending.
-func (a *applicant) isOwedNews(now time.Time) bool {
-	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNewsAge))
+// isOwedNotification reports whether the applicant is owed a message that is still worth sending.
+func (a *applicant) isOwedNotification(now time.Time) bool {
+	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNotificationAge))
 }
 
 // isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for papers.
@@ -100,17 +100,17 @@ func (nf *notifier) handleApplicant(ctx context.Context, d subscription.Delivery
 		return nil
 	}
 	// A mail server limits the connections of one client, and a crash repeats every message that is under way.
-	turn, _ := nf.turns.LoadOrStore(d.District, make(chan struct{}, 1))
+	slot, _ := nf.workSlots.LoadOrStore(d.District, make(chan struct{}, 1))
 	select {
-	case turn.(chan struct{}) <- struct{}{}:
+	case slot.(chan struct{}) <- struct{}{}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	endTurn := sync.OnceFunc(func() { <-turn.(chan struct{}) })
+	releaseSlot := sync.OnceFunc(func() { <-slot.(chan struct{}) })
 	abandon := d.Abandon
-	defer endTurn()
+	defer releaseSlot()
 	d.Abandon = func(err error) { // the sender may never return
-		endTurn()
+		releaseSlot()
 		abandon(err)
 	}
 	return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.inform(ctx, d) })
@@ -159,7 +159,7 @@ func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Deliv
 		return err
 	}
 	a, err := nf.applicantOf(ctx, d)
-	if err != nil || !a.isOwedNews(now) && !a.isInDoubt() {
+	if err != nil || !a.isOwedNotification(now) && !a.isInDoubt() {
 		return err
 	}
 	if err := kv.Write(ctx, nf.Store, root.District, subscription.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
@@ -215,7 +215,7 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 		return &subscription.PostponedError{Until: now.Add(unreadPartPause)}
 	}
 	letter := subscription.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
-	if !a.isOwedNews(now) {
+	if !a.isOwedNotification(now) {
 		return errmap.Wrap(subscription.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
@@ -319,7 +319,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 		}
 		to := presenter.ParseContact(d.Values()[procedure.Phone])
 		isReached := to != (view.Recipient{}) && a.told.RejectedAt.IsZero() && (!nf.plugin.hasSender() || nf.plugin.reaches(to))
-		if isReached && a.isOwedNews(d.Now) {
+		if isReached && a.isOwedNotification(d.Now) {
 			n++
 		}
 	}

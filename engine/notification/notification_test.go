@@ -221,7 +221,7 @@ func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
 	if log := c.log.String(); !strings.Contains(log, "error=down") || strings.Contains(log, ".example") {
 		t.Errorf("the log:\n%s", log)
 	}
-	if left, err := c.Store.Items(t.Context(), "news", "ward"); err != nil || len(left) > 0 {
+	if left, err := c.Store.Items(t.Context(), "pending-notification", "ward"); err != nil || len(left) > 0 {
 		t.Errorf("left: %s, %v", ItemsText(left), err)
 	}
 }

@@ -62,7 +62,7 @@ type keyedItem struct {
 }
 
 // tellOfficers sends the district's alerts and, with tellsOfWork, at most one notification about work to each officer.
-// It then deletes the news that is no longer owed to anybody.
+// It then deletes the pending notifications that are no longer owed to anybody.
 //
 // Officers whose last notification failed come last. Otherwise one message that always pauses its sender would hold up
 // all that follow it.
@@ -72,7 +72,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 		return err
 	}
 	if tellsOfWork {
-		if err := r.readNews(ctx, now); err != nil {
+		if err := r.readPending(ctx, now); err != nil {
 			return err
 		}
 	}
@@ -100,7 +100,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 	if err := errors.Join(failures...); err != nil || !tellsOfWork {
 		return err
 	}
-	return errors.Join(r.dropNews(ctx, slices.DeleteFunc(r.news, func(n news) bool { return owed[n.name()] })), r.dropOldDeadLetters(ctx, now))
+	return errors.Join(r.dropPending(ctx, slices.DeleteFunc(r.pending, func(n pendingNotification) bool { return owed[n.name()] })), r.dropOldDeadLetters(ctx, now))
 }
 
 // tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
@@ -228,11 +228,11 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 		if c.Outcome != nil || *c.Why == view.WhyWaiting || isOthers(c) {
 			continue
 		}
-		news, err := r.newsIn(ctx, c, officer)
+		pending, err := r.pendingIn(ctx, c, officer)
 		if err != nil {
 			return nil, err
 		}
-		items = append(items, news...)
+		items = append(items, pending...)
 		due, cal := c.DueAt(now), r.district.Calendar()
 		if left := cal.Between(now, due); due.After(now) && left <= dueLead && left <= cal.Between(c.At, now) {
 			items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
@@ -348,9 +348,9 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	return items, nil
 }
 
-// newsIn returns the news of a case that an officer holds, unless a later entry has made it obsolete.
-func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerClient) (items []keyedItem, err error) {
-	for _, n := range r.news {
+// pendingIn returns the pending notifications of a case that an officer holds, unless a later entry has made it obsolete.
+func (r *round) pendingIn(ctx context.Context, c *view.ListedCase, officer officerClient) (items []keyedItem, err error) {
+	for _, n := range r.pending {
 		if n.Case != c.ID {
 			continue
 		}

@@ -47,9 +47,9 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	return cmp.Or(
 		nf.Subscribe(&subscription.Subscription{Name: applicantSubscription, WantsEpochs: true, IgnoresTimers: true, Handle: nf.handleApplicant}),
 		nf.Subscribe(&subscription.Subscription{
-			Name: officerSubscription, Wants: mayBeNews, IgnoresTimers: true,
+			Name: officerSubscription, Wants: mayNotify, IgnoresTimers: true,
 			Handle: func(ctx context.Context, d subscription.Delivery) error {
-				return nf.CallHandler(ctx, officerSubscription, d, func(ctx context.Context) error { return nf.recordNews(ctx, d) })
+				return nf.CallHandler(ctx, officerSubscription, d, func(ctx context.Context) error { return nf.recordPending(ctx, d) })
 			},
 		}),
 	)
@@ -104,8 +104,8 @@ type Sender interface {
 // waits for office hours or for a mail server, and no address is copied. The only exception is an [alert].
 //
 // After each entry, one subscription compares the [status] of the case with what its applicant was last told. Another
-// records which entries may be [news] to an officer. A [round] then looks at the current state of one district, and
-// tells each officer what is still true and has not been told yet.
+// records a [pendingNotification] for each entry that may concern an officer. A [round] then looks at the current state
+// of one district, and tells each officer what is still true and has not been told yet.
 type notifier struct {
 	*core.Engine
 	public *engine.Engine // for the queries that are made as an officer

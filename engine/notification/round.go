@@ -36,7 +36,7 @@ type round struct {
 	districtID string
 	district   *presenter.District
 	site       string // the base of links, without a trailing slash
-	news       []news
+	pending    []pendingNotification
 	next       time.Time // when the district needs its next round
 }
 

@@ -16,10 +16,10 @@ import (
 // schedule says when this engine holds rounds. It is only kept in memory, because losing it merely
 // makes that work happen earlier.
 type schedule struct {
-	rounds   sync.Map // the *time.Time of the next round, by district; a district without one is due
-	quietAt  sync.Map // the time.Time at which a round was last skipped, by district
-	failedAt sync.Map // the failures of an officer's notifications, by district and officer
-	turns    sync.Map // a chan struct{} that is full while an applicant is being informed, by district
+	rounds    sync.Map // the *time.Time of the next round, by district; a district without one is due
+	quietAt   sync.Map // the time.Time at which a round was last skipped, by district
+	failedAt  sync.Map // the failures of an officer's notifications, by district and officer
+	workSlots sync.Map // a chan struct{} that is full while an applicant is being informed, by district
 
 	roundSlots chan struct{} // a semaphore of maxRounds slots
 }
@@ -59,7 +59,7 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 				r.next = now.Add(time.Minute)
 				failures[i] = fmt.Errorf("%s: %w", district, err)
 			}
-			nf.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
+			nf.rounds.CompareAndSwap(district, running, &r.next) // unless a notification has come meanwhile
 		})
 		if nf.Districts.IsVirtual {
 			rounds.Wait()

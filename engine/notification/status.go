@@ -98,9 +98,9 @@ func (s status) follows(told status, d *presenter.Case, p *view.Progress) bool {
 	return s.Topic == told.Topic && isSameEntry && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
 }
 
-// isNoNews reports whether the case has ended in a way that matters only to an applicant who was told something else:
+// isNotWorthTelling reports whether the case has ended in a way that matters only to an applicant who was told something else:
 // it was voided or withdrawn, or its result was collected.
-func (s status) isNoNews(d *presenter.Case) bool {
+func (s status) isNotWorthTelling(d *presenter.Case) bool {
 	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
 }
 
@@ -152,7 +152,7 @@ func (i *informed) differenceTo(s status, d *presenter.Case, p *view.Progress) d
 	}
 	told := i.Status
 	if i.Topic == "" || !isSameContact(d, i.Contact) {
-		if s.isNoNews(d) {
+		if s.isNotWorthTelling(d) {
 			return difference{}
 		}
 		isReplacement := !d.File.Predecessor.Receipt.IsZero() // the applicant may know only the number of the voided case

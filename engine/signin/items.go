@@ -18,8 +18,8 @@ import (
 // frequent are kinds that are read far more often than written; every writer must name them. On a database server,
 // Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
 func newCachedItems(host *core.Engine, frequent ...string) store.Items {
-	n := &cachedItems{store: host.Store, linger: directory.CacheTTL(host.Node.Store), copies: map[itemKey]itemCopy{}}
-	if n.linger > 0 {
+	n := &cachedItems{store: host.Store, cacheTTL: directory.CacheTTL(host.Node.Store), copies: map[itemKey]itemCopy{}}
+	if n.cacheTTL > 0 {
 		n.frequent = frequent
 	}
 	return n
@@ -28,7 +28,7 @@ func newCachedItems(host *core.Engine, frequent ...string) store.Items {
 type cachedItems struct {
 	store    store.Items
 	frequent []string
-	linger   time.Duration
+	cacheTTL time.Duration
 
 	mu     sync.Mutex
 	copies map[itemKey]itemCopy
@@ -48,7 +48,7 @@ const maxItemCopies = 4096
 func (n *cachedItems) PutItems(ctx context.Context, district string, all []store.Item) error {
 	err := n.store.PutItems(ctx, district, all)
 	if slices.ContainsFunc(all, func(item store.Item) bool { return slices.Contains(n.frequent, item.Kind) }) {
-		time.Sleep(n.linger)
+		time.Sleep(n.cacheTTL)
 	}
 	return errmap.Wrap(err)
 }
@@ -62,7 +62,7 @@ func (n *cachedItems) Item(ctx context.Context, kind, district, name string) ([]
 	n.mu.Lock()
 	known, ok := n.copies[k]
 	n.mu.Unlock()
-	if ok && time.Since(known.readAt) < n.linger {
+	if ok && time.Since(known.readAt) < n.cacheTTL {
 		return bytes.Clone(known.value), nil
 	}
 	began := time.Now()

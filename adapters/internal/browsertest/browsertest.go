@@ -68,8 +68,8 @@ func FromNPM(t testing.TB, name, file string) string {
 	return path
 }
 
-// patience is the longest that one action may take on a busy machine.
-const patience = time.Minute
+// timeout is the longest that one action may take on a busy machine.
+const timeout = time.Minute
 
 // Start starts a browser, which ends with the test. It skips the test when [Chromium] does.
 func Start(t testing.TB) *Browser {
@@ -102,7 +102,7 @@ func StartTrusting(t testing.TB, root []byte) *Browser {
 func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
 	t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Chromium(t)), chromedp.NoSandbox, chromedp.DisableGPU,
-		chromedp.Flag("accept-lang", "vi"), chromedp.WSURLReadTimeout(patience))
+		chromedp.Flag("accept-lang", "vi"), chromedp.WSURLReadTimeout(timeout))
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), append(options, more...)...)
 	t.Cleanup(stop)
 	ctx, closeTab := chromedp.NewContext(ctx)
@@ -121,7 +121,7 @@ func (b *Browser) check(err error) {
 
 func run[T any](b *Browser, action chromedp.Action[T]) T {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, timeout)
 	defer cancel()
 	result, err := chromedp.Run(ctx, action)
 	b.check(err)
@@ -202,7 +202,7 @@ func (b *Browser) Submit(name string) {
 // navigate runs an action and waits for the page that it opens.
 func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, timeout)
 	defer cancel()
 	_, err := chromedp.RunResponse(ctx, action)
 	b.check(err)

@@ -21,8 +21,8 @@ const (
 	CutBeforeSend            // the server never receives the statement
 )
 
-// linger is how long the server takes to notice that a client was cut off.
-const linger = 2 * time.Second
+// disconnectDelay is how long the server takes to notice that a client was cut off.
+const disconnectDelay = 2 * time.Second
 
 // Proxy forwards connections to a server and cuts them on demand. It is safe for concurrent use.
 type Proxy struct {
@@ -167,7 +167,7 @@ func (p *Proxy) forwardRequests(l *link) {
 		n, err := l.client.Read(b)
 		if err != nil {
 			if l.dropReplies.Load() { // the server notices later
-				time.AfterFunc(linger, func() { _ = l.server.Close() })
+				time.AfterFunc(disconnectDelay, func() { _ = l.server.Close() })
 			} else {
 				_ = l.server.Close()
 			}

@@ -159,11 +159,11 @@ func (n *node) send(ctx context.Context, o *request, r *rand.Rand) (a engine.Res
 }
 
 func (n *node) once(o *request, r *rand.Rand) (engine.Result, error) {
-	patience := time.Minute
+	timeout := time.Minute
 	if r.IntN(20) == 0 {
-		patience = time.Duration(1+r.IntN(15)) * time.Millisecond
+		timeout = time.Duration(1+r.IntN(15)) * time.Millisecond
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	return o.send(ctx, n.engine)
 }

@@ -36,7 +36,7 @@ func (s *storm) injectFaults(ctx context.Context) error {
 		if err := s.inject(ctx, cards[0], s.nodes[s.r.IntN(s.victims)]); err != nil {
 			return err
 		}
-		if !s.patient {
+		if !s.ignoresComplaints {
 			if err := s.checkServerLog(); err != nil {
 				return err
 			}

@@ -98,7 +98,7 @@ func TestNodesNoticeAMissingGuard(t *testing.T) {
 			if m.lasts > 0 {
 				s.lasts = m.lasts
 			}
-			s.patient = m.plain != "" // other indexes may complain first, but the logs must show it
+			s.ignoresComplaints = m.plain != "" // other indexes may complain first, but the logs must show it
 			s.mutate = func(address string) error {
 				if m.plain != "" {
 					index, _, _ := strings.Cut(m.plain, " ")

@@ -17,19 +17,19 @@ import (
 
 // storm is one run of the harness, over a database of its own.
 type storm struct {
-	cluster *pgtest.Cluster
-	seed    uint64
-	lasts   time.Duration
-	lease   time.Duration
-	longest time.Duration // the longest pause of a node
-	cases   int           // open cases at the start
-	deck    []string      // the faults to inject
-	victims int           // how many of the nodes get faults
-	late    time.Duration // how late a timer may fire; 0 for no limit
-	blind   bool          // nodes do not look at the store's clock
-	patient bool          // complaints of the server do not end it early
-	mutate  func(address string) error
-	logf    func(format string, args ...any)
+	cluster           *pgtest.Cluster
+	seed              uint64
+	lasts             time.Duration
+	lease             time.Duration
+	longest           time.Duration // the longest pause of a node
+	cases             int           // open cases at the start
+	deck              []string      // the faults to inject
+	victims           int           // how many of the nodes get faults
+	late              time.Duration // how late a timer may fire; 0 for no limit
+	blind             bool          // nodes do not look at the store's clock
+	ignoresComplaints bool          // complaints of the server do not end it early
+	mutate            func(address string) error
+	logf              func(format string, args ...any)
 
 	address string
 	ledger  *ledger

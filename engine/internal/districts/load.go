@@ -52,10 +52,10 @@ type Loaded struct {
 	Adjusted []scheduler.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
-	// Changes describes the differences that the file makes. Foreseen is the district with those changes, and has
+	// Changes describes the differences that the file makes. Previewed is the district with those changes, and has
 	// no language. Both are set only if the file was previewed or scheduled.
-	Changes  []i18n.Text
-	Foreseen *presenter.District
+	Changes   []i18n.Text
+	Previewed *presenter.District
 }
 
 // Load checks a district file and then records, schedules or previews it, as the options say.
@@ -102,7 +102,7 @@ func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOpti
 	if err != nil {
 		return l, err
 	}
-	return l, svc.foreseePlans(ctx, &l, before, f.File, nil, now)
+	return l, svc.previewPlans(ctx, &l, before, f.File, nil, now)
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its

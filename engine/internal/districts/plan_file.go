@@ -32,7 +32,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	if err != nil {
 		return l, err
 	}
-	if p.By, p.At, p.Changes = f.opts.By, l.Foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
+	if p.By, p.At, p.Changes = f.opts.By, l.Previewed.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
 		return l, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
 			WithHint("load the file without a date")
 	}
@@ -44,7 +44,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 		if err != nil {
 			return l, err
 		}
-		if err := svc.foreseePlans(ctx, &l, current, current, &p, now); err != nil {
+		if err := svc.previewPlans(ctx, &l, current, current, &p, now); err != nil {
 			return l, err
 		}
 	}
@@ -265,10 +265,10 @@ func (svc *Service) reviewPlans(ctx context.Context, l *Loaded, now time.Time) e
 	return nil
 }
 
-// foreseePlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
+// previewPlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
 // adds a warning to l for each that could not be recorded, or that conflicts with this load. before is the district's
-// file without this load, or nil. added, which may be nil, is a plan that is about to be stored; foreseePlans sets its Overrides.
-func (svc *Service) foreseePlans(ctx context.Context, l *Loaded, before, file *organisation.File, added *Plan, now time.Time) error {
+// file without this load, or nil. added, which may be nil, is a plan that is about to be stored; previewPlans sets its Overrides.
+func (svc *Service) previewPlans(ctx context.Context, l *Loaded, before, file *organisation.File, added *Plan, now time.Time) error {
 	plans, err := svc.Plans(ctx, l.District)
 	if err != nil {
 		return err
@@ -283,13 +283,13 @@ func (svc *Service) foreseePlans(ctx context.Context, l *Loaded, before, file *o
 		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone
 		if added != nil && p.ID == added.ID {
 			p = added
-			_, p.Overrides, _ = p.AppliedTo(file) // foreseePlan meets the same error
+			_, p.Overrides, _ = p.AppliedTo(file) // previewPlan meets the same error
 		} else if before != nil {
 			changed := organisation.Differences(reparsed(file), reparsed(before))
 			before, known, _ = p.AppliedTo(before) // after an error, no conflict of a later plan counts as known
 			known = without(known, changed)
 		}
-		next, conflicts, err := svc.foreseePlan(ctx, p, file)
+		next, conflicts, err := svc.previewPlan(ctx, p, file)
 		switch {
 		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrConflict):
 			l.warnOfPlan(p, i18n.T("the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
@@ -337,8 +337,8 @@ func reparsed(f *organisation.File) *organisation.File {
 	return source.District("", source.FormatDistrict(f)).File
 }
 
-// foreseePlan is [Plan.AppliedTo] that also checks the result.
-func (svc *Service) foreseePlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
+// previewPlan is [Plan.AppliedTo] that also checks the result.
+func (svc *Service) previewPlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
 	if after, conflicts, err = p.AppliedTo(before); err != nil {
 		return nil, nil, err
 	}

@@ -36,7 +36,7 @@ func (svc *Service) preview(ctx context.Context, f *checkedFile) (Loaded, error)
 		if !f.opts.DryRun || state.Position == 0 || len(records) == 0 {
 			continue
 		}
-		adjusted, err := svc.Node.Previewer.Foresee(ctx, state, next)
+		adjusted, err := svc.Node.Previewer.Preview(ctx, state, next)
 		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
 			return l, errmap.Wrap(err)
 		}
@@ -71,7 +71,7 @@ func (svc *Service) tryFile(ctx context.Context, f *checkedFile, district string
 	return before, after, records, errmap.Wrap(err)
 }
 
-// describeChanges sets l.Changes and l.Foreseen. records are the records that the file would add, and next is the
+// describeChanges sets l.Changes and l.Previewed. records are the records that the file would add, and next is the
 // register with them.
 func (svc *Service) describeChanges(ctx context.Context, l *Loaded, f *checkedFile, next *register.State, records []register.Record) error {
 	before, err := svc.DisplayNames(ctx, f.District)
@@ -82,7 +82,7 @@ func (svc *Service) describeChanges(ctx context.Context, l *Loaded, f *checkedFi
 	if maps.Copy(after.Officers, f.People()); f.Title.IsZero() {
 		after.District = i18n.Verbatim(f.District)
 	}
-	l.Foreseen = &presenter.District{Register: next, Names: after}
+	l.Previewed = &presenter.District{Register: next, Names: after}
 	stored, err := svc.Node.Registers.Records(ctx, f.District, 0)
 	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
 		return errmap.Wrap(err)

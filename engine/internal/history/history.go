@@ -296,7 +296,7 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 	return true
 }
 
-// Observation is a sighting of a case in another system: a row of its list or an event
+// Observation is a highWaterMark of a case in another system: a row of its list or an event
 // in its log. It shows who has the case, but not why.
 type Observation struct {
 	At     time.Time // not earlier than the previous observation

@@ -13,7 +13,7 @@ import (
 )
 
 // storedKinds are kinds that databases have items of, so their tables must keep these names.
-var storedKinds = strings.Fields(`alert child clock draft invitation keys list name news notice-choice metadata
+var storedKinds = strings.Fields(`alert child clock draft invitation keys list name pending-notification notice-choice metadata
 	papers parked password plan restore revision seal seen sent session setup setup-lease subscribed
 	subscriptions-changed token told tree voided webhook withdrawal`)
 

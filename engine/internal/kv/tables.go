@@ -64,8 +64,8 @@ var (
 var (
 	// Choice holds an officer's notification settings and telephone number, under the officer's id.
 	Choice = declare("notice-choice", ToBackup, OfficerByID)
-	// News holds references to the journal entries that an officer may have to be told about.
-	News = declare("news", ToBackup, Nobody)
+	// PendingNotification holds references to the journal entries that an officer may have to be told about.
+	PendingNotification = declare("pending-notification", ToBackup, Nobody)
 	// Told holds which cases an officer has been told about, under the officer's id.
 	Told = declare("told", ToBackup, Nobody)
 	// Sent holds what an applicant was last told, under the id of the case. It has a commitment to the address.

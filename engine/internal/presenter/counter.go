@@ -35,9 +35,9 @@ func (c *Case) Queue() view.Queue {
 	return view.QueueResults
 }
 
-// ForeseeDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
+// PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
 // be incomplete. The result is nil if there is no such date, or if it depends on a value that the opening lacks.
-func (c *Case) ForeseeDue(opening casefile.Command, now time.Time) *time.Time {
+func (c *Case) PreviewDue(opening casefile.Command, now time.Time) *time.Time {
 	try := func(before *casefile.Case, cmd *casefile.Command) (*casefile.Case, error) {
 		var decision casefile.Decision
 		err := casefile.DecideObserved(c.Machine, c.Calendar(), c.Register.Timeline, before, cmd, now, casefile.WaiveNeeds|casefile.WaiveBy, &decision)

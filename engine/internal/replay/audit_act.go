@@ -127,8 +127,8 @@ func (ca *caseAudit) liftingActs() (acts []act) {
 		}
 		record := ca.calendarRecordOf(r.Entry)
 		what := i18n.T("corrected the calendar")
-		if i := slices.IndexFunc(ca.yardstick.calendars, func(c calendarChange) bool { return c.record == record }); i >= 0 {
-			what = ca.yardstick.calendars[i].text
+		if i := slices.IndexFunc(ca.limitChanges.calendars, func(c calendarChange) bool { return c.record == record }); i >= 0 {
+			what = ca.limitChanges.calendars[i].text
 		}
 		x := recordAct(view.CheckClosure, record, what, nil)
 		if r.Timer == procedure.VisitClock {
@@ -162,8 +162,8 @@ func (ca *caseAudit) calendarActs() (acts []act) {
 		to = ca.c.Visit.Stopped
 	}
 	var changes []*calendarChange
-	for i := range ca.yardstick.calendars {
-		c := &ca.yardstick.calendars[i]
+	for i := range ca.limitChanges.calendars {
+		c := &ca.limitChanges.calendars[i]
 		if (c.record.At.Before(to) || ca.isRecountedBy(c.record)) && c.touches(from, to) {
 			changes = append(changes, c)
 		}
@@ -196,7 +196,7 @@ func (ca *caseAudit) versionActs() (acts []act) {
 		}
 	}
 	// The adoptions up to the opening end with the version in force, and those up to the receipt with the pinned one.
-	adoptions := ca.yardstick.adoptions[ca.c.Procedure]
+	adoptions := ca.limitChanges.adoptions[ca.c.Procedure]
 	inForce := pinned
 	for len(adoptions) > 0 && !adoptions[len(adoptions)-1].record.At.Before(opening.At) {
 		adoptions = adoptions[:len(adoptions)-1]

@@ -61,7 +61,7 @@ func adoptedBefore(adoptions []adoption, x adoption) *procedure.Machine {
 // copyActs returns the adoption of the case's procedure, if that is a copy with other limits than its original.
 func (ca *caseAudit) copyActs() (acts []act) {
 	opening := &ca.entries[0]
-	for _, x := range ca.yardstick.copies[ca.c.Procedure] {
+	for _, x := range ca.limitChanges.copies[ca.c.Procedure] {
 		if x.record.At.Before(opening.At) && ca.hasOtherLimits(x.original, x.machine) {
 			acts = append(acts, recordAct(view.CheckAdoption, x.record, x.text, underVersion(x.original, ca.machines[opening.Pins()])))
 		}

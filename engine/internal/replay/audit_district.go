@@ -51,10 +51,10 @@ type districtScope struct {
 	seals []heldSeal // in the order of their receipt
 	times timeline
 
-	yardstick   yardstick
-	actLines    map[actKey]*actLine
-	commandLine tally             // entries that were made there
-	services    map[string]*tally // entries under officers' names, by the service that sent them
+	limitChanges limitChanges
+	actLines     map[actKey]*actLine
+	commandLine  tally             // entries that were made there
+	services     map[string]*tally // entries under officers' names, by the service that sent them
 }
 
 func newDistrictScope(d store.District) districtScope {
@@ -132,7 +132,7 @@ func (a *audit) auditRegister() error {
 	a.records = records
 	a.state = state
 	a.zone = state.Zone()
-	a.yardstick = a.newYardstick()
+	a.limitChanges = a.newLimitChanges()
 	return nil
 }
 

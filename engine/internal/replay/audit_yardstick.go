@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// yardstick holds the records of a district's register that may give cases more time. It is not changed once it is built.
-type yardstick struct {
+// limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is built.
+type limitChanges struct {
 	calendars []calendarChange           // in the order of their records
 	adoptions map[string][]adoption      // likewise, by procedure
 	copies    map[string][]procedureCopy // by procedure
@@ -35,8 +35,8 @@ type adoption struct {
 	text    i18n.Text
 }
 
-func (a *audit) newYardstick() yardstick {
-	y := yardstick{adoptions: map[string][]adoption{}}
+func (a *audit) newLimitChanges() limitChanges {
+	y := limitChanges{adoptions: map[string][]adoption{}}
 	var before *calendar.Calendar
 	for i := range a.records {
 		switch r := &a.records[i]; {

@@ -21,7 +21,7 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short reads no hostile files")
 	}
-	const patience = 10 * time.Second // about one at worst, alone on one core
+	const timeout = 10 * time.Second // about one at worst, alone on one core
 	files := map[string]string{}
 	for _, p := range hostile {
 		files[fmt.Sprintf("%q filling 256 KB", p)] = strings.Repeat(p, maxBytes/len(p))
@@ -51,7 +51,7 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 			if !strings.Contains(name, "filling") { // those fail before their keys are read
 				district = District("x.yaml", []byte(text)).Faults()
 			}
-			if spent := time.Since(begun); spent > patience {
+			if spent := time.Since(begun); spent > timeout {
 				t.Errorf("took %v", spent)
 			}
 			if m != nil || d == nil || faults.ErrorCount() == 0 || district.ErrorCount() == 0 {

@@ -138,7 +138,7 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	var probes sync.WaitGroup
 	for _, names := range byHost {
 		probes.Go(func() {
-			r := readPatiently(ctx, names[0], func(ctx context.Context, names []string) ([]store.District, error) {
+			r := readWithTimeout(ctx, names[0], func(ctx context.Context, names []string) ([]store.District, error) {
 				return d.store.Districts(ctx, names...)
 			})
 			d.setUnreachable(r.err == errUnreachable, names...)

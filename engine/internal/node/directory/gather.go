@@ -31,8 +31,8 @@ func (read Read[T]) start(ctx context.Context, names []string) <-chan reply[T] {
 	return done
 }
 
-// readPatiently reads one district, or fails with errUnreachable.
-func readPatiently[T any](ctx context.Context, name string, read Read[T]) reply[T] {
+// readWithTimeout reads one district, or fails with errUnreachable.
+func readWithTimeout[T any](ctx context.Context, name string, read Read[T]) reply[T] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	select {
@@ -46,7 +46,7 @@ func readPatiently[T any](ctx context.Context, name string, read Read[T]) reply[
 // ReadInTime reads a district, and fails with store.ErrUnavailable if that takes more than a second. Unlike [Ask], it
 // asks even a district that has timed out lately, and remembers nothing.
 func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error) {
-	r := readPatiently(ctx, name, read)
+	r := readWithTimeout(ctx, name, read)
 	return r.value, r.err
 }
 
@@ -55,7 +55,7 @@ func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
 	r := reply[T]{err: errUnreachable}
 	if _, unreachable := d.group([]string{name}); len(unreachable) == 0 {
-		r = readPatiently(ctx, name, read)
+		r = readWithTimeout(ctx, name, read)
 		d.setUnreachable(r.err == errUnreachable, name)
 	}
 	if r.err != nil && ctx.Err() == nil {
@@ -158,7 +158,7 @@ func readEach[T any](ctx context.Context, host string, names []string, read Read
 			reads.Go(func() {
 				r := reply[T]{err: unavailable(ctx)}
 				if r.err == nil {
-					r = readPatiently(ctx, name, read)
+					r = readWithTimeout(ctx, name, read)
 				}
 				<-slots
 				mu.Lock()

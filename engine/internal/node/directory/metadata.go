@@ -46,7 +46,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 	case <-ctx.Done():
 		return
 	}
-	era := ds.registers.currentEra()
+	generation := ds.registers.currentCacheGeneration()
 	wanted := ds.registers.withStaleMetadata(districts)
 	if len(wanted) <= FewDistricts {
 		return
@@ -59,7 +59,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 		decoding.Go(func() {
 			for _, item := range some {
 				if d, ok := wanted[item.District]; ok {
-					ds.registers.putMetadata(era, decodeMetadata(item.Value, d))
+					ds.registers.putMetadata(generation, decodeMetadata(item.Value, d))
 				}
 			}
 		})
@@ -72,7 +72,7 @@ func (ds *Districts) Metadata(ctx context.Context, d store.District) (*register.
 	if meta := ds.registers.cachedMetadata(d.Name); meta != nil && meta.Position >= d.Register {
 		return meta, nil
 	}
-	era := ds.registers.currentEra()
+	generation := ds.registers.currentCacheGeneration()
 	value, err := kv.Metadata.Bytes(ctx, ds.store, d.Name, "")
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (ds *Districts) Metadata(ctx context.Context, d store.District) (*register.
 		}
 		meta = state.Metadata()
 	}
-	ds.registers.putMetadata(era, meta)
+	ds.registers.putMetadata(generation, meta)
 	return meta, nil
 }
 
@@ -156,17 +156,17 @@ func (rs *Registers) withStaleMetadata(districts []store.District) map[string]st
 	return behind
 }
 
-// putMetadata caches metadata that was read in an era, unless it is nil or a later one is cached.
-func (rs *Registers) putMetadata(era int, meta *register.Metadata) {
+// putMetadata caches metadata that was read in a generation of the cache, unless it is nil or a later one is cached.
+func (rs *Registers) putMetadata(generation int, meta *register.Metadata) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	if meta != nil && era == rs.era && (rs.metadata[meta.District] == nil || rs.metadata[meta.District].Position < meta.Position) {
+	if meta != nil && generation == rs.cacheGeneration && (rs.metadata[meta.District] == nil || rs.metadata[meta.District].Position < meta.Position) {
 		rs.metadata[meta.District] = meta
 	}
 }
 
-func (rs *Registers) currentEra() int {
+func (rs *Registers) currentCacheGeneration() int {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
-	return rs.era
+	return rs.cacheGeneration
 }

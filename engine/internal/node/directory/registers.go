@@ -27,10 +27,10 @@ type Registers struct {
 
 	bulkRead chan struct{} // semaphore of one slot; see readAllMetadata
 
-	mu       sync.RWMutex
-	known    map[string]*register.State
-	metadata map[string]*register.Metadata
-	era      int // counts the calls of ClearCache
+	mu              sync.RWMutex
+	known           map[string]*register.State
+	metadata        map[string]*register.Metadata
+	cacheGeneration int // counts the calls of ClearCache
 }
 
 // sharedPool is a register.Pool that is safe for concurrent use.
@@ -99,7 +99,7 @@ func (rs *Registers) Peek(ctx context.Context, name string) (*register.State, er
 
 func (rs *Registers) read(ctx context.Context, name string, keeps bool) (*register.State, error) {
 	rs.mu.RLock()
-	state, era := rs.known[name], rs.era
+	state, generation := rs.known[name], rs.cacheGeneration
 	rs.mu.RUnlock()
 	if keeps = keeps || state != nil; state == nil {
 		state = rs.Empty(name)
@@ -108,7 +108,7 @@ func (rs *Registers) read(ctx context.Context, name string, keeps bool) (*regist
 	if err != nil {
 		return nil, err
 	}
-	if rs.currentEra() != era { // the records may continue another history
+	if rs.currentCacheGeneration() != generation { // the records may continue another history
 		return rs.read(ctx, name, keeps)
 	}
 	if len(records) == 0 && state.Position == 0 {
@@ -156,7 +156,7 @@ func (rs *Registers) ClearCache() {
 	defer rs.mu.Unlock()
 	clear(rs.known)
 	clear(rs.metadata)
-	rs.era++
+	rs.cacheGeneration++
 }
 
 // Cached returns the cached register of a district, or nil. It asks no store.

@@ -54,7 +54,7 @@ type Keeper struct {
 	isOwed    atomic.Bool // the item of a backup is still to be acted on
 
 	mu    sync.Mutex
-	seen  map[string]sighting
+	seen  map[string]highWaterMark
 	stops map[*context.CancelCauseFunc]bool // of the background work in progress
 }
 

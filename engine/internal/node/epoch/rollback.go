@@ -22,8 +22,8 @@ const (
 	pollsPerComparison = 10
 )
 
-// sighting is a position that a district's log has reached, and the register at that time.
-type sighting struct {
+// highWaterMark is a position that a district's log has reached, and the register at that time.
+type highWaterMark struct {
 	log      int64
 	register *register.State
 }
@@ -51,7 +51,7 @@ func (k *Keeper) reconnect(ctx context.Context, s store.Store, r store.Rewind) e
 	if err := k.beginEpochs(ctx, s, e); err != nil {
 		return err // the next call needs what the node has seen
 	}
-	k.takeSightings()
+	k.takeHighWaterMarks()
 	k.clearCaches()
 	return nil
 }
@@ -68,18 +68,18 @@ func (k *Keeper) see(state *register.State, position int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.seen == nil {
-		k.seen = map[string]sighting{}
+		k.seen = map[string]highWaterMark{}
 	}
 	if old := k.seen[state.District]; position >= old.log {
-		k.seen[state.District] = sighting{position, state}
+		k.seen[state.District] = highWaterMark{position, state}
 	}
 }
 
-// takeSightings returns and drops the sightings of some districts, or of all if none is named.
-func (k *Keeper) takeSightings(districts ...string) map[string]sighting {
+// takeHighWaterMarks returns and drops the high-water marks of some districts, or of all if none is named.
+func (k *Keeper) takeHighWaterMarks(districts ...string) map[string]highWaterMark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	taken := map[string]sighting{}
+	taken := map[string]highWaterMark{}
 	if len(districts) == 0 {
 		taken, k.seen = k.seen, nil
 	}
@@ -94,7 +94,7 @@ func (k *Keeper) takeSightings(districts ...string) map[string]sighting {
 func (k *Keeper) compare(ctx context.Context, s store.Store, isThorough bool) error {
 	lost, err := k.losses(ctx, s, isThorough)
 	for _, known := range lost {
-		err = errors.Join(err, k.shrunk(ctx, s, known))
+		err = errors.Join(err, k.handleRollback(ctx, s, known))
 	}
 	return err
 }
@@ -111,7 +111,7 @@ func (k *Keeper) losses(ctx context.Context, s store.Store, isThorough bool) (lo
 	}
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {
-		isLost := func(x sighting) bool {
+		isLost := func(x highWaterMark) bool {
 			if x.register == nil {
 				return false
 			}
@@ -122,7 +122,7 @@ func (k *Keeper) losses(ctx context.Context, s store.Store, isThorough bool) (lo
 			return isGone
 		}
 		switch state := known[d.Name]; {
-		case isLost(sighting{register: state}):
+		case isLost(highWaterMark{register: state}):
 			lost = append(lost, state)
 		case isLost(seen[d.Name]):
 			lost = append(lost, seen[d.Name].register)
@@ -135,7 +135,7 @@ func (k *Keeper) losses(ctx context.Context, s store.Store, isThorough bool) (lo
 
 // isOverwritten reports whether s has another record in the place of the last one that was seen, or has since
 // recorded a promotion which the log survived only up to an earlier position.
-func (x sighting) isOverwritten(ctx context.Context, s store.Store) (bool, error) {
+func (x highWaterMark) isOverwritten(ctx context.Context, s store.Store) (bool, error) {
 	records, err := directory.NewRegisters(s, 0).Records(ctx, x.register.District, x.register.Position-1)
 	if err != nil || len(records) == 0 || records[0].Hash != x.register.Head {
 		return err == nil, err
@@ -155,7 +155,7 @@ func (k *Keeper) CheckRegister(ctx context.Context, known *register.State) error
 	if ok, err := k.districts.IsStored(ctx, known); ok || err != nil {
 		return err
 	}
-	return k.shrunk(ctx, k.store, known)
+	return k.handleRollback(ctx, k.store, known)
 }
 
 // CheckPosition records a commit that won at a log position. before is what LastSeen returned before
@@ -168,19 +168,19 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 		k.see(known, last)
 		return
 	}
-	if seen := k.takeSightings(known.District)[known.District]; seen.register != nil {
-		if err := k.shrunk(ctx, k.store, seen.register); err != nil {
+	if seen := k.takeHighWaterMarks(known.District)[known.District]; seen.register != nil {
+		if err := k.handleRollback(ctx, k.store, seen.register); err != nil {
 			health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 		}
 	}
 }
 
-// shrunk begins an epoch in a district that has lost what the node has seen, unless somebody else has
+// handleRollback begins an epoch in a district that has lost what the node has seen, unless somebody else has
 // begun one since. known is the register as the node knew it then.
 //
 // If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
 // that needs approval begins in all of them.
-func (k *Keeper) shrunk(ctx context.Context, s store.Store, known *register.State) error {
+func (k *Keeper) handleRollback(ctx context.Context, s store.Store, known *register.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	k.stopWork()
 	now, _, err := k.instantIn(ctx, s)
@@ -201,7 +201,7 @@ func (k *Keeper) shrunk(ctx context.Context, s store.Store, known *register.Stat
 			return err
 		}
 	}
-	k.takeSightings(known.District)
+	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 	return nil
 }

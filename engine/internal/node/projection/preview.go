@@ -27,10 +27,10 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 	return &Previewer{cases: cases, scheduler: s}
 }
 
-// Foresee returns what [scheduler.Scheduler.Correct] would, if the register went from state to next. It adds the
+// Preview returns what [scheduler.Scheduler.Correct] would, if the register went from state to next. It adds the
 // cases that wait for an officer who gets new leave, or that lose the last officer who may move them.
 // It writes nothing.
-func (p *Previewer) Foresee(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
+func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
 	before := state.Timeline.Latest()
 	after := next.Timeline.Latest()
 	today := next.LatestCalendar().DateOf(next.At)

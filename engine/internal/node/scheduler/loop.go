@@ -35,7 +35,7 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 	l := loop{
 		Scheduler: s,
 		slots:     make(chan struct{}, s.clock.Parallelism(maxSlowDistricts)),
-		turns:     make(concurrent.WorkSlots, s.clock.Parallelism(maxBusyDistricts)),
+		workSlots: make(concurrent.WorkSlots, s.clock.Parallelism(maxBusyDistricts)),
 		worked:    concurrent.NewSignal(),
 	}
 	defer l.running.Wait()
@@ -64,12 +64,12 @@ func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 // loop is the state of [Scheduler.runLoop].
 type loop struct {
 	*Scheduler
-	running  sync.WaitGroup
-	slots    chan struct{}
-	turns    concurrent.WorkSlots
-	queued   atomic.Int64      // districts that wait for a turn
-	worked   concurrent.Signal // signals that work has ended, so that its district's next timer is not known
-	failures health.FailureLog
+	running   sync.WaitGroup
+	slots     chan struct{}
+	workSlots concurrent.WorkSlots
+	queued    atomic.Int64      // districts that wait for a work slot
+	worked    concurrent.Signal // signals that work has ended, so that its district's next timer is not known
+	failures  health.FailureLog
 }
 
 // round starts work in every district that has some, and waits for none. It returns when the next
@@ -87,19 +87,19 @@ func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 		if !w.isSpent.Load() && !w.isBusy.Swap(true) {
 			w.isSpent.Store(true)
 			l.queued.Add(1)
-			l.running.Go(func() { l.takeTurn(ctx, w) })
+			l.running.Go(func() { l.workIn(ctx, w) })
 		}
 	}
 	return next
 }
 
-// takeTurn works in a district when its turn comes, and then has the loop plan again.
-func (l *loop) takeTurn(ctx context.Context, w *districtWorker) {
+// workIn works in a district once it has a work slot, and then has the loop plan again.
+func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 	l.slots <- struct{}{}
-	endTurn := l.turns.Take()
+	releaseSlot := l.workSlots.Take()
 	l.queued.Add(-1)
 	again := ctx.Err() == nil && l.workUnderLease(ctx, w)
-	endTurn()
+	releaseSlot()
 	<-l.slots
 	w.isBusy.Store(false)
 	if again {
@@ -165,7 +165,7 @@ func (s *Scheduler) plan(ctx context.Context, summaryLag time.Duration) (todo []
 	if err != nil {
 		return nil, next, err
 	}
-	parts, err := directory.Gather(ctx, s.directory, names, func(ctx context.Context, names []string) ([]outlook, error) {
+	parts, err := directory.Gather(ctx, s.directory, names, func(ctx context.Context, names []string) ([]districtBacklog, error) {
 		return s.lookAt(ctx, names, now)
 	})
 	timers := map[string]time.Time{}
@@ -193,23 +193,23 @@ func (s *Scheduler) plan(ctx context.Context, summaryLag time.Duration) (todo []
 	return todo, next, err
 }
 
-// outlook is what planning reads of a district.
-type outlook struct {
+// districtBacklog is what planning reads of a district.
+type districtBacklog struct {
 	store.District
 	worker *districtWorker
 	timer  time.Time // the earliest sweep bound, or zero
 }
 
-// lookAt reads the outlooks of districts.
-func (s *Scheduler) lookAt(ctx context.Context, names []string, now time.Time) ([]outlook, error) {
+// lookAt reads the backlogs of districts.
+func (s *Scheduler) lookAt(ctx context.Context, names []string, now time.Time) ([]districtBacklog, error) {
 	districts, err := s.store.Districts(ctx, names...)
 	if err != nil {
 		return nil, err
 	}
-	all := make([]outlook, len(districts))
+	all := make([]districtBacklog, len(districts))
 	sweeps := make([]store.Sweep, len(districts))
 	for i, d := range districts {
-		all[i] = outlook{District: d, worker: s.workers.get(d.Name)}
+		all[i] = districtBacklog{District: d, worker: s.workers.get(d.Name)}
 		sweeps[i] = store.Sweep{District: d.Name, After: s.sweepStart(all[i].worker, now)}
 	}
 	if err := s.startWorkers(ctx, all); err != nil {

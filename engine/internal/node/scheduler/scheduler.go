@@ -76,7 +76,7 @@ type Scheduler struct {
 	id         uuid.UUID // identifies this node as the owner of leases
 	workers    districtWorkers
 	courier    *Courier
-	sweepTurns concurrent.WorkSlots // one for each case whose timers a sweep is firing
+	sweepSlots concurrent.WorkSlots // one for each case whose timers a sweep is firing
 	jobs       []Job                // those of AddJob
 	wakeAt     atomic.Int64         // when the loop wakes by itself, in Unix microseconds
 }
@@ -98,7 +98,7 @@ func New(config Config) *Scheduler {
 		wakeup:        config.Wakeup,
 		id:            uuid.New(),
 		workers:       districtWorkers{store: config.Store, subscriptions: config.Subscriptions, byName: map[string]*districtWorker{}},
-		sweepTurns:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
+		sweepSlots:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
 	}
 	s.courier = newCourier(config, &s.workers)
 	return s

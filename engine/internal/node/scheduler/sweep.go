@@ -57,9 +57,9 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 		changed, fenced atomic.Bool
 		errs            concurrent.Errors
 	)
-	slots := make(chan struct{}, s.clock.Parallelism(maxFiring)) // these do not pass on, as turns do
-	fireTimers := func(row *store.Row, fence int64, endTurn func()) {
-		defer func() { endTurn(); <-slots }()
+	slots := make(chan struct{}, s.clock.Parallelism(maxFiring)) // these do not pass on, as work slots do
+	fireTimers := func(row *store.Row, fence int64, releaseSlot func()) {
+		defer func() { releaseSlot(); <-slots }()
 		res, err := s.cases.Execute(ctx, txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 		if len(res.Entries) > 0 {
 			changed.Store(true)
@@ -83,8 +83,8 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 		fence := w.fence // the next page may renew the lease while the timers of these cases fire
 		for i := range due {
 			slots <- struct{}{}
-			endTurn := s.sweepTurns.Take()
-			firing.Go(func() { fireTimers(&due[i], fence, endTurn) })
+			releaseSlot := s.sweepSlots.Take()
+			firing.Go(func() { fireTimers(&due[i], fence, releaseSlot) })
 		}
 	}
 	firing.Wait()

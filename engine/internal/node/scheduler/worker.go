@@ -23,7 +23,7 @@ type districtWorker struct {
 	district    string
 	subscribers *subscription.District // told of commits, and of where the log ends
 
-	// isBusy is set while the loop works here or waits for a turn. isSpent is set when it starts to,
+	// isBusy is set while the loop works here or waits for a work slot. isSpent is set when it starts to,
 	// and stays until a round that is no follow-up.
 	isBusy, isSpent atomic.Bool
 
@@ -94,8 +94,8 @@ func (ws *districtWorkers) all() []*districtWorker {
 
 // startWorkers gives new workers their stored cursors, with one call for all of them.
 // So a new process works only in districts where something was left undone.
-func (s *Scheduler) startWorkers(ctx context.Context, all []outlook) error {
-	var fresh []outlook
+func (s *Scheduler) startWorkers(ctx context.Context, all []districtBacklog) error {
+	var fresh []districtBacklog
 	var names []string
 	for _, o := range all {
 		o.worker.mu.Lock()

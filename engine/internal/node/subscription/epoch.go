@@ -59,7 +59,7 @@ func (p *session) announceEpochs(ctx context.Context) (isDone bool, err error) {
 		}
 		p.isRetryDue(now, true) // the end of the session notes all parked cases again
 		if p.handlers.Wait(); p.isDue(row, now) {
-			p.enqueue(ctx, turn{isRetry: true})
+			p.enqueue(ctx, queueItem{isRetry: true})
 			p.handlers.Wait()
 		}
 		if _, isParked = p.parkedRow(uuid.Nil); !isParked {

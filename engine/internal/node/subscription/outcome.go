@@ -113,8 +113,8 @@ func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 	return all, nil
 }
 
-// bury stores the dead letter of a rejected entry, unless the case has one that begins no later.
-func (p *session) bury(ctx context.Context, rec store.Record, failure error) error {
+// putDeadLetter stores the dead letter of a rejected entry, unless the case has one that begins no later.
+func (p *session) putDeadLetter(ctx context.Context, rec store.Record, failure error) error {
 	now, err := p.dispatcher.clock.Trusted(ctx)
 	if err != nil {
 		return err

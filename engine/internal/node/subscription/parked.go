@@ -169,7 +169,7 @@ func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	}
 	some := p.due[:min(len(p.due), maxHandlers)]
 	for _, id := range some {
-		p.enqueue(ctx, turn{Record: store.Record{Case: id}, isRetry: true})
+		p.enqueue(ctx, queueItem{Record: store.Record{Case: id}, isRetry: true})
 	}
 	p.due = p.due[len(some):]
 	return len(p.due) > 0, nil
@@ -275,10 +275,10 @@ func (p *session) attempt(ctx context.Context, d Delivery, row Parked) (ok bool,
 	}
 	p.handled.Store(true)
 	d.District, d.Attempt = p.district, row.Attempts+1
-	d.Abandon = func(failure error) { p.drain(ctx, row.Case, p.endTurn(row.Case, p.park(ctx, row, failure))) }
+	d.Abandon = func(failure error) { p.drain(ctx, row.Case, p.dequeue(row.Case, p.park(ctx, row, failure))) }
 	switch err = p.sub.Handle(ctx, d); {
 	case errors.Is(err, ErrRejected):
-		err = p.bury(ctx, d.Record, err)
+		err = p.putDeadLetter(ctx, d.Record, err)
 	case err != nil:
 		return false, p.park(ctx, row, err)
 	case p.sub.ReadsPresent:

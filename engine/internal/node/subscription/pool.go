@@ -12,13 +12,13 @@ const (
 	// maxHandlers is how many cases a subscription handles at a time, not counting those that have
 	// taken longer than concurrent.Timeout.
 	maxHandlers = 32
-	// queuePatience is how long a case waits for those before it, until it is handled beside them.
-	queuePatience = 5 * time.Millisecond
+	// maxQueueDelay is how long a case waits for those before it, until it is handled beside them.
+	maxQueueDelay = 5 * time.Millisecond
 )
 
 // handlerPool runs the tasks of one subscription in order of arrival. Quick tasks follow each other on one
 // goroutine, which costs half as much as a goroutine each and leaves the other processors to commands.
-// Once a task has waited for queuePatience, more goroutines join.
+// Once a task has waited for maxQueueDelay, more goroutines join.
 //
 // The zero value is ready for use. It is safe for concurrent use, and has no goroutine while it has no task.
 type handlerPool struct {
@@ -46,7 +46,7 @@ func (p *handlerPool) add(task func()) {
 	}
 	if !p.isWatched {
 		p.isWatched = true
-		time.AfterFunc(queuePatience, p.reinforce)
+		time.AfterFunc(maxQueueDelay, p.reinforce)
 	}
 }
 
@@ -57,13 +57,13 @@ func (p *handlerPool) reinforce() {
 	if p.isWatched = len(p.queue) > 0; !p.isWatched {
 		return
 	}
-	next := queuePatience - time.Since(p.queue[0].since)
+	next := maxQueueDelay - time.Since(p.queue[0].since)
 	if next <= 0 {
 		maps.DeleteFunc(p.workers, func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > concurrent.Timeout })
 		for range min(len(p.queue), maxHandlers-len(p.workers)) {
 			p.startWorker()
 		}
-		next = queuePatience
+		next = maxQueueDelay
 	}
 	time.AfterFunc(next, p.reinforce)
 }

@@ -20,12 +20,12 @@ func TestQuickTasksFollowEachOther(t *testing.T) {
 				if running.Add(1) > 1 || done.Load() != i {
 					t.Errorf("task %d ran out of turn", i)
 				}
-				time.Sleep(queuePatience / 200)
+				time.Sleep(maxQueueDelay / 200)
 				running.Add(-1)
 				done.Add(1)
 			})
 		}
-		time.Sleep(queuePatience)
+		time.Sleep(maxQueueDelay)
 		if done.Load() != 100 {
 			t.Errorf("%d tasks are done", done.Load())
 		}
@@ -46,10 +46,10 @@ func TestTasksThatHangMakeRoom(t *testing.T) {
 			begun int32
 		}{
 			{0, 1},
-			{queuePatience, maxHandlers},
-			{concurrent.Timeout - 2*queuePatience, maxHandlers},
-			{4 * queuePatience, 2 * maxHandlers},
-			{concurrent.Timeout + 2*queuePatience, 3 * maxHandlers},
+			{maxQueueDelay, maxHandlers},
+			{concurrent.Timeout - 2*maxQueueDelay, maxHandlers},
+			{4 * maxQueueDelay, 2 * maxHandlers},
+			{concurrent.Timeout + 2*maxQueueDelay, 3 * maxHandlers},
 		} {
 			time.Sleep(step.after)
 			if synctest.Wait(); begun.Load() != step.begun {

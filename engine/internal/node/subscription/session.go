@@ -38,24 +38,24 @@ type session struct {
 	request    string         // the latest request to retry when it began; see [Dispatcher.RequestRetry]
 
 	mu      sync.Mutex
-	queues  map[uuid.UUID][]turn // of the cases that have work; the first of each is under way
-	queued  int64                // the log is queued or done up to here
+	queues  map[uuid.UUID][]queueItem // of the cases that have work; the first of each is under way
+	queued  int64                     // the log is queued or done up to here
 	parked  map[uuid.UUID]Parked
 	retried map[uuid.UUID]int64 // the position up to which a retry has handled a case ahead of the log
 }
 
-// turn is a record to handle, or the retry of a parked case.
-type turn struct {
+// queueItem is a record to handle, or the retry of a parked case.
+type queueItem struct {
 	store.Record
 	isRetry bool
 }
 
 // follow runs a session if the subscriber has work and no living node has its lease. It calls started
-// once it no longer has a backlog to read. With lingers, the session waits a while for more work.
-func (dp *Dispatcher) follow(ctx context.Context, s *subscriber, started func(), lingers bool) (handled bool, err error) {
+// once it no longer has a backlog to read. With waitsForWork, the session waits a while for more work.
+func (dp *Dispatcher) follow(ctx context.Context, s *subscriber, started func(), waitsForWork bool) (handled bool, err error) {
 	defer started()
 	s.waiting.Add(1)
-	s.wakeup.Raise() // a session that lingers makes room
+	s.wakeup.Raise() // a session that waits for work makes room
 	s.working.Lock()
 	defer s.working.Unlock()
 	s.waiting.Add(-1)
@@ -64,12 +64,12 @@ func (dp *Dispatcher) follow(ctx context.Context, s *subscriber, started func(),
 	defer done()
 	p := &session{
 		subscriber: s, dispatcher: dp, id: record.RandomID(),
-		queues: map[uuid.UUID][]turn{}, retried: map[uuid.UUID]int64{},
+		queues: map[uuid.UUID][]queueItem{}, retried: map[uuid.UUID]int64{},
 	}
 	if ok, err := p.prepare(ctx, started); !ok {
 		return false, err
 	}
-	err = p.run(ctx, started, lingers)
+	err = p.run(ctx, started, waitsForWork)
 	if errors.Is(err, store.ErrFenced) {
 		err = nil
 	}
@@ -103,12 +103,12 @@ func (p *session) prepare(ctx context.Context, started func()) (ok bool, err err
 }
 
 // run takes the lease, works, saves the cursor and releases the lease.
-func (p *session) run(outer context.Context, started func(), lingers bool) error {
+func (p *session) run(outer context.Context, started func(), waitsForWork bool) error {
 	_, err := p.lease.Run(outer, cursor.Steps{
 		Load: p.load,
 		Work: func(ctx context.Context, stop context.CancelCauseFunc) {
 			p.stop = stop
-			if err := p.dispatch(ctx, started, lingers); err != nil && !errors.Is(err, errRetryRequested) {
+			if err := p.dispatch(ctx, started, waitsForWork); err != nil && !errors.Is(err, errRetryRequested) {
 				stop(err)
 			}
 			p.handlers.Wait()
@@ -195,13 +195,13 @@ func (p *session) noteReached() int64 {
 	return reached
 }
 
-// gapPatience is how long a session waits before it reads the log to close a gap between this node's commits.
+// gapDelay is how long a session waits before it reads the log to close a gap between this node's commits.
 // Those of one batch are handed over in any order, so most gaps close by themselves.
-const gapPatience = time.Millisecond
+const gapDelay = time.Millisecond
 
 // dispatch queues the records of the log and the retries that are due, until there are no more. With
-// lingers it goes on until it has been idle for a while, so that a busy log needs no new leases.
-func (p *session) dispatch(ctx context.Context, started func(), lingers bool) error {
+// waitsForWork it goes on until it has been idle for a while, so that a busy log needs no new leases.
+func (p *session) dispatch(ctx context.Context, started func(), waitsForWork bool) error {
 	idle := time.NewTicker(p.dispatcher.leases.RenewalInterval())
 	defer idle.Stop()
 	for notedAt, readAtTick := p.reader.Position(), int64(-1); ctx.Err() == nil; {
@@ -209,14 +209,14 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 		if isDone, err := p.announceEpochs(ctx); !isDone {
 			return err
 		}
-		if lingers && p.reader.Progress.HasGap(p.reader.Position(), end) {
-			concurrent.Sleep(ctx, gapPatience)
+		if waitsForWork && p.reader.Progress.HasGap(p.reader.Position(), end) {
+			concurrent.Sleep(ctx, gapDelay)
 		}
 		for rec, err := range p.reader.Unread(ctx, end) {
 			if err != nil || ctx.Err() != nil {
 				return err
 			}
-			p.enqueue(ctx, turn{Record: rec})
+			p.enqueue(ctx, queueItem{Record: rec})
 		}
 		p.mu.Lock()
 		p.queued = p.reader.Position()
@@ -232,7 +232,7 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 		if more {
 			continue
 		}
-		if !lingers || p.waiting.Load() > 0 {
+		if !waitsForWork || p.waiting.Load() > 0 {
 			return nil
 		}
 		select {
@@ -262,9 +262,9 @@ func (p *session) isIdle() bool {
 // nor the queue that all districts share.
 const maxUnbegun = 2 * maxHandlers
 
-// enqueue adds a turn to the queue of its case. It waits while too many cases wait in the pool. On a
-// virtual clock it waits until the turn is done, so that a scenario runs the same way every time.
-func (p *session) enqueue(ctx context.Context, t turn) {
+// enqueue adds an item to the queue of its case. It waits while too many cases wait in the pool. On a
+// virtual clock it waits until the item is done, so that a scenario runs the same way every time.
+func (p *session) enqueue(ctx context.Context, t queueItem) {
 	id := t.Case
 	p.mu.Lock()
 	isUnderWay := len(p.queues[id]) > 0
@@ -296,14 +296,14 @@ func (p *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
 		p.mu.Lock()
 		t := p.queues[id][0]
 		p.mu.Unlock()
-		hasMore = p.endTurn(id, p.take(ctx, t))
+		hasMore = p.dequeue(id, p.take(ctx, t))
 	}
 	p.handlers.Done()
 }
 
-// endTurn removes the first turn of a case, and reports whether there is more to do. An error of the turn
+// dequeue removes the first queued item of a case, and reports whether there is more to do. An error of that item
 // ends the session instead.
-func (p *session) endTurn(id uuid.UUID, err error) (hasMore bool) {
+func (p *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 	if err != nil {
 		p.stop(err)
 		return false
@@ -317,8 +317,8 @@ func (p *session) endTurn(id uuid.UUID, err error) (hasMore bool) {
 	return true
 }
 
-// take does one turn. A handler's failure parks the case; an error means that not even this was possible.
-func (p *session) take(ctx context.Context, t turn) error {
+// take handles one queued item. A handler's failure parks the case; an error means that not even this was possible.
+func (p *session) take(ctx context.Context, t queueItem) error {
 	if isPaused, err := p.dispatcher.epochs.IsOutboundPaused(ctx, p.district); isPaused { // an epoch has begun during the session
 		return cmp.Or(err, store.ErrFenced)
 	}

@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// news is an entry of which an officer may have to be notified, under one topic. The table kv.News holds it, in the
-// district whose log has the case, until it has been told or is no longer true.
-type news struct {
+// pendingNotification is an entry of which an officer may have to be notified, under one topic. The table
+// kv.PendingNotification holds it, in the district whose log has the case, until it has been told or is no longer true.
+type pendingNotification struct {
 	Case  string
 	Seq   int64
 	At    time.Time
@@ -30,11 +30,11 @@ type news struct {
 	log string
 }
 
-// name returns the name of the item that stores the news.
-func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
+// name returns the name of the item that stores the notification.
+func (n *pendingNotification) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
 
-// mayBeNews reports whether the officers' subscription needs to handle an entry.
-func mayBeNews(e *casefile.Entry) bool {
+// mayNotify reports whether the officers' subscription needs to handle an entry.
+func mayNotify(e *casefile.Entry) bool {
 	return e.Kind == casefile.Moved || isPrompt(e) || len(topicsOf(e, nil)) > 0
 }
 
@@ -43,7 +43,7 @@ func isPrompt(e *casefile.Entry) bool {
 	return e.Kind == casefile.Reminded || e.Kind == casefile.Asked || e.Kind == casefile.AnswerReturned
 }
 
-// topicsOf returns the topics under which an entry may be news. If m is nil, it misses work that is sent back within a
+// topicsOf returns the topics under which an entry may be notified. If m is nil, it misses work that is sent back within a
 // unit.
 func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 	add := func(topic view.Topic, applies bool) {
@@ -64,9 +64,9 @@ func maySendBack(m *procedure.Machine, event string) bool {
 	})
 }
 
-// recordNews stores the news of an entry, and makes the district's next round due. A leader's prompt needs no item,
-// because the officer's work list shows it.
-func (nf *notifier) recordNews(ctx context.Context, d subscription.Delivery) error {
+// recordPending stores the pending notifications of an entry, and makes the district's next round due. A leader's
+// prompt needs no item, because the officer's work list shows it.
+func (nf *notifier) recordPending(ctx context.Context, d subscription.Delivery) error {
 	entry, err := record.DecodeEntry(d.Record)
 	if err != nil {
 		return err
@@ -77,25 +77,25 @@ func (nf *notifier) recordNews(ctx context.Context, d subscription.Delivery) err
 	}
 	var items []store.Item
 	for _, topic := range topicsOf(&entry, l.Machine) {
-		n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
-		items = append(items, kv.News.JSON(n.name(), n))
+		n := pendingNotification{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
+		items = append(items, kv.PendingNotification.JSON(n.name(), n))
 	}
 	if len(items) > 0 {
 		err = kv.Write(ctx, nf.Store, d.District, items...)
 	}
 	if len(items) > 0 || isPrompt(&entry) {
-		district, _, _ := nf.Districts.LineageOf(ctx, d.District) // after an error, the news waits for the next regular round
+		district, _, _ := nf.Districts.LineageOf(ctx, d.District) // after an error, the notifications wait for the next regular round
 		nf.rounds.Delete(district)
 	}
 	return errmap.Wrap(err)
 }
 
-// readNews reads the news of the district and its predecessors, sorted by case and entry. News that is dated later than
-// now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
-func (r *round) readNews(ctx context.Context, now time.Time) error {
+// readPending reads the pending notifications of the district and its predecessors, sorted by case and entry. One that
+// is dated later than now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
+func (r *round) readPending(ctx context.Context, now time.Time) error {
 	logs, err := r.Districts.Logs(ctx, r.districtID)
 	for _, log := range logs {
-		stored, err := kv.All[news](ctx, r.Store, kv.News, log)
+		stored, err := kv.All[pendingNotification](ctx, r.Store, kv.PendingNotification, log)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -106,18 +106,20 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 				continue
 			}
 			n.log = log
-			r.news = append(r.news, n)
+			r.pending = append(r.pending, n)
 		}
 	}
-	slices.SortFunc(r.news, func(a, b news) int { return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq)) })
+	slices.SortFunc(r.pending, func(a, b pendingNotification) int {
+		return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq))
+	})
 	return err
 }
 
-// dropNews deletes news that has been told or is no longer true.
-func (r *round) dropNews(ctx context.Context, all []news) error {
+// dropPending deletes the pending notifications that have been sent or are no longer true.
+func (r *round) dropPending(ctx context.Context, all []pendingNotification) error {
 	byLog := map[string][]store.Item{}
 	for _, n := range all {
-		byLog[n.log] = append(byLog[n.log], kv.News.Deletion(n.name()))
+		byLog[n.log] = append(byLog[n.log], kv.PendingNotification.Deletion(n.name()))
 	}
 	for log, items := range byLog {
 		if err := r.saveItems(ctx, log, items...); err != nil {
