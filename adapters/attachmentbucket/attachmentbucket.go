@@ -108,7 +108,7 @@ func (b *Bucket) markKey(name string) string { return path.Join(b.prefix, "new")
 // Put implements [store.Attachments]. The content passes through a temporary file, because its key is known only after
 // all of it has been written.
 func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
-	file, err := os.CreateTemp("", "motcua-paper-")
+	file, err := os.CreateTemp("", "motcua-attachment-")
 	if err != nil {
 		return unavailable(err)
 	}

@@ -34,7 +34,7 @@ type evidence struct {
 	pages    int   // the number of pages that the file states
 
 	hidden        map[string]bool // codes that are only in hidden rows
-	otherDossier  []string        // codes whose rows disagree on the procedure or the receipt
+	otherCase     []string        // codes whose rows disagree on the procedure or the receipt
 	otherDue      []string        // codes whose rows disagree on the due date or on whether it runs
 	otherHolder   []string        // codes whose rows disagree on the holder
 	unreadableDue map[string]bool
@@ -90,11 +90,11 @@ func (e *evidence) addDue(raw string, due externallist.Moment) {
 }
 
 // addRepeated compares two rows of one code, of which b comes later. Within one table they may be the steps of a
-// dossier. Otherwise one of them is an old copy, and nothing says which.
+// case. Otherwise one of them is an old copy, and nothing says which.
 func (e *evidence) addRepeated(a, b *externallist.Case, isOneTable bool) {
 	switch kind := a.Disagreement(b); {
 	case isAnother(a.Procedure, b.Procedure) || isAnother(a.Received.Date, b.Received.Date) || isAnother(a.Filed.Date, b.Filed.Date):
-		e.otherDossier = append(e.otherDossier, a.Code)
+		e.otherCase = append(e.otherCase, a.Code)
 	case isOneTable && isNextStep(a, b):
 	case kind == externallist.DoubtDue:
 		e.otherDue = append(e.otherDue, a.Code)
@@ -114,11 +114,11 @@ func isAnother[T comparable](a, b T) bool {
 //i18n:keep vocabulary
 var (
 	firstStep    = regexp.MustCompile(`(?:mới|đã|chờ) tiếp nhận$|mới đăng ký$`)
-	finishedStep = regexp.MustCompile(`hoàn thành$|đã xử lý xong$`) // may be said of one step, and not of the dossier
+	finishedStep = regexp.MustCompile(`hoàn thành$|đã xử lý xong$`) // may be said of one step, and not of the case
 )
 
-// isNextStep reports whether row b can be a later step of the dossier than row a. A step may extend the due date, but
-// does not shorten or lose it, go back to the reception, or follow the dossier's end.
+// isNextStep reports whether row b can be a later step of the case than row a. A step may extend the due date, but
+// does not shorten or lose it, go back to the reception, or follow the case's end.
 func isNextStep(a, b *externallist.Case) bool {
 	before := strings.ToLower(a.Status)
 	after := strings.ToLower(b.Status)
@@ -170,7 +170,7 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 	}
 	for _, d := range []externallist.Doubt{
 		externallist.SwappedDates(swapped),
-		{Kind: externallist.DoubtDue, Codes: e.otherDossier, Message: i18n.T("Rows of one code disagree on the procedure or the receipt. Look it up in the official system.")},
+		{Kind: externallist.DoubtDue, Codes: e.otherCase, Message: i18n.T("Rows of one code disagree on the procedure or the receipt. Look it up in the official system.")},
 		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.T("Rows of one code disagree on the due date or the status. Look it up in the official system.")},
 		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.T("Rows of one code disagree on who has it. Look it up in the official system.")},
 		{Kind: externallist.DoubtHolder, Codes: hidden, Message: i18n.T("Some rows are hidden or filtered out, and may be old. Show them or delete them.")},

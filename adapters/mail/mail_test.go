@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestANoticeArrivesAsItWasWritten(t *testing.T) {
+func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 	server := mailtest.Start(t)
 	send := func(address, to string) error {
 		sender, err := mail.NewSender(address, "motcua@ward.example")

@@ -110,7 +110,7 @@ func newArchive(t *testing.T) *archive {
 	a.must(err)
 	t.Cleanup(func() { _ = a.store.Close() })
 	a.tables = a.query(`select c.relname from pg_class c join pg_attribute a on a.attrelid = c.oid
-		where c.relnamespace = 'motcua'::regnamespace and c.relkind = 'r' and a.attname = 'district_id' and c.relname <> 'note' order by c.relname`)
+		where c.relnamespace = 'motcua'::regnamespace and c.relkind = 'r' and a.attname = 'district_id' and c.relname <> 'item' order by c.relname`)
 	if len(a.tables) != 9 {
 		t.Fatalf("tables with a district: %v", a.tables)
 	}

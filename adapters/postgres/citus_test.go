@@ -231,7 +231,7 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		}},
 		{"a cursor", func() error { return s.SetCursor(ctx, d, "r", 0, 1) }},
 		{"summaries", func() error { return s.Summarise(ctx, d, "r", 1, 2, []store.Summary{summary}) }},
-		{"notes", func() error {
+		{"items", func() error {
 			return s.PutItems(ctx, d, []store.Item{{Kind: "k", Name: "a", Value: []byte("v")}, {Kind: "k", Name: "b"}})
 		}},
 		{"a lease", func() error { return failure(s.Lease(ctx, d, uuid.New(), time.Minute)) }},

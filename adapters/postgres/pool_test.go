@@ -43,7 +43,7 @@ func useAndClose(t *testing.T, pool *sql.DB) {
 		t.Fatal(err)
 	}
 	if got, err := s.Item(ctx, item.Kind, "ward", item.Name); err != nil || string(got) != string(item.Value) {
-		t.Errorf("the note came back as %q: %v", got, err)
+		t.Errorf("the item came back as %q: %v", got, err)
 	}
 	checks := storetest.Checks()
 	commits := slices.IndexFunc(checks, func(c storetest.Check) bool { return strings.HasPrefix(c.Name, "openings that win") })

@@ -170,7 +170,7 @@ type itemRow struct {
 
 func (s *Store) readItem(ctx context.Context, kind, district, name string) (item itemRow, err error) {
 	if !s.distributed {
-		err = s.get(ctx, &item, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
+		err = s.get(ctx, &item, sqlItemAndTables, sqlstore.DistrictID(district), kind, name)
 		return item, err
 	}
 	if item.Value, err = s.Reader.Item(ctx, kind, district, name); err != nil {

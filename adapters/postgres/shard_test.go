@@ -12,14 +12,14 @@ import (
 // shard there. They cannot foresee every refusal, so run ./test.sh citus after changing any SQL.
 
 // districtTables are the tables that Citus distributes.
-var districtTables = strings.Fields("district register reader cases journal private summary note tally numbers")
+var districtTables = strings.Fields("district register reader cases journal private summary item tally numbers")
 
 // crossing are the statements that may ask more than one shard, and why. None of them serves a
 // request about one district.
 var crossing = map[string]string{
 	"SQLDistricts":       "all districts",
 	"sqlCursors":         "all districts",
-	"sqlAllNotes":        "all districts",
+	"sqlAllItems":        "all districts",
 	"sqlSomeDistricts":   "the shards of the districts named",
 	"sqlSomeCursors":     "the shards of the districts named",
 	"sqlNextSweep":       "the shards of the districts named",

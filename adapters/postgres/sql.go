@@ -37,10 +37,10 @@ const (
 		union all select 'restore_command', (current_setting('restore_command') <> '')::text`
 	sqlTables         = `select coalesce(to_regclass('motcua.server')::oid::bigint, 0)`
 	sqlRecordedServer = `select system, timeline, at from motcua.server where one = 1`
-	sqlNoteAndTables  = `select value, (` + sqlTables + `) as tables from motcua.note where district_id = $1 and kind = $2 and name = $3`
+	sqlItemAndTables  = `select value, (` + sqlTables + `) as tables from motcua.item where district_id = $1 and kind = $2 and name = $3`
 	sqlRecordServer   = `select motcua.remember_v1($1, $2)`
 
-	// Papers are copied between the statements of a restore. The query in sqlEnd fails if the
+	// Attachments are copied between the statements of a restore. The query in sqlEnd fails if the
 	// transaction has, whereas a commit would just roll it back.
 	sqlBegin      = `begin; set local idle_in_transaction_session_timeout = '10min'`
 	sqlEnd        = `select 1; commit`
@@ -124,7 +124,7 @@ const (
 	sqlReleaseSavepoint  = `release savepoint one`
 	sqlSetSecret         = `select motcua.adopt_v1($1, $2)`
 	sqlErase             = `select motcua.erase_v1($1, $2, $3)`
-	sqlPutNotes          = `select motcua.note_v1($1, $2, $3, $4, $5)`
+	sqlPutItems          = `select motcua.put_items_v1($1, $2, $3, $4, $5)`
 	sqlSetCursor         = `select motcua.cursor_v1($1, $2, $3, $4)`
 	sqlLease             = `select motcua.lease_v1($1, $2, $3)`
 

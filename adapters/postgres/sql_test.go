@@ -160,8 +160,8 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlCasesByNumberEnd": {"numbers_end", []any{district, "0001", "s", 5}},
 		"sqlCasesByHandle":    {"private_handle", []any{district, []byte("h"), 5}},
 		"sqlSecret":           {"district_pkey", []any{district}},
-		"sqlNote":             {"note_pkey", []any{district, "k", "n"}},
-		"sqlNotes":            {"note_pkey", []any{district, "k"}},
+		"sqlItem":             {"item_pkey", []any{district, "k", "n"}},
+		"sqlItems":            {"item_pkey", []any{district, "k"}},
 		"sqlCursor":           {"reader_pkey", []any{district, "r"}},
 		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
 		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
@@ -198,7 +198,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 func scans(t *testing.T, s *Store) (seq, rows int64) {
 	t.Helper()
 	if err := s.db.QueryRow(`select coalesce(sum(seq_scan), 0), coalesce(sum(idx_tup_fetch), 0) from pg_stat_user_tables
-		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal', 'private', 'summary', 'note', 'tally', 'numbers')`).Scan(&seq, &rows); err != nil {
+		where schemaname = 'motcua' and relname in ('district', 'register', 'reader', 'cases', 'journal', 'private', 'summary', 'item', 'tally', 'numbers')`).Scan(&seq, &rows); err != nil {
 		t.Fatal(err)
 	}
 	return seq, rows

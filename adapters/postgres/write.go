@@ -104,7 +104,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 			value.blob(n.Value)
 		}
 	}
-	_, err := call[string](ctx, s, sqlPutNotes, sqlstore.DistrictID(district), district, kind.bytes(), name.bytes(), value.bytes())
+	_, err := call[string](ctx, s, sqlPutItems, sqlstore.DistrictID(district), district, kind.bytes(), name.bytes(), value.bytes())
 	return err
 }
 

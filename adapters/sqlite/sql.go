@@ -51,12 +51,12 @@ const (
 		where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
 	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
 
-	sqlPutNote   = `insert into note (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
-	sqlEraseNote = `delete from note where district_id = ?1 and kind = ?2 and name = ?3`
+	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
+	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`
 
-	// sqlErasablePages selects the b-tree pages of the table note, with ?1 also of private, and of their indexes.
+	// sqlErasablePages selects the b-tree pages of the table item, with ?1 also of private, and of their indexes.
 	sqlErasablePages = `select p.pgno, p.data from sqlite_schema s cross join dbstat d cross join sqlite_dbpage p
-		where (s.tbl_name = 'note' or ?1 and s.tbl_name = 'private') and d.name = s.name and d.pagetype <> 'overflow' and p.pgno = d.pageno`
+		where (s.tbl_name = 'item' or ?1 and s.tbl_name = 'private') and d.name = s.name and d.pagetype <> 'overflow' and p.pgno = d.pageno`
 	sqlSetPage = `update sqlite_dbpage set data = ?2 where pgno = ?1`
 
 	sqlNewCursor = `insert into reader (district_id, reader, position) values (?1, ?2, ?3) on conflict do nothing`

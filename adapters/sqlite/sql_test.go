@@ -47,7 +47,7 @@ func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 		into := regexp.MustCompile(`^insert into \w+ \((district_id|name)\b`).MatchString(s)
 		by := strings.Contains(s, "where district_id = ?1") || strings.Contains(s, "where district_id in (select value from json_each(?1))")
 		named := strings.Contains(s, "from district where name = ?1")
-		if !into && !by && !named && name != "SQLDistricts" && name != "sqlDirectory" && name != "sqlCursors" && name != "sqlAllNotes" && !isStray(name) {
+		if !into && !by && !named && name != "SQLDistricts" && name != "sqlDirectory" && name != "sqlCursors" && name != "sqlAllItems" && !isStray(name) {
 			t.Errorf("%s does not lead with the district: %s", name, s)
 		}
 	}
@@ -94,7 +94,7 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
-var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
+var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllItems": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {

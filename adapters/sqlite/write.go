@@ -94,12 +94,12 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	err := s.write(ctx, func(t *tx) error {
 		isErasure := false
 		for _, n := range items {
-			removed, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
+			removed, err := t.exec(sqlEraseItem, id, n.Kind, n.Name)
 			if err != nil {
 				return err
 			}
 			if len(n.Value) > 0 {
-				_, err = t.exec(sqlPutNote, id, district, n.Kind, n.Name, n.Value)
+				_, err = t.exec(sqlPutItem, id, district, n.Kind, n.Name, n.Value)
 			}
 			if err != nil {
 				return err

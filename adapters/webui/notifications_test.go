@@ -62,7 +62,7 @@ func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 	p.expect(p.post("an", "/notifications", url.Values{"language": {"fr"}}), http.StatusUnprocessableEntity, "Không có ngôn ngữ")
 }
 
-// A citizen sends a paper and a clerk chooses notices, without scripts. With them, the desk follows by itself.
+// A citizen sends a document and a clerk chooses notifications, without scripts. With them, the desk follows by itself.
 func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b, p := browsertest.Start(t), newFixtureWith(t, permitWithUpload)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -88,7 +88,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	b.Click("Mỗi sáng, các hồ sơ tôi phải xử lý")
 	b.Type("Ngôn ngữ của thông báo", "English")
 	b.Submit("Lưu")
-	b.Inspect("notices")
+	b.Inspect("notifications")
 	if s, err := notification.For(p.As(engine.Identity{District: "xa-a", Officer: "binh"})).Settings(t.Context(), ""); err != nil || len(s.Topics) != 4 || s.Language != "en" {
 		t.Errorf("%+v, %v", s, err)
 	}

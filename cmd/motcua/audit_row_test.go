@@ -19,7 +19,7 @@ var unchecked = map[string]string{
 	"summary":          "edition again_at asked",
 	"tally":            "procedure month unit", // not every grouping reads them
 	"copy":             "one at audit",         // it has a row in a copy only
-	"note":             "district_id district kind name value",
+	"item":             "district_id district kind name value",
 	"district":         "fence lease_owner lease_until epoch_at",
 	"clock":            "one", // its schema allows one value
 	"compatibility":    "version oldest",

@@ -81,7 +81,7 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 	if !strings.Contains(summary, overrideMark) {
 		t.Fatalf("the overrides are not shown:\n%s", summary)
 	}
-	for _, table := range []string{"journal", "register", "definition", "note", "summary"} {
+	for _, table := range []string{"journal", "register", "definition", "item", "summary"} {
 		want := tableRows(t, plain, table)
 		if len(want) == 0 || !slices.Equal(tableRows(t, overridden, table), want) {
 			t.Errorf("the table %s is empty or differs", table)

@@ -49,8 +49,8 @@ const backupPage = 4096
 // mayShareAttachments reports whether the folder of attachments of --db has files, or is also the default of a database next to
 // it other than the backup. It is false for a bucket.
 func (a *app) mayShareAttachments(backup string) bool {
-	if papers, _ := os.ReadDir(a.AttachmentPlace(a.DB)); len(papers) > 0 || a.AttachmentsAt != "" {
-		return len(papers) > 0
+	if attachments, _ := os.ReadDir(a.AttachmentPlace(a.DB)); len(attachments) > 0 || a.AttachmentsAt != "" {
+		return len(attachments) > 0
 	}
 	neighbours, _ := os.ReadDir(filepath.Dir(a.AttachmentPlace(a.DB)))
 	return slices.ContainsFunc(neighbours, func(f fs.DirEntry) bool {

@@ -30,7 +30,7 @@ var (
 		Cause:  i18n.T("Another program has not accepted the event that reports a restore or failover, so all case events are waiting."),
 		Remedy: i18n.T("Find the error on the webhooks page or in the server log. A program that rejects the type district.epoch must be changed to accept it."),
 	}
-	waitingNotices = view.Alert{
+	waitingNotifications = view.Alert{
 		What: "notifications", Left: 24 * time.Hour, Remedy: readTheLog,
 		Cause: i18n.T("A notification to an applicant keeps failing."),
 	}
@@ -39,19 +39,19 @@ var (
 		Cause:  i18n.T("Another program has rejected case events."),
 		Remedy: i18n.T("Find the error on the webhooks page or in the server log. Once that program is fixed, retry the events."),
 	}
-	// The cause of rejectedNotices names the recipients, so deliveryAlerts adds it.
-	rejectedNotices = view.Alert{
+	// The cause of rejectedNotifications names the recipients, so deliveryAlerts adds it.
+	rejectedNotifications = view.Alert{
 		What: "notification_rejected", Left: 24 * time.Hour,
 		Remedy: i18n.T("Tell these people in another way, and then correct or remove the address."),
 	}
 )
 
 const (
-	// maxNamed is how many rejected notices an alert names.
+	// maxNamed is how many rejected notifications an alert names.
 	maxNamed = 10
-	// minNoticeAttempts keeps a notice that has failed just before closing time from raising an alert overnight. With
+	// minNotificationAttempts keeps a notification that has failed just before closing time from raising an alert overnight. With
 	// fewer attempts, its countdown stops an hour before the end.
-	minNoticeAttempts = 10
+	minNotificationAttempts = 10
 )
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
@@ -83,11 +83,11 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) (all 
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
 		case subscription.IsBuiltIn(p.Subscription):
-			if p.Attempts < minNoticeAttempts {
-				p.Since = calendar.Later(p.Since, now.Add(time.Hour-waitingNotices.Left))
+			if p.Attempts < minNotificationAttempts {
+				p.Since = calendar.Later(p.Since, now.Add(time.Hour-waitingNotifications.Left))
 			}
 			if p.Attempts > 0 { // the others only wait for a sender that is paused, which has its own alert
-				add(waitingNotices, p.District, p.Subscription, p.Since, p.Reason)
+				add(waitingNotifications, p.District, p.Subscription, p.Since, p.Reason)
 			}
 		case p.Case == uuid.Nil:
 			add(waitingEpoch, p.District, p.Subscription, p.Since, p.Reason)
@@ -104,7 +104,7 @@ func deliveryAlerts(ctx context.Context, host *core.Engine, now time.Time) (all 
 			if subs[l.Subscription] != nil {
 				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
 			}
-		} else if i := add(rejectedNotices, l.District, "notifications", l.Since, l.Reason); len(named[i]) < maxNamed {
+		} else if i := add(rejectedNotifications, l.District, "notifications", l.Since, l.Reason); len(named[i]) < maxNamed {
 			named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
 		}
 	}

@@ -73,7 +73,7 @@ func (a *applicant) isOwedNotification(now time.Time) bool {
 	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNotificationAge))
 }
 
-// isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for papers.
+// isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for documents.
 func (a *applicant) isInDoubt() bool {
 	return a.HasUnreadParts && (a.status.isInProgress() || a.status.Part != "" && a.told.Status.Part != "")
 }

@@ -341,7 +341,7 @@ func withoutSender(t *testing.T, s store.Store) *notifyingCity {
 	return &notifyingCity{City: OpenCity(t, engine.Config{Store: s, Plugins: []engine.Plugin{notification.New(notification.Config{})}})}
 }
 
-func TestTheApprovalCountsTheNoticesThatWereWaiting(t *testing.T) {
+func TestTheApprovalCountsTheNotificationsThatWereWaiting(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	told, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	grant := func(id string) {
@@ -362,7 +362,7 @@ func TestTheApprovalCountsTheNoticesThatWereWaiting(t *testing.T) {
 	c.expect(20*time.Minute, "applicant:result applicant:result")
 }
 
-func TestADeferredNoticeIsShownFromItsFirstFailure(t *testing.T) {
+func TestADeferredNotificationIsShownFromItsFirstFailure(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact("later@home.example")
 	c.Act(id, "request", "an")

@@ -14,10 +14,10 @@ import (
 )
 
 // Somebody must act once the mail server or the gateway has been unreachable for outageGrace, or one officer's
-// notifications have failed for noticeGrace.
+// notifications have failed for notificationGrace.
 const (
-	outageGrace = time.Hour
-	noticeGrace = 24 * time.Hour
+	outageGrace       = time.Hour
+	notificationGrace = 24 * time.Hour
 )
 
 var readTheLog = i18n.T("Ask the server's operator to find the error in the server log. Once it is fixed, the notifications are sent automatically.")
@@ -39,9 +39,9 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 		}
 	}
 	for key, stored := range nf.failedAt.Range {
-		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < noticeGrace {
+		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < notificationGrace {
 			all = append(all, view.Alert{
-				What: "notifications", District: who[0], Left: noticeGrace - f.last.Sub(f.first), Remedy: readTheLog,
+				What: "notifications", District: who[0], Left: notificationGrace - f.last.Sub(f.first), Remedy: readTheLog,
 				Cause: i18n.T("The notifications to %s keep failing.", who[1]),
 			})
 		}

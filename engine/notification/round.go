@@ -19,7 +19,7 @@ import (
 
 const (
 	// The plugin's subscriptions.
-	applicantSubscription = subscription.BuiltInPrefix + "notices"
+	applicantSubscription = subscription.BuiltInPrefix + "notifications"
 	officerSubscription   = subscription.BuiltInPrefix + "officers"
 	// The destinations that can be paused.
 	mailDestination    = subscription.BuiltInPrefix + "mail"
@@ -73,7 +73,7 @@ func (r *round) run(ctx context.Context) error {
 	if alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
 		return errmap.Wrap(err)
 	}
-	isDone, err := r.Node.Leases.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+	isDone, err := r.Node.Leases.Exclusively(ctx, r.districtID, "notifications", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
@@ -147,7 +147,7 @@ func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time)
 		r.failedAt.Delete(key)
 	} else if subscription.WasTried(err) {
 		f := r.failuresOf(n.To.Officer)
-		if now.Sub(f.last) >= noticeGrace { // what failed then has not been owed since
+		if now.Sub(f.last) >= notificationGrace { // what failed then has not been owed since
 			f.first = now
 		}
 		r.failedAt.Store(key, failures{f.first, now})

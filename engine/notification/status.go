@@ -15,13 +15,13 @@ import (
 
 // status is what an applicant must know of a case. It depends only on the case as it is, not on how that came about.
 type status struct {
-	// Topic is supplement while the case waits for papers, result once it is decided, and otherwise status.
+	// Topic is supplement while the case waits for documents, result once it is decided, and otherwise status.
 	Topic view.Topic
-	// Seq is the entry that asked for the papers or decided the case.
+	// Seq is the entry that asked for the documents or decided the case.
 	Seq int64 `json:",omitempty"`
-	// Part is the id of the descendant that asked for the papers, to which Seq then belongs. Otherwise it is "".
+	// Part is the id of the descendant that asked for the documents, to which Seq then belongs. Otherwise it is "".
 	Part string `json:",omitempty"`
-	// Due is the last day for the papers, or else the date that is promised for the result.
+	// Due is the last day for the documents, or else the date that is promised for the result.
 	Due time.Time `json:",omitzero"`
 	// Ending is the state in which the case has ended, or voided.
 	Ending string `json:",omitempty"`
@@ -54,7 +54,7 @@ func statusOf(d *presenter.Case, p *view.Progress) status {
 		return s
 	}
 	waiting := d.FirstWaiting()
-	seq := requestForPapers(waiting)
+	seq := requestForDocuments(waiting)
 	if seq == 0 {
 		return s
 	}
@@ -65,14 +65,14 @@ func statusOf(d *presenter.Case, p *view.Progress) status {
 	return s
 }
 
-// requestForPapers returns the entry that asked for the papers which a case waits for, or 0 if it waits for none.
-func requestForPapers(d *presenter.Case) int64 {
+// requestForDocuments returns the entry that asked for the documents which a case waits for, or 0 if it waits for none.
+func requestForDocuments(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
 	}
 	for _, e := range slices.Backward(d.History.Entries) {
 		switch {
-		case asksForPapers(e.Entry):
+		case asksForDocuments(e.Entry):
 			return e.Seq
 		case e.Kind.ChangesState():
 			return 0
@@ -81,11 +81,11 @@ func requestForPapers(d *presenter.Case) int64 {
 	return 0
 }
 
-func asksForPapers(e *casefile.Entry) bool {
+func asksForDocuments(e *casefile.Entry) bool {
 	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// isInProgress reports whether the case is neither waiting for papers, nor decided, nor voided.
+// isInProgress reports whether the case is neither waiting for documents, nor decided, nor voided.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.

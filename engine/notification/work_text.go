@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// noticeRows is how many cases a notification lists under one heading. Findings do not count, because each is
+// notificationRows is how many cases a notification lists under one heading. Findings do not count, because each is
 // told only once.
-const noticeRows = 10
+const notificationRows = 10
 
 // workNotification is what an officer is told at one time.
 type workNotification struct {
@@ -62,11 +62,11 @@ func (n *workNotification) notification(lang i18n.Lang) view.Notification {
 			if item.Finding == nil {
 				rows++
 			}
-			if item.Finding != nil || rows <= noticeRows {
+			if item.Finding != nil || rows <= notificationRows {
 				n.writeItem(p, item)
 			}
 		}
-		if more := rows - noticeRows; more > 0 {
+		if more := rows - notificationRows; more > 0 {
 			p.Line("%s", p.Say("- and %s more", p.Cases(more)))
 		}
 	}

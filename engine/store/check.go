@@ -112,14 +112,14 @@ func CheckDefinitions(ds []Definition) error {
 // CheckItems returns an ErrInvalid if the arguments of [Items.PutItems] are malformed.
 func CheckItems(district string, items []Item) error {
 	if district == "" {
-		return invalid("notes need a district")
+		return invalid("items need a district")
 	}
 	type key struct{ kind, name string }
 	seen := make(map[key]bool, len(items))
 	for _, n := range items {
 		k := key{n.Kind, n.Name}
 		if n.District != "" && n.District != district || n.Kind == "" || seen[k] {
-			return invalid("note %q of kind %q for district %q belongs to another district, has no kind, or appears twice", n.Name, n.Kind, district)
+			return invalid("item %q of kind %q for district %q belongs to another district, has no kind, or appears twice", n.Name, n.Kind, district)
 		}
 		if err := checkText(district, n.Kind, n.Name); err != nil {
 			return err

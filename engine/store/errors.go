@@ -116,6 +116,6 @@ func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
 // Unreadable returns the CorruptError for an item whose value cannot be decoded.
 func (n *Item) Unreadable(err error) error {
-	why := i18n.T("note %q cannot be read: %v", n.Kind+" "+n.Name, err)
+	why := i18n.T("item %q cannot be read: %v", n.Kind+" "+n.Name, err)
 	return &CorruptError{District: n.District, Why: why}
 }

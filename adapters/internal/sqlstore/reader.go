@@ -393,16 +393,16 @@ func (r *Reader) CasesByHandle(ctx context.Context, district string, handle []by
 // Item implements [store.Items].
 func (r *Reader) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	var value []byte
-	err := r.db.Get(ctx, &value, sqlNote, DistrictID(district), kind, name)
+	err := r.db.Get(ctx, &value, sqlItem, DistrictID(district), kind, name)
 	return value, err
 }
 
 // Items implements [store.Items].
 func (r *Reader) Items(ctx context.Context, kind, district string) (all []store.Item, err error) {
 	if district == "" {
-		err = r.db.Select(ctx, &all, sqlAllNotes, kind)
+		err = r.db.Select(ctx, &all, sqlAllItems, kind)
 	} else {
-		err = r.db.Select(ctx, &all, sqlNotes, DistrictID(district), kind)
+		err = r.db.Select(ctx, &all, sqlItems, DistrictID(district), kind)
 	}
 	return all, err
 }

@@ -52,9 +52,9 @@ const (
 	sqlCasesByHandle = `select case_id from motcua.private
 		where district_id = $1 and name = '@handle' and value = $2 order by case_id desc limit $3`
 
-	sqlNote     = `select value from motcua.note where district_id = $1 and kind = $2 and name = $3`
-	sqlNotes    = `select district, kind, name, value from motcua.note where district_id = $1 and kind = $2 order by name`
-	sqlAllNotes = `select district, kind, name, value from motcua.note where $1 in ('', kind) order by district, kind, name`
+	sqlItem     = `select value from motcua.item where district_id = $1 and kind = $2 and name = $3`
+	sqlItems    = `select district, kind, name, value from motcua.item where district_id = $1 and kind = $2 order by name`
+	sqlAllItems = `select district, kind, name, value from motcua.item where $1 in ('', kind) order by district, kind, name`
 
 	sqlCursor  = `select position from motcua.reader where district_id = $1 and reader = $2`
 	sqlCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)`
@@ -94,4 +94,4 @@ const (
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
 // Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
-var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor}
+var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlItem, sqlCursor}

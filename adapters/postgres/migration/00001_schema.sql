@@ -30,7 +30,7 @@ $$;
 -- +goose StatementEnd
 grant usage on schema motcua to motcua_app;
 -- The edition counts changes to existing migrations.
-comment on schema motcua is 'motcua, edition 13';
+comment on schema motcua is 'motcua, edition 14';
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -194,7 +194,7 @@ create table motcua.tally (
 
 -- District data that is not hashed and can be replaced or erased. The district need not exist yet,
 -- so its name is repeated here.
-create table motcua.note (
+create table motcua.item (
     district_id bigint not null,
     district    text   not null collate "C",
     kind        text   not null collate "C",
@@ -254,7 +254,7 @@ alter table motcua.cases enable row level security;
 alter table motcua.journal enable row level security;
 alter table motcua.private enable row level security;
 alter table motcua.summary enable row level security;
-alter table motcua.note enable row level security;
+alter table motcua.item enable row level security;
 alter table motcua.tally enable row level security;
 alter table motcua.numbers enable row level security;
 
@@ -265,7 +265,7 @@ create policy application on motcua.cases for select to motcua_app using (true);
 create policy application on motcua.journal for select to motcua_app using (true);
 create policy application on motcua.private for select to motcua_app using (true);
 create policy application on motcua.summary for select to motcua_app using (true);
-create policy application on motcua.note for select to motcua_app using (true);
+create policy application on motcua.item for select to motcua_app using (true);
 create policy application on motcua.tally for select to motcua_app using (true);
 create policy application on motcua.numbers for select to motcua_app using (true);
 
@@ -764,15 +764,15 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Writes or replaces notes; a null value erases. Rows are written in sorted order, so that two
+-- Writes or replaces items; a null value erases. Rows are written in sorted order, so that two
 -- callers do not deadlock.
-create function motcua.note_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
+create function motcua.put_items_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
 language plpgsql volatile security definer
 set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 begin
-    delete from note n using unnest(a_kind, a_name, a_value) u (kind, name, value)
+    delete from item n using unnest(a_kind, a_name, a_value) u (kind, name, value)
     where n.district_id = a_district and n.kind = u.kind and n.name = u.name and u.value is null;
-    insert into note (district_id, district, kind, name, value)
+    insert into item (district_id, district, kind, name, value)
     select a_district, a_called, u.kind, u.name, u.value from unnest(a_kind, a_name, a_value) u (kind, name, value)
     where u.value is not null order by u.kind, u.name
     on conflict (district_id, kind, name) do update set value = excluded.value;

@@ -4,7 +4,7 @@
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
-PRAGMA user_version = 13;
+PRAGMA user_version = 14;
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -156,7 +156,7 @@ CREATE TABLE tally (
 ) STRICT, WITHOUT ROWID;
 
 -- District data that is not hashed and can be replaced or erased. The district need not exist yet.
-CREATE TABLE note (
+CREATE TABLE item (
     district_id INTEGER NOT NULL,
     district    TEXT    NOT NULL,
     kind        TEXT    NOT NULL,

@@ -32,11 +32,11 @@ const firstListed = 500
 type officialSystem struct {
 	*district
 	prefix   string // of its codes
-	dossiers []listedDossier
+	dossiers []listedCase
 }
 
-// listedDossier is a dossier, with the days on which it goes to be signed and ends.
-type listedDossier struct {
+// listedCase is a dossier, with the days on which it goes to be signed and ends.
+type listedCase struct {
 	externallist.Case
 	signing, end calendar.Date
 	// It waits for documents on the day of asking, if that is not 0.
@@ -80,7 +80,7 @@ func (s *officialSystem) export() {
 		d.Condition = externallist.ConditionOf(d.Status, d.Ended)
 		list.Cases = append(list.Cases, d.Case)
 	}
-	s.dossiers = slices.DeleteFunc(s.dossiers, func(d listedDossier) bool { return d.end < today })
+	s.dossiers = slices.DeleteFunc(s.dossiers, func(d listedCase) bool { return d.end < today })
 	if len(list.Cases) > 0 {
 		if c.err = c.sweep(); c.err == nil {
 			_, c.err = external.For(s.client).Load(c.ctx, "iGate", []externallist.List{list})
@@ -106,7 +106,7 @@ func (s *officialSystem) receive(today calendar.Date, n int) {
 	if c.chance(16) {
 		takes = p.days + c.between(1, 4)
 	}
-	d := listedDossier{signing: after(takes - 1), end: after(takes), Case: externallist.Case{
+	d := listedCase{signing: after(takes - 1), end: after(takes), Case: externallist.Case{
 		Code: fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), firstListed+n), Procedure: p.title, Field: p.field, Applicant: c.randomName(""), Status: "Đang xử lý",
 		Received: externallist.Moment{Date: today, Clock: c.between(8*60, 11*60)}, Due: externallist.Moment{Date: after(p.days), Clock: 17 * 60},
 	}}

@@ -223,7 +223,7 @@ func TestStallOfAFullDisk(t *testing.T) {
 	s := startStalled(t)
 	files := make([]string, 2)
 	must(t, s.db.QueryRow(`select d || pg_relation_filepath('motcua.journal'), d || pg_relation_filepath(reltoastrelid)
-		from pg_class, concat(current_setting('data_directory'), '/') d where oid = 'motcua.note'::regclass`).Scan(&files[0], &files[1]))
+		from pg_class, concat(current_setting('data_directory'), '/') d where oid = 'motcua.item'::regclass`).Scan(&files[0], &files[1]))
 	must(t, s.cluster.Stop())
 	for _, file := range files {
 		must(t, errors.Join(os.Rename(file, file+"-kept"), os.Symlink("/dev/full", file)))

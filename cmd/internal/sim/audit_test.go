@@ -284,10 +284,10 @@ func (db tables) change(w *world, d dice, name string) (c cellChange, ok bool) {
 		c.text, c.isUnproved = fmt.Sprintf("%.60q to %.60q", fmt.Sprint(row[at]), fmt.Sprint(value)), slices.Contains(unproved(), name)
 		changed := slices.Clone(row)
 		changed[at] = value
-		if table == "note" {
+		if table == "item" {
 			before, after := kindOf(row), kindOf(changed)
 			c.text = "an item of the kind " + before + ", " + c.text
-			c.isUnproved = slices.Contains(unproved(), "item:"+before) || slices.Contains(unproved(), "item:"+after)
+			c.isUnproved = slices.Contains(unproved(), "kind:"+before) || slices.Contains(unproved(), "kind:"+after)
 		}
 		c.undo = func() { w.check(set(changed, row[at])) }
 		return c, true
@@ -365,7 +365,7 @@ func TestChangedCells(t *testing.T) {
 	for _, m := range searchSource(`(?m)^([a-z_]+): (.*)`, "engine/internal/replay/stored.txt") {
 		for column := range strings.FieldsSeq(m[2]) {
 			// Only Citus fills the directory, and a constraint allows the column "one" no other value.
-			if name := m[1] + "." + column; changed[name] == 0 && total >= 3*cellsPerRun && m[1] != "item" && m[1] != "directory" && column != "one" {
+			if name := m[1] + "." + column; changed[name] == 0 && total >= 3*cellsPerRun && m[1] != "kind" && m[1] != "directory" && column != "one" {
 				t.Errorf("no cell of %s was changed", name)
 			}
 		}

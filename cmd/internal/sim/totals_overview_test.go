@@ -27,7 +27,7 @@ type counted struct {
 	isLate  bool
 }
 
-// countedCases returns the cases of a ward's lineage. What became of an external case is known from listedDossiers. Whether
+// countedCases returns the cases of a ward's lineage. What became of an external case is known from listedCases. Whether
 // an own case has a result under a time limit is taken from the list of settled cases, which reads its journal; the
 // invariant lateness checks that verdict.
 func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) {
@@ -52,7 +52,7 @@ func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) 
 		if w.answersFor(district).District != ward || !slices.ContainsFunc(w.steps, func(s step) bool { return s.action() == "list" }) {
 			continue
 		}
-		for i, d := range listedDossiers {
+		for i, d := range listedCases {
 			c, err := client.Case(w.ctx, listedCode(district, i))
 			if errors.Is(err, engine.ErrNotFound) { // no list has it, or that list was lost
 				continue

@@ -182,7 +182,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		//i18n:keep stored
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
-			"By this file, motcua recognises the papers of a database.")
+			"By this file, motcua recognises the attachments of a database.")
 		return name, err
 	})
 	if err != nil {

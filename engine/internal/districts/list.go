@@ -40,7 +40,7 @@ type publicList struct {
 	Day    calendar.Date        `json:"day"`
 	File   string               `json:"file"`
 	Place  string               `json:"place,omitempty"`
-	Cases  []externallist.Case  `json:"dossiers"`
+	Cases  []externallist.Case  `json:"cases"`
 	Doubts []externallist.Doubt `json:"doubts,omitempty"`
 }
 

@@ -13,9 +13,9 @@ import (
 )
 
 // storedKinds are kinds that databases have items of, so their tables must keep these names.
-var storedKinds = strings.Fields(`alert child clock draft invitation keys list name pending-notification notice-choice metadata
-	papers parked password plan restore revision seal seen sent session setup setup-lease subscribed
-	subscriptions-changed token told tree voided webhook withdrawal`)
+var storedKinds = strings.Fields(`alert attachment-mark child clock draft invitation keys list metadata name
+	notification-choice parked password pending-notification plan restore revision seal seen sent session setup
+	setup-lease subscribed subscriptions-changed token told tree voided webhook withdrawal`)
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -102,7 +102,7 @@ func TestWhatEachCopyContains(t *testing.T) {
 		must(t, errors.Join(err, snapshot.CopyTo(t.Context(), to)))
 		return to
 	}
-	const omitted = "a/list/ a/list/x a/papers/ a/papers/x a/restore/ a/restore/x"
+	const omitted = "a/attachment-mark/ a/attachment-mark/x a/list/ a/list/x a/restore/ a/restore/x"
 	whole := copyOf(nil, false)
 	if got := lacking(t, whole, keys(t, s)); got != omitted+" "+strings.ReplaceAll(omitted, "a/", "b/") {
 		t.Errorf("a backup lacks %s", got)
@@ -139,7 +139,7 @@ func TestForgetOfficerFollowsTheRules(t *testing.T) {
 	}
 	inPlan = false
 	found, err := ForgetOfficer(ctx, s, []string{"a"}, "an", erasers)
-	if got := lacking(t, s, before); err != nil || !found || got != "a/notice-choice/an a/metadata/" {
+	if got := lacking(t, s, before); err != nil || !found || got != "a/metadata/ a/notification-choice/an" {
 		t.Errorf("found is %v, deleted %q, %v", found, got, err)
 	}
 }

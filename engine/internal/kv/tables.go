@@ -63,7 +63,7 @@ var (
 // The tables of notifications.
 var (
 	// Choice holds an officer's notification settings and telephone number, under the officer's id.
-	Choice = declare("notice-choice", ToBackup, OfficerByID)
+	Choice = declare("notification-choice", ToBackup, OfficerByID)
 	// PendingNotification holds references to the journal entries that an officer may have to be told about.
 	PendingNotification = declare("pending-notification", ToBackup, Nobody)
 	// Told holds which cases an officer has been told about, under the officer's id.
@@ -104,7 +104,7 @@ var (
 	Restore = declare("restore", Never, Nobody)
 	// AttachmentMark names the files by which engines recognise that they share one storage for attachments. A
 	// backup has attachments of its own.
-	AttachmentMark = declare("papers", Never, Nobody)
+	AttachmentMark = declare("attachment-mark", Never, Nobody)
 	// Probe briefly holds an item, under the empty name, by which a node finds out whether the database takes writes.
 	// To test the machine of one district, the item is kept under that district.
 	Probe = declare("probe", Never, Nobody)

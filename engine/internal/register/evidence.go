@@ -46,7 +46,7 @@ type List struct {
 	System string        `json:"system"`
 	Day    calendar.Date `json:"day"`
 	File   string        `json:"file"`
-	Cases  int           `json:"dossiers"`
+	Cases  int           `json:"cases"`
 	Digest string        `json:"digest"` // see [StoredList.Digest]
 }
 

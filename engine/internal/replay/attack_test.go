@@ -71,7 +71,7 @@ func (d *database) exec(t testing.TB, statement string, args ...any) int64 {
 }
 
 // historyTables are the tables in which a cheat must leave nothing that disagrees.
-var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "reader", "note"}
+var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "reader", "item"}
 
 func (d *database) empty(t testing.TB) {
 	for _, table := range slices.Backward(historyTables) {
@@ -308,10 +308,10 @@ var attacks = []attack{
 			move(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
 		s.passes("according to 5 seals") // a merger
 
-		s.db.exec(s, "update @note set name = 'was ' || name where name in ('an', 'binh')")
-		s.db.exec(s, "update @note set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
+		s.db.exec(s, "update @item set name = 'was ' || name where name in ('an', 'binh')")
+		s.db.exec(s, "update @item set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
 		s.isCaught(nil, view.CheckNames, "the name that is stored for «an» is not the one that the register has recorded")
-		s.db.exec(s, "delete from @note where name in ('an', 'binh')")
+		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
 		s.isCaught(nil, view.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
 			_ = admin.For(s.engine.Operator().Within("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure

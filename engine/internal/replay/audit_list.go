@@ -28,7 +28,7 @@ func (a *audit) auditLists() error {
 		stored, err := register.UnpackList(value)
 		var list struct {
 			register.List
-			Cases []struct{ Code string } `json:"dossiers"`
+			Cases []struct{ Code string } `json:"cases"`
 		}
 		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil || list.Key() != l.Key() {
 			return failed(view.CheckLists, a.discrepancy("", 0, i18n.T("the list %q of %s (record %d of the register) is missing or was altered", l.File, a.zone.FormatDate(l.Day), r.Position)))

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// readStored returns the classes that stored.txt declares for each TABLE.COLUMN and item.KIND, and the sentences
+// readStored returns the classes that stored.txt declares for each TABLE.COLUMN and kind.KIND, and the sentences
 // about what is not proved.
 func readStored(t *testing.T) (classes map[string][]string, unproved []string) {
 	text, err := os.ReadFile("stored.txt")
@@ -53,7 +53,7 @@ func TestEverythingStoredHasAClass(t *testing.T) {
 		must(t, err)
 		var kinds []string
 		for _, m := range regexp.MustCompile(`declare\("([^"]+)"`).FindAllSubmatch(source, -1) {
-			kinds = append(kinds, "item."+string(m[1]))
+			kinds = append(kinds, "kind."+string(m[1]))
 		}
 		wantDeclared(t, kinds)
 	})

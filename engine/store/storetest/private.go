@@ -262,7 +262,7 @@ func RunAttachments(t *testing.T, p store.Attachments) {
 		t.Helper()
 		got, err := p.Unattached(ctx, before)
 		ok(t, err)
-		same(t, "new papers", got, want)
+		same(t, "new attachments", got, want)
 	}
 	soon := time.Now().Add(time.Minute)
 	wantUnattached(soon)

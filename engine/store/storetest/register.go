@@ -192,7 +192,7 @@ var leaseChecks = []Check{
 
 //i18n:keep sample
 var itemChecks = []Check{
-	{Name: "notes are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {
+	{Name: "items are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		item := func(district, kind, name, value string) store.Item {
 			return store.Item{District: district, Kind: kind, Name: name, Value: []byte(value)}
@@ -207,7 +207,7 @@ var itemChecks = []Check{
 			t.Helper()
 			got, err := s.Items(ctx, kind, district)
 			ok(t, err)
-			same(t, "notes", got, want)
+			same(t, "items", got, want)
 		}
 		left("name", "d1", a, b)
 		left("name", "", a, b, early)
@@ -232,7 +232,7 @@ var itemChecks = []Check{
 		ok(t, s.PutItems(ctx, "d1", nil))
 		left("name", "", a, early)
 	}},
-	{Name: "malformed notes are invalid, and none of them is kept", Run: func(t testing.TB, s store.Store) {
+	{Name: "malformed items are invalid, and none of them is kept", Run: func(t testing.TB, s store.Store) {
 		good := store.Item{Kind: "name", Name: "an", Value: []byte("x")}
 		for _, spoil := range []func(*store.Item){
 			func(n *store.Item) { n.Kind = "" },
@@ -247,7 +247,7 @@ var itemChecks = []Check{
 		wantError(t, s.PutItems(ctx, "", []store.Item{good}), store.ErrInvalid)
 		got, err := s.Items(ctx, "name", "")
 		ok(t, err)
-		same(t, "notes", got, nil)
+		same(t, "items", got, nil)
 	}},
 }
 

@@ -48,7 +48,7 @@ func (s *Scheduler) allJobs() []Job {
 	return append([]Job{
 		{Name: "probe", Do: s.directory.Probe, BeforeCases: true},
 		{Name: "space", Do: s.health.ProbeSpace, BeforeCases: true},
-		{Name: "papers", Do: s.cases.RemoveUnusedUploads},
+		{Name: "attachments", Do: s.cases.RemoveUnusedUploads},
 	}, s.jobs...)
 }
 
