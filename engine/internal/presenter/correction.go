@@ -210,8 +210,9 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		say(c.say("label::Case"), outcome, aside)
 		c.previewRelatives(p.After, say)
 	case p.DuplicateOf != "":
-		say(c.say("label::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.DuplicateOf)+
-			textIf(isOverdue, c.say(", although it is overdue")), "")
+		uncounted := c.say("counted in no rate") + textIf(isOverdue, c.say(", although it is overdue"))
+		outcome, aside := c.twoClauses(c.say("Voided as a duplicate of %s", p.DuplicateOf), uncounted)
+		say(c.say("label::Case"), outcome, aside)
 	case doc.Ends && isOverdue:
 		say(c.say("label::Case"), c.say("Voided"), c.say("it is overdue and stays late, unless it is a duplicate or another case follows it"))
 	case doc.Ends:
@@ -253,6 +254,14 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 func newEffect(title, outcome, aside string) view.Effect {
 	text := outcome + textIf(aside != "", "; "+aside)
 	return view.Effect{Title: title, Text: text, Outcome: outcome, Aside: aside}
+}
+
+// twoClauses words two clauses about one subject. Vietnamese sets the second apart; other languages join them.
+func (c *Case) twoClauses(first, second string) (outcome, aside string) {
+	if c.Lang.Known() == i18n.VI {
+		return first, second
+	}
+	return c.say("clauses::%s, and %s", first, second), ""
 }
 
 // newReplacement returns the line of a preview in which one value takes the place of another.
@@ -333,7 +342,8 @@ func (c *Case) previewRelatives(after *casefile.Case, say func(title, outcome, a
 	for i := range c.File.Children {
 		switch was, is := &c.File.Children[i], &after.Children[i]; {
 		case is.IsDropped && !was.IsDropped:
-			say(c.say("Child case ")+c.Child(i).Number, c.say("It no longer counts, and is recalled if it is still open"), "")
+			outcome, aside := c.twoClauses(c.say("It no longer counts"), c.say("is recalled if it is still open"))
+			say(c.say("Child case ")+c.Child(i).Number, outcome, aside)
 		case is.Open() && !was.Open():
 			say(c.say("Child case ")+c.Child(i).Number, c.say("Reopened too"), c.say("its time limits stay"))
 		}
