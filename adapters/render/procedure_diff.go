@@ -103,14 +103,7 @@ func procedureDiffText(d ProcedureDiff, lang i18n.Lang) string {
 	}
 	p.Line("%s, %s → %s", d.Title, name(*d.From), name(d.To))
 	for _, x := range d.Differences {
-		switch x.Change {
-		case DifferenceNew:
-			p.Line("  %s: %s", p.Say("new"), x.Is)
-		case DifferenceGone:
-			p.Line("  %s: %s", p.Say("removed"), x.Was)
-		default:
-			p.Line("  %s", p.differenceSentence(&x))
-		}
+		p.Line("  %s", DifferenceLine(x, lang))
 	}
 	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", d.SameSteps))
 	if d.SameRules {
@@ -118,6 +111,20 @@ func procedureDiffText(d ProcedureDiff, lang i18n.Lang) string {
 	}
 	if d.LookBack != nil {
 		p.WriteString("\n" + lookBackText(*d.LookBack, lang))
+	}
+	return p.String()
+}
+
+// DifferenceLine describes a difference, as one line of the text of a [ProcedureDiff].
+func DifferenceLine(x Difference, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	switch x.Change {
+	case DifferenceNew:
+		p.WriteString(p.Say("new") + ": " + x.Is)
+	case DifferenceGone:
+		p.WriteString(p.Say("removed") + ": " + x.Was)
+	default:
+		p.WriteString(p.differenceSentence(&x))
 	}
 	return p.String()
 }

@@ -8,21 +8,36 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// rolloutText returns one line for each outcome, with its districts, and what became of open cases.
+// rolloutText names what is adopted or withdrawn, above its [RolloutLines].
 func rolloutText(r admin.Rollout, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	_, edition, _ := strings.Cut(r.Calendar, "@")
 	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", edition ")+edition))
+	for _, line := range RolloutLines(r, lang) {
+		p.Line("%s", line)
+	}
+	return p.String()
+}
+
+// RolloutLines returns one line for each outcome, with its districts, and what became of open cases.
+// The lines about versions and districts are indented.
+func RolloutLines(r admin.Rollout, lang i18n.Lang) []string {
+	p := NewPrinter(lang)
+	var lines []string
+	add := func(line string) { lines = append(lines, view.Sanitise(line)) }
+
 	for _, v := range r.Versions {
 		switch {
 		case v.IsAmended:
-			p.Line("%s", p.Say("  left alone where a later version has replaced it: %s", v.Title))
+			add(p.Say("  left alone where a later version has replaced it: %s", v.Title))
 		case v.Districts == 0:
-			p.Line("%s", p.Say("  concerns no district: %s", v.Title))
+			add(p.Say("  concerns no district: %s", v.Title))
 		}
 	}
+
 	var outcomes []string
 	titles := map[string][]string{}
 	open := map[int]int{}
@@ -39,30 +54,33 @@ func rolloutText(r admin.Rollout, lang i18n.Lang) string {
 		}
 	}
 	for _, outcome := range outcomes {
-		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
+		add("  " + outcome + ": " + p.places(titles[outcome]))
 	}
 	if r.IsWithdrawal && len(r.Districts) == 0 {
-		p.Line("%s", p.Say("  withdrawn; no district runs it, and no district returns to it"))
+		add(p.Say("  withdrawn; no district runs it, and no district returns to it"))
 	}
-	p.writeRemarks(r)
+	for _, remark := range p.rolloutRemarks(r) {
+		add("  " + remark)
+	}
+
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		if r.Versions != nil {
-			p.Line("%s", p.Say("Open cases that stay under their old version: %s", FormatCount(open[version])))
+			add(p.Say("Open cases that stay under their old version: %s", FormatCount(open[version])))
 			continue
 		}
-		p.Line("%s", p.Say("Open cases that stay under version %d: %s", version, FormatCount(open[version])))
+		add(p.Say("Open cases that stay under version %d: %s", version, FormatCount(open[version])))
 	}
 	if movedDues > 0 {
-		p.Line("%s", p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
+		add(p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
 	}
 	if r.IsDryRun {
-		p.Line("%s", p.Say("This was only a check; nothing was recorded."))
+		add(p.Say("This was only a check; nothing was recorded."))
 	}
-	return p.String()
+	return lines
 }
 
-// writeRemarks writes the warnings. Districts with the same line share it.
-func (p *Printer) writeRemarks(r admin.Rollout) {
+// rolloutRemarks returns the warnings. Districts with the same line share it.
+func (p *Printer) rolloutRemarks(r admin.Rollout) []string {
 	var lines []string
 	titles := map[string][]string{}
 	for _, d := range r.Districts {
@@ -72,9 +90,10 @@ func (p *Printer) writeRemarks(r admin.Rollout) {
 			}
 		}
 	}
-	for _, line := range lines {
-		p.Line("  %s: %s", p.places(titles[line]), line)
+	for i, line := range lines {
+		lines[i] = p.places(titles[line]) + ": " + line
 	}
+	return lines
 }
 
 // rolloutOutcome says what happened in a district.

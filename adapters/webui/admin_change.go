@@ -259,6 +259,7 @@ func (c *change) refusal(err error) (int, *banner) {
 }
 
 // quotedID matches an id in a message about a file, with the brackets that follow a name.
+// It does not depend on the wording: a catalogue is refused if it drops the marks around a «%s».
 var quotedID = regexp.MustCompile(` \(«[^»]*»\)|«[^»]*»`)
 
 // inWords makes a sentence of a message about a file, with titles in place of ids.

@@ -320,8 +320,11 @@ func (c *coverage) changes(procedure string, version int) []string {
 	diff := render.NewProcedureDiff(from, to, c.lang)
 	// Every version has another decision, which is not worth one of so few lines.
 	diff.Differences = slices.DeleteFunc(diff.Differences, func(d render.Difference) bool { return d.Path == "legal.decision" })
-	lines := strings.Split(strings.TrimSpace(render.Text(diff, c.lang)), "\n")[1:] // after the heading
-	return lines[:min(len(lines), len(diff.Differences), maxChanges)]
+	var lines []string
+	for _, d := range firstN(diff.Differences, maxChanges) {
+		lines = append(lines, render.DifferenceLine(d, c.lang))
+	}
+	return lines
 }
 
 func (c *coverage) version(n int) string { return c.say("Version %d", n) }

@@ -155,10 +155,9 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 	} else if p.Previewed = digest; form.posted.Has("sure") {
 		p.Stale = &banner{Text: req.say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
 	}
-	for line := range strings.Lines(render.Text(doc, req.lang)) {
+	for _, line := range render.RolloutLines(doc, req.lang) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
-	p.Outcome = p.Outcome[1:] // the first line names what is adopted
 	return nil
 }
 
