@@ -24,7 +24,10 @@ func Later(a, b time.Time) time.Time {
 
 // Sooner returns the earlier of two times; the zero time means never.
 func Sooner(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() {
+		return b
+	}
+	if !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a
@@ -56,15 +59,20 @@ func New(d Data) (*Calendar, error) {
 	if err := checkData(&d); err != nil {
 		return nil, err
 	}
-	c := &Calendar{data: normalise(d)}
+
+	c := &Calendar{
+		data:  normalise(d),
+		zone:  d.LocalZone(),
+		first: int64(d.From),
+		last:  int64(d.To),
+	}
 	canonical, err := json.Marshal(c.data)
 	if err != nil {
 		return nil, err
 	}
 	c.named, c.rest = cutName(string(canonical))
 	c.version = versionOf(&d, canonical)
-	c.zone = d.LocalZone()
-	c.first, c.last = int64(d.From), int64(d.To)
+
 	if err := c.buildIndex(); err != nil {
 		return nil, err
 	}
@@ -89,6 +97,7 @@ func normalise(d Data) Data {
 	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)
 	d.Changes = append([]ClockChange(nil), d.Changes...)
+
 	slices.SortFunc(d.Closures, func(a, b Closure) int { return cmp.Compare(a.Date, b.Date) })
 	slices.SortFunc(d.Worked, func(a, b WorkedDay) int { return cmp.Compare(a.Date, b.Date) })
 	slices.Sort(d.Provisional)
@@ -103,38 +112,64 @@ func normalise(d Data) Data {
 // A district cannot add a working day to the week. Its sessions on the weekly days of rest of c become
 // counter hours. If it has no other sessions, those of c stay in force.
 func (c *Calendar) WithOverrides(o Overrides) (*Calendar, error) {
-	d := c.data
-	d.Name += "+" + o.District
+	data := c.data
+	data.Name += "+" + o.District
 	if len(o.Sessions) > 0 {
-		d.Sessions, d.Counter = splitSessions(o.Sessions, c.data.Sessions)
+		data.Sessions, data.Counter = splitSessions(o.Sessions, c.data.Sessions)
 	}
-	d.Provisional = slices.DeleteFunc(slices.Clone(d.Provisional), func(year int) bool { return slices.Contains(o.Announced, year) })
-	isReplaced := func(x Date) bool { return c.Provisional(x) && slices.Contains(o.Announced, x.Year()) }
-	own := map[Date]int{} // index in the district's closures
-	d.Closures = append([]Closure(nil), o.Closures...)
-	for i, cl := range o.Closures {
-		own[cl.Date] = i
+
+	isAnnounced := func(year int) bool { return slices.Contains(o.Announced, year) }
+	data.Provisional = slices.DeleteFunc(slices.Clone(data.Provisional), isAnnounced)
+
+	data.Closures = c.closuresWith(&o)
+	ownClosures := data.Closures[:len(o.Closures)]
+	data.Worked = c.workedDaysWith(&o, ownClosures)
+	return New(data)
+}
+
+// isSuperseded reports whether what c says about a date is only a proposal, for a year whose days off the district
+// has announced itself.
+func (c *Calendar) isSuperseded(date Date, overrides *Overrides) bool {
+	return c.Provisional(date) && slices.Contains(overrides.Announced, date.Year())
+}
+
+// closuresWith returns the district's closures, each merged with the closure of c on its date, followed by the other
+// closures of c.
+func (c *Calendar) closuresWith(overrides *Overrides) []Closure {
+	closures := slices.Clone(overrides.Closures)
+	ownIndex := map[Date]int{}
+	for i, own := range overrides.Closures {
+		ownIndex[own.Date] = i
 	}
-	for _, cl := range c.data.Closures {
-		if isReplaced(cl.Date) {
+
+	for _, inherited := range c.data.Closures {
+		if c.isSuperseded(inherited.Date, overrides) {
 			continue
 		}
-		if i, both := own[cl.Date]; both {
-			d.Closures[i] = d.Closures[i].merge(cl)
+		if i, isClosedByBoth := ownIndex[inherited.Date]; isClosedByBoth {
+			closures[i] = closures[i].merge(inherited)
 		} else {
-			d.Closures = append(d.Closures, cl)
+			closures = append(closures, inherited)
 		}
 	}
-	d.Worked = nil
-	inherited := slices.DeleteFunc(slices.Clone(c.data.Worked), func(w WorkedDay) bool {
-		return isReplaced(w.Date) || slices.ContainsFunc(o.Worked, func(x WorkedDay) bool { return x.Date == w.Date })
+	return closures
+}
+
+// workedDaysWith returns the worked days of c and of the district. If both name a date, the district's entry wins. A
+// date that one of ownClosures closes for the whole day is not worked.
+func (c *Calendar) workedDaysWith(overrides *Overrides, ownClosures []Closure) []WorkedDay {
+	inherited := slices.DeleteFunc(slices.Clone(c.data.Worked), func(base WorkedDay) bool {
+		hasSameDate := func(own WorkedDay) bool { return own.Date == base.Date }
+		return c.isSuperseded(base.Date, overrides) || slices.ContainsFunc(overrides.Worked, hasSameDate)
 	})
-	for _, w := range append(inherited, o.Worked...) {
-		if i, both := own[w.Date]; !both || len(d.Closures[i].Hours) > 0 {
-			d.Worked = append(d.Worked, w)
-		}
+
+	closedAllDay := map[Date]bool{}
+	for _, closure := range ownClosures {
+		closedAllDay[closure.Date] = len(closure.Hours) == 0
 	}
-	return New(d)
+	return slices.DeleteFunc(append(inherited, overrides.Worked...), func(worked WorkedDay) bool {
+		return closedAllDay[worked.Date]
+	})
 }
 
 // Name returns the calendar's name, without its edition.
@@ -180,74 +215,86 @@ func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), 
 // day or, if due dates do not roll forward, the date's 24:00. That is when a limit "until DATE" is
 // due. The error is a *RangeError.
 func (c *Calendar) CloseOf(year int, month time.Month, day int) (time.Time, error) {
-	d := int64(DateOf(year, month, day))
-	if !c.covers(d) {
+	date := int64(DateOf(year, month, day))
+	if !c.covers(date) {
 		return time.Time{}, c.rangeError()
 	}
-	if c.data.NoRollForward && c.hoursOf(d) == nil {
-		return c.Midnight(Date(d + 1)), nil
+	if c.data.NoRollForward && !c.isOpen(date) {
+		return c.Midnight(Date(date + 1)), nil
 	}
-	k := c.rankOf(d)
-	if k == len(c.open) {
+
+	next := c.rankOf(date) // the first open day at or after the date
+	if next == len(c.open) {
 		return time.Time{}, c.rangeError()
 	}
-	return c.instant(c.closeOf(int64(c.open[k]))), nil
+	return c.instant(c.closeOf(int64(c.open[next]))), nil
 }
 
 // LastOpen returns t if it is in a session or on its edge, and otherwise the last close
 // before t. It returns t if the calendar has no such close.
 func (c *Calendar) LastOpen(t time.Time) time.Time {
 	at := c.local(t)
-	d := dayOf(at)
-	spans := c.hoursOf(d)
-	for i := len(spans) - 1; i >= 0; i-- {
-		if from, to := d*day+int64(spans[i].From)*minute, d*day+int64(spans[i].To)*minute; from <= at {
-			return c.instant(min(at, to))
+	date := dayOf(at)
+	sessions := c.hoursOf(date)
+	for i := len(sessions) - 1; i >= 0; i-- {
+		opens, closes := sessions[i].on(date)
+		if opens <= at {
+			return c.instant(min(at, closes))
 		}
 	}
-	if k := c.rankOf(d); k > 0 && c.covers(d) {
-		return c.instant(c.closeOf(int64(c.open[k-1])))
+
+	// No session has begun on this date, so the last close is that of the previous open day.
+	previous := c.rankOf(date) - 1
+	if previous < 0 || !c.covers(date) {
+		return t
 	}
-	return t
+	return c.instant(c.closeOf(int64(c.open[previous])))
 }
 
 // NextOpen is like LastOpen, but looks for the next opening after t.
 func (c *Calendar) NextOpen(t time.Time) time.Time {
 	at := c.local(t)
-	d := dayOf(at)
-	for _, s := range c.hoursOf(d) {
-		if from, to := d*day+int64(s.From)*minute, d*day+int64(s.To)*minute; at <= to {
-			return c.instant(max(at, from))
+	date := dayOf(at)
+	for _, session := range c.hoursOf(date) {
+		opens, closes := session.on(date)
+		if at <= closes {
+			return c.instant(max(at, opens))
 		}
 	}
-	if k := c.rankOf(d + 1); k < len(c.open) && c.covers(d) {
-		next := int64(c.open[k])
-		return c.instant(next*day + int64(c.hoursOf(next)[0].From)*minute)
+
+	// No session is left on this date, so the next opening is that of the next open day.
+	next := c.rankOf(date + 1)
+	if next == len(c.open) || !c.covers(date) {
+		return t
 	}
-	return t
+	nextDate := int64(c.open[next])
+	opens, _ := c.hoursOf(nextDate)[0].on(nextDate)
+	return c.instant(opens)
 }
 
 // Between returns the working time in [from, to), exact to the microsecond, or 0 if to
 // is not after from. Time outside the validity counts as closed.
 func (c *Calendar) Between(from, to time.Time) time.Duration {
-	a, b := c.local(from), c.local(to)
-	if b <= a {
+	start := c.local(from)
+	end := c.local(to)
+	if end <= start {
 		return 0
 	}
-	return time.Duration(c.openTimeBefore(b)-c.openTimeBefore(a)) * time.Microsecond
+	return time.Duration(c.openTimeBefore(end)-c.openTimeBefore(start)) * time.Microsecond
 }
 
 // OpenDays counts the open days after the local date of from, up to and including that
 // of to. The error is a *RangeError.
 func (c *Calendar) OpenDays(from, to time.Time) (int, error) {
-	a, b := dayOf(c.local(from))+1, dayOf(c.local(to))+1
-	if a >= b {
+	first := dayOf(c.local(from)) + 1
+	last := dayOf(c.local(to))
+	if last < first {
 		return 0, nil
 	}
-	if !c.covers(a) || !c.covers(b-1) {
+	if !c.covers(first) || !c.covers(last) {
 		return 0, c.rangeError()
 	}
-	return c.rankOf(b) - c.rankOf(a), nil
+	return c.rankOf(last+1) - c.rankOf(first), nil
 }
 
 // remaining returns the parts of a day's sessions that the closure leaves open.
@@ -263,14 +310,15 @@ func (c *Closure) remaining(sessions []Span) []Span {
 }
 
 // merge combines two closures of one date, keeping the title and basis of c.
-func (c Closure) merge(o Closure) Closure {
-	if len(c.Hours) == 0 || len(o.Hours) == 0 {
+func (c Closure) merge(other Closure) Closure {
+	if len(c.Hours) == 0 || len(other.Hours) == 0 { // one of them closes the whole day
 		c.Hours = nil
 		return c
 	}
+
 	hours := slices.Clone(c.Hours)
-	for _, s := range o.Hours {
-		hours = append(hours, s.minus(c.Hours)...)
+	for _, span := range other.Hours {
+		hours = append(hours, span.minus(c.Hours)...)
 	}
 	slices.SortFunc(hours, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
 	c.Hours = hours
@@ -306,13 +354,15 @@ func ChangedDays(before, after *Calendar) []Date {
 		}
 	}
 	slices.Sort(dates)
-	return slices.DeleteFunc(slices.Compact(dates), func(d Date) bool {
+
+	isUnchanged := func(d Date) bool {
 		closedBefore, wasClosed := before.closureOn(d)
 		closedAfter, isClosed := after.closureOn(d)
 		_, wasWorked := before.workedOn(d)
 		_, isWorked := after.workedOn(d)
 		return wasClosed == isClosed && wasWorked == isWorked && slices.Equal(closedBefore.Hours, closedAfter.Hours)
-	})
+	}
+	return slices.DeleteFunc(slices.Compact(dates), isUnchanged)
 }
 
 // Year is one year as a wall calendar shows it.
@@ -344,34 +394,46 @@ type YearDay struct {
 // Year returns the given year. The error is a *RangeError if the calendar does not cover
 // all of it.
 func (c *Calendar) Year(year int) (Year, error) {
-	if year < 1 || year > 9999 || !c.Covers(DateOf(year, time.January, 1)) || !c.Covers(DateOf(year, time.December, 31)) {
+	if year < 1 || year > 9999 {
 		return Year{}, c.rangeError()
 	}
-	y := Year{Year: year}
-	for m := time.January; m <= time.December; m++ {
-		month := &y.Months[m-1]
-		month.Month = m
-		for d := DateOf(year, m, 1); d < DateOf(year, m+1, 1); d++ {
-			hours := c.Hours(d)
-			day := YearDay{Date: d, Open: len(hours) > 0}
-			if cl, ok := c.closureOn(d); ok {
-				day.Closed = true
-				y.Closures = append(y.Closures, cl)
-			}
-			if w, ok := c.workedOn(d); ok && day.Open {
-				day.Worked = true
-				y.Worked = append(y.Worked, w)
-			}
-			if day.Open {
-				month.WorkingDays++
-				month.OpenMinutes += totalMinutes(hours)
-			}
-			y.Provisional = y.Provisional || c.Provisional(d)
-			month.Days = append(month.Days, day)
-		}
-		y.WorkingDays += month.WorkingDays
+	if !c.Covers(DateOf(year, time.January, 1)) || !c.Covers(DateOf(year, time.December, 31)) {
+		return Year{}, c.rangeError()
 	}
-	return y, nil
+
+	shown := Year{Year: year}
+	for m := time.January; m <= time.December; m++ {
+		month := &shown.Months[m-1]
+		month.Month = m
+		for date := DateOf(year, m, 1); date < DateOf(year, m+1, 1); date++ {
+			c.addYearDay(&shown, month, date)
+		}
+		shown.WorkingDays += month.WorkingDays
+	}
+	return shown, nil
+}
+
+// addYearDay adds a date to its month, and its closure or worked day to the lists of its year.
+func (c *Calendar) addYearDay(year *Year, month *YearMonth, date Date) {
+	hours := c.Hours(date)
+	shown := YearDay{Date: date, Open: len(hours) > 0}
+	if closure, ok := c.closureOn(date); ok {
+		shown.Closed = true
+		year.Closures = append(year.Closures, closure)
+	}
+	if worked, ok := c.workedOn(date); ok && shown.Open {
+		shown.Worked = true
+		year.Worked = append(year.Worked, worked)
+	}
+	month.Days = append(month.Days, shown)
+
+	if shown.Open {
+		month.WorkingDays++
+		month.OpenMinutes += totalMinutes(hours)
+	}
+	if c.Provisional(date) {
+		year.Provisional = true
+	}
 }
 
 // InputError reports an invalid question, limit or calendar.

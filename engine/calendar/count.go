@@ -17,19 +17,30 @@ func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time,
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
 	}
-	r, err := c.count(l, max(l.N, 1), start, pauses, true)
-	return c.toInstant(r, err)
+
+	end, err := c.count(l, max(l.N, 1), start, pauses, true) // the N of SameDay may be 0, which means 1
+	if err != nil {
+		return time.Time{}, end.provisional, err
+	}
+	return c.toInstant(end)
 }
 
 // AtCount returns the time at which the count of l reaches n units, which is where a warning stated
 // as "before due" falls. The result is not moved off closed days. It is zero if n is below 1 or an
 // open pause keeps the count from reaching n. Pauses and errors are as for Due.
 func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
-	if err := l.Check(); err != nil || n < 1 {
+	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
-	r, err := c.count(l, n, start, pauses, false)
-	at, _, err := c.toInstant(r, err)
+	if n < 1 {
+		return time.Time{}, nil
+	}
+
+	end, err := c.count(l, n, start, pauses, false)
+	if err != nil {
+		return time.Time{}, err
+	}
+	at, _, err := c.toInstant(end)
 	return at, err
 }
 
@@ -39,23 +50,29 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 	if l.CutOff != 0 || l.Unit == SameDay {
 		return time.Time{}, inputError("a reminder after the due date cannot use a cut-off or «same day»")
 	}
+
+	start := due
 	if !l.Unit.isDuration() {
-		due = due.Add(-Tick)
+		// A count of dates leaves out the date of its start. For a due time at 24:00, that would be the next date.
+		start = due.Add(-Tick)
 	}
-	return c.AtCount(l, l.N, due, pauses)
+	return c.AtCount(l, l.N, start, pauses)
 }
 
-func (c *Calendar) toInstant(r result, err error) (time.Time, bool, error) {
-	if err != nil || r.never {
-		return time.Time{}, r.provisional, err
+// toInstant converts the end of a count to the results of [Calendar.Due].
+func (c *Calendar) toInstant(end result) (at time.Time, provisional bool, err error) {
+	if end.never {
+		return time.Time{}, end.provisional, nil
 	}
-	if !r.isUTC {
-		r.at = c.zone.utc(r.at)
+
+	utc := end.at
+	if !end.isUTC {
+		utc = c.zone.utc(end.at)
 	}
-	if r.at > maxInstant {
+	if utc > maxInstant {
 		return time.Time{}, false, c.rangeError()
 	}
-	return time.UnixMicro(r.at).UTC(), r.provisional, nil
+	return time.UnixMicro(utc).UTC(), end.provisional, nil
 }
 
 // maxInstant is the end of the year 9999, the last year that RFC 3339 can express.
@@ -75,153 +92,185 @@ const maxCount = 1 << 37
 
 // count counts n units of l from an instant. isDue says whether the result is a due, which may
 // roll forward from a closed date to the next open day.
-func (c *Calendar) count(l Limit, n int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
+func (c *Calendar) count(limit Limit, n int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
 	n = min(n, maxCount)
 	start := c.local(from)
-	switch l.Unit {
+
+	// A duration runs from the exact start.
+	switch limit.Unit {
 	case WorkingMinute:
 		return c.countOpenTime(n*minute, start, pauses)
 	case Minute:
 		return countElapsed(n*minute, from.UnixMicro(), pauses), nil
 	}
-	base, provisional, err := c.baseDate(l, start)
+
+	// The other units count whole dates.
+	base, isBaseProvisional, err := c.baseDate(limit, start)
 	if err != nil {
 		return result{}, err
 	}
-	var r result
-	switch l.Unit {
+
+	var end result
+	switch limit.Unit {
 	case Day:
-		r, err = c.countDates(base, base+n, pauses, isDue)
+		end, err = c.countDates(base, base+n, pauses, isDue)
 	case Month:
-		r, err = c.countDates(base, addMonths(base, n), pauses, isDue)
-	default:
-		r, err = c.countOpenDays(base, n, pauses)
+		end, err = c.countDates(base, addMonths(base, n), pauses, isDue)
+	default: // WorkingDay or SameDay
+		end, err = c.countOpenDays(base, n, pauses)
 	}
-	r.provisional = r.provisional || provisional
-	return r, err
+	end.provisional = end.provisional || isBaseProvisional
+	return end, err
 }
 
 // baseDate returns the date after which counting begins. That is normally the start's
 // own date. A cut-off may move it to the next open day, and for same day it is the day
 // before if the start's date still counts.
-func (c *Calendar) baseDate(l Limit, start int64) (base int64, provisional bool, err error) {
-	base = dayOf(start)
-	if l.CutOff == 0 && l.Unit != SameDay {
-		return base, false, nil
+func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional bool, err error) {
+	date := dayOf(start)
+	if limit.CutOff == 0 && limit.Unit != SameDay {
+		return date, false, nil
 	}
-	if !c.covers(base) {
+	if !c.covers(date) {
 		return 0, false, c.rangeError()
 	}
-	isOpen := c.dayHours[base-c.first] != 0
-	cut := int64(max(l.CutOff, 0)) * minute
-	if l.CutOff == 0 {
-		cut = day
+
+	cutOff := day // no cut-off is one at 24:00
+	if limit.CutOff != 0 {
+		cutOff = int64(max(limit.CutOff, 0)) * minute // CutOffMidnight is negative
 	}
-	early := isOpen && start-base*day < cut
+	meetsCutOff := c.isOpen(date) && start-date*day < cutOff
+
 	switch {
-	case l.Unit == SameDay && early && start < c.closeOf(base):
-		return base - 1, c.anyProvisional(base, base), nil
-	case l.Unit == SameDay || early:
-		return base, c.anyProvisional(base, base), nil
+	case limit.Unit == SameDay && meetsCutOff && start < c.closeOf(date):
+		return date - 1, c.anyProvisional(date, date), nil
+	case limit.Unit == SameDay || meetsCutOff:
+		return date, c.anyProvisional(date, date), nil
 	}
-	k := c.rankOf(base + 1)
-	if k == len(c.open) {
+
+	// A start at or after the cut-off, or on a closed date, is treated as received on the next open day.
+	next := c.rankOf(date + 1)
+	if next == len(c.open) {
 		return 0, false, c.rangeError()
 	}
-	next := int64(c.open[k])
-	return next, c.anyProvisional(base, next), nil
+	base = int64(c.open[next])
+	return base, c.anyProvisional(date, base), nil
 }
 
 // countOpenDays finds the close of the nth open day after base, counting only days at
 // whose close the clock runs.
 func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) {
 	if !c.covers(base + 1) {
-		if c.isFrozen(pauses, (base+1)*day) {
+		if c.isPausedFrom(pauses, (base+1)*day) {
 			return result{never: true}, nil
 		}
 		return result{}, c.rangeError()
 	}
+
+	// Days are indexes in c.open here. Each close that a pause covers moves the target on by one.
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {
-		from := c.local(pauses[i].From)
-		lo := max(c.firstClosing(from), first)
-		if int64(lo) > target {
+		pausedAt := c.local(pauses[i].From)
+		firstPaused := max(c.firstClosing(pausedAt), first)
+		if int64(firstPaused) > target {
 			break
 		}
+
 		if pauses[i].Open() {
-			if from > (c.last+1)*day {
+			if pausedAt > c.endOfValidity() { // the limit may be used up before, on dates that are unknown
 				return result{}, c.rangeError()
 			}
-			return result{never: true, provisional: c.anyProvisional(base+1, dayOf(from))}, nil
+			return result{never: true, provisional: c.anyProvisional(base+1, dayOf(pausedAt))}, nil
 		}
-		target += int64(max(c.firstClosing(c.local(pauses[i].To)), lo) - lo)
+		firstResumed := c.firstClosing(c.local(pauses[i].To))
+		target += int64(max(firstResumed-firstPaused, 0))
 	}
+
 	if target >= int64(len(c.open)) {
 		return result{}, c.rangeError()
 	}
-	d := int64(c.open[target])
-	return result{at: c.closeOf(d), provisional: c.anyProvisional(base+1, d)}, nil
+	last := int64(c.open[target])
+	return result{at: c.closeOf(last), provisional: c.anyProvisional(base+1, last)}, nil
 }
 
 // countDates finds the end of the last counted date. That is target, plus one day for
 // each date after base whose 24:00 is paused, and rolled forward if it is a due.
 func (c *Calendar) countDates(base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
-		lo := max(firstEnding(c.local(pauses[i].From)), base+1)
-		if lo > target {
+		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
+		if firstPaused > target {
 			break
 		}
 		if pauses[i].Open() {
 			return result{never: true}, nil
 		}
-		target += max(firstEnding(c.local(pauses[i].To))-lo, 0)
+		firstResumed := firstEnding(c.local(pauses[i].To))
+		target += max(firstResumed-firstPaused, 0)
 	}
+
+	// A warning or reminder is not moved off a closed date, so it may lie outside the validity.
+	endOfTarget := result{at: (target + 1) * day}
 	if !isDue && target <= maxInstant/day {
-		return result{at: (target + 1) * day}, nil
+		return endOfTarget, nil
 	}
+
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}
 	if c.data.NoRollForward {
-		return result{at: (target + 1) * day}, nil
+		return endOfTarget, nil
 	}
-	d := target
-	if c.dayHours[d-c.first] == 0 {
-		var never bool
-		if d, never = c.nextRunning(d, pauses); never {
-			return result{never: true, provisional: c.anyProvisional(target, target)}, nil
-		}
-		if d > c.last {
-			return result{}, c.rangeError()
-		}
+	return c.rollForward(target, pauses)
+}
+
+// rollForward finds the due time of a count whose last date is target. That is the end of target if it is open, and
+// otherwise the end of the next open day at whose 24:00 the clock runs.
+func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
+	if c.isOpen(target) {
+		return result{at: (target + 1) * day, provisional: c.anyProvisional(target, target)}, nil
 	}
-	return result{at: (d + 1) * day, provisional: c.anyProvisional(target, d)}, nil
+
+	next, never := c.nextRunning(target, pauses)
+	if never {
+		return result{never: true, provisional: c.anyProvisional(target, target)}, nil
+	}
+	if next > c.last {
+		return result{}, c.rangeError()
+	}
+	return result{at: (next + 1) * day, provisional: c.anyProvisional(target, next)}, nil
 }
 
 // nextRunning returns the first open day after d at whose 24:00 the clock runs. If there
 // is none, never reports whether an open pause is the reason; if not, next is beyond the
 // validity.
 func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool) {
-	k := c.rankOf(d + 1)
+	candidate := c.rankOf(d + 1) // an index in c.open
 	for i := range pauses {
-		if k == len(c.open) || firstEnding(c.local(pauses[i].From)) > int64(c.open[k]) {
+		if candidate == len(c.open) {
 			break
 		}
+		firstPaused := firstEnding(c.local(pauses[i].From))
+		if firstPaused > int64(c.open[candidate]) {
+			break
+		}
+
 		if pauses[i].Open() {
 			return 0, true
 		}
-		k = max(k, c.rankOf(firstEnding(c.local(pauses[i].To))))
+		firstResumed := firstEnding(c.local(pauses[i].To))
+		candidate = max(candidate, c.rankOf(firstResumed))
 	}
-	if k < len(c.open) {
-		return int64(c.open[k]), false
+
+	if candidate == len(c.open) {
+		return math.MaxInt64, c.isPausedFrom(pauses, c.endOfValidity())
 	}
-	return math.MaxInt64, c.isFrozen(pauses, (c.last+1)*day)
+	return int64(c.open[candidate]), false
 }
 
-// isFrozen reports whether an open pause stops the clock from the local instant on, so
+// isPausedFrom reports whether an open pause stops the clock from the local instant on, so
 // that no later date is read.
-func (c *Calendar) isFrozen(pauses []Pause, from int64) bool {
+func (c *Calendar) isPausedFrom(pauses []Pause, from int64) bool {
 	n := len(pauses)
 	return n > 0 && pauses[n-1].Open() && c.local(pauses[n-1].From) <= from
 }
@@ -232,31 +281,36 @@ func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 // countOpenTime finds the instant at which need microseconds of open time have run since
 // start.
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
-	if !c.covers(dayOf(start)) {
+	startDate := dayOf(start)
+	if !c.covers(startDate) {
 		return result{}, c.rangeError()
 	}
-	total := int64(c.minutes[len(c.dayHours)]) * minute
+
+	// An instant is measured here by the open time before it. The open time in a pause moves the target on.
 	begin := c.openTimeBefore(start)
 	target := begin + need
 	for i := range pauses {
-		from := c.local(pauses[i].From)
-		at := max(c.openTimeBefore(from), begin)
-		if at >= target {
+		pausedAt := c.local(pauses[i].From)
+		paused := max(c.openTimeBefore(pausedAt), begin)
+		if paused >= target {
 			break
 		}
+
 		if pauses[i].Open() {
-			if from > (c.last+1)*day {
+			if pausedAt > c.endOfValidity() { // the limit may be used up before, on dates that are unknown
 				return result{}, c.rangeError()
 			}
-			return result{never: true, provisional: c.anyProvisional(dayOf(start), dayOf(from))}, nil
+			return result{never: true, provisional: c.anyProvisional(startDate, dayOf(pausedAt))}, nil
 		}
-		target += max(c.openTimeBefore(c.local(pauses[i].To)), at) - at
+		resumed := c.openTimeBefore(c.local(pauses[i].To))
+		target += max(resumed-paused, 0)
 	}
-	if target > total {
+
+	if target > c.totalOpenTime() {
 		return result{}, c.rangeError()
 	}
-	at := c.earliestWithOpenTime(target)
-	return result{at: at, provisional: c.anyProvisional(dayOf(start), dayOf(at))}, nil
+	end := c.earliestWithOpenTime(target)
+	return result{at: end, provisional: c.anyProvisional(startDate, dayOf(end))}, nil
 }
 
 // countElapsed finds the instant at which need microseconds have run since start,
@@ -264,14 +318,15 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 func countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
 	for i := range pauses {
-		from := max(pauses[i].From.UnixMicro(), start)
-		if from >= due {
+		paused := max(pauses[i].From.UnixMicro(), start)
+		if paused >= due {
 			break
 		}
 		if pauses[i].Open() {
 			return result{never: true}
 		}
-		due += max(pauses[i].To.UnixMicro(), from) - from
+		resumed := max(pauses[i].To.UnixMicro(), paused)
+		due += resumed - paused
 	}
 	return result{at: due, isUTC: true}
 }
@@ -291,22 +346,31 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	if percent < 1 || percent > 100 {
 		return time.Time{}, inputError("the percentage must be from 1 to 100")
 	}
-	var r result
-	var err error
-	switch l.Unit {
-	case WorkingMinute:
-		r, err = c.countOpenTime(min(l.N, maxCount)*minute/100*int64(percent), c.local(start), pauses)
-	case Minute:
-		r = countElapsed(min(l.N, maxCount)*minute/100*int64(percent), start.UnixMicro(), pauses)
-	default:
-		hi, lo := bits.Mul64(uint64(l.N), uint64(percent))
-		n, _ := bits.Div64(hi, lo, 100)
-		if n == 0 {
-			return time.Time{}, nil
-		}
-		r, err = c.count(l, int64(n), start, pauses, false)
+
+	if l.Unit.isDuration() {
+		return c.atPercentOfDuration(l, percent, start, pauses)
 	}
-	at, _, err := c.toInstant(r, err)
+
+	// N times percent may not fit in 64 bits.
+	high, low := bits.Mul64(uint64(l.N), uint64(percent))
+	days, _ := bits.Div64(high, low, 100)
+	return c.AtCount(l, int64(days), start, pauses)
+}
+
+// atPercentOfDuration is AtPercent for a valid limit in minutes.
+func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
+	// Dividing first avoids an overflow, and is exact because a minute is a multiple of 100 microseconds.
+	need := min(limit.N, maxCount) * minute / 100 * int64(percent)
+	if limit.Unit == Minute {
+		at, _, err := c.toInstant(countElapsed(need, start.UnixMicro(), pauses))
+		return at, err
+	}
+
+	end, err := c.countOpenTime(need, c.local(start), pauses)
+	if err != nil {
+		return time.Time{}, err
+	}
+	at, _, err := c.toInstant(end)
 	return at, err
 }
 
@@ -317,37 +381,53 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
-	at, n := c.local(due), min(l.N, maxCount)
-	d, toUTC := dayOf(at), c.zone.utc
-	switch l.Unit {
-	case Minute:
-		at, toUTC = due.UnixMicro()-n*minute, Zone{}.utc
-	case Day, Month:
-		if l.Unit == Month {
-			d = addMonths(d, -n)
-		} else {
-			d -= n
+
+	n := min(l.N, maxCount)
+	var utc int64
+	if l.Unit == Minute {
+		utc = due.UnixMicro() - n*minute
+	} else {
+		local, err := c.countBack(l.Unit, n, c.local(due))
+		if err != nil {
+			return time.Time{}, err
 		}
-		at = (max(d, minInstant/day-2) + 1) * day
-	case WorkingDay:
-		k := int64(c.rankOf(d)) - n
-		if !c.covers(d) || k < 0 {
-			return time.Time{}, c.rangeError()
-		}
-		at = c.closeOf(int64(c.open[k]))
-	case WorkingMinute:
-		target := c.openTimeBefore(at) - n*minute
-		if !c.covers(d) || target < 0 {
-			return time.Time{}, c.rangeError()
-		}
-		at = c.latestWithOpenTime(target)
-	default:
-		return time.Time{}, inputError("a warning before the due date cannot use «same day»")
+		utc = c.zone.utc(local)
 	}
-	if at = toUTC(at); at < minInstant {
+
+	if utc < minInstant {
 		return time.Time{}, c.rangeError()
 	}
-	return time.UnixMicro(at).UTC(), nil
+	return time.UnixMicro(utc).UTC(), nil
+}
+
+// countBack is BeforeDue for n of any unit but Minute. due and the result are local instants.
+func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
+	// An earlier date could overflow in microseconds. This one still ends before minInstant, so BeforeDue rejects it.
+	const earliestDate = minInstant/day - 2
+
+	dueDate := dayOf(due)
+	switch unit {
+	case Day:
+		date := max(dueDate-n, earliestDate)
+		return (date + 1) * day, nil
+	case Month:
+		date := max(addMonths(dueDate, -n), earliestDate)
+		return (date + 1) * day, nil
+	case WorkingDay:
+		index := int64(c.rankOf(dueDate)) - n
+		if !c.covers(dueDate) || index < 0 {
+			return 0, c.rangeError()
+		}
+		return c.closeOf(int64(c.open[index])), nil
+	case WorkingMinute:
+		openTime := c.openTimeBefore(due) - n*minute
+		if !c.covers(dueDate) || openTime < 0 {
+			return 0, c.rangeError()
+		}
+		return c.latestWithOpenTime(openTime), nil
+	default:
+		return 0, inputError("a warning before the due date cannot use «same day»")
+	}
 }
 
 // minInstant is the beginning of the year 1, plus a day of margin for local time.
@@ -370,18 +450,19 @@ func (p Pause) Open() bool { return p.To.IsZero() }
 // and truncated to microseconds. It does not modify the question.
 func checkPauses(q *Question) ([]Pause, error) {
 	pauses := make([]Pause, 0, len(q.Pauses))
-	for _, p := range q.Pauses {
-		p.From = Truncate(p.From)
-		if !p.Open() {
-			p.To = Truncate(p.To)
+	for _, pause := range q.Pauses {
+		pause.From = Truncate(pause.From)
+		if !pause.Open() {
+			pause.To = Truncate(pause.To)
 		}
-		switch {
-		case !p.Open() && p.To.Before(p.From):
+
+		if !pause.Open() && pause.To.Before(pause.From) {
 			return nil, inputError("a pause ends before it begins")
-		case !q.Running && !p.From.After(q.Start):
+		}
+		if !q.Running && !pause.From.After(q.Start) {
 			return nil, inputError("a pause must begin after the start")
 		}
-		pauses = append(pauses, p)
+		pauses = append(pauses, pause)
 	}
 	return MergePauses(pauses), nil
 }
@@ -390,24 +471,26 @@ func checkPauses(q *Question) ([]Pause, error) {
 // works in place.
 func MergePauses(pauses []Pause) []Pause {
 	slices.SortStableFunc(pauses, func(a, b Pause) int { return a.From.Compare(b.From) })
-	joined := pauses[:0]
-	for _, p := range pauses {
-		if p.To.Equal(p.From) {
+
+	merged := pauses[:0]
+	for _, pause := range pauses {
+		if pause.To.Equal(pause.From) {
 			continue
 		}
-		if n := len(joined); n > 0 {
-			last := &joined[n-1]
-			if last.Open() {
-				break
-			}
-			if !p.From.After(last.To) {
-				if p.Open() || p.To.After(last.To) {
-					last.To = p.To
-				}
-				continue
-			}
+		if len(merged) == 0 {
+			merged = append(merged, pause)
+			continue
 		}
-		joined = append(joined, p)
+
+		last := &merged[len(merged)-1]
+		switch {
+		case last.Open(): // it covers all that begin later
+			return merged
+		case pause.From.After(last.To):
+			merged = append(merged, pause)
+		case pause.Open() || pause.To.After(last.To):
+			last.To = pause.To
+		}
 	}
-	return joined
+	return merged
 }

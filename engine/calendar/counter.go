@@ -7,6 +7,7 @@ func (c *Calendar) CounterHours(d Date) []Span {
 	if _, isWorked := c.workedOn(d); isWorked || !c.Covers(d) {
 		return nil
 	}
+
 	hours := hoursOn(c.data.Counter, d, d.Weekday())
 	if closure, ok := c.closureOn(d); ok {
 		return closure.remaining(hours)
@@ -20,15 +21,17 @@ func (c *Calendar) CounterHours(d Date) []Span {
 // Decision 188/1999/QĐ-TTg makes Saturday a day of rest. We read a counter that opens on that day as
 // reception only; no lawyer has confirmed this reading.
 func splitSessions(own, base []Sessions) (working, counter []Sessions) {
-	days := openWeekdays(base)
-	if openWeekdays(own)&^days == 0 {
+	workingDays := openWeekdays(base)
+	restDays := ^workingDays
+	if openWeekdays(own)&restDays == 0 {
 		return own, nil
 	}
-	working = sessionsOn(own, days)
+
+	working = sessionsOn(own, workingDays)
 	if len(working) == 0 {
 		working = base
 	}
-	return working, sessionsOn(own, ^days)
+	return working, sessionsOn(own, restDays)
 }
 
 // openWeekdays returns the days of the week that have hours in some part of the year.

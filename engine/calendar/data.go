@@ -82,19 +82,26 @@ const Vietnam Offset = 7 * 60
 // Local returns t in the local time of the offset.
 func (o Offset) Local(t time.Time) time.Time { return t.In(time.FixedZone("", int(o)*60)) }
 
+func (o Offset) isUnderOneDay() bool { return -minutesPerDay < o && o < minutesPerDay }
+
 // ParseOffset parses "+07:00" or "-03:30".
 func ParseOffset(s string) (Offset, bool) {
-	if len(s) != 6 || s[0] != '+' && s[0] != '-' {
+	if len(s) != len("+07:00") {
 		return 0, false
 	}
-	m, ok := parseClock(s[1:])
-	if !ok || m == minutesPerDay {
+	minutes, ok := parseClock(s[1:])
+	if !ok || minutes == minutesPerDay {
 		return 0, false
 	}
-	if s[0] == '-' {
-		m = -m
+
+	switch s[0] {
+	case '+':
+		return Offset(minutes), true
+	case '-':
+		return Offset(-minutes), true
+	default:
+		return 0, false
 	}
-	return Offset(m), true
 }
 
 // String formats the offset as "+07:00".
@@ -122,18 +129,21 @@ type MonthDay int
 
 // parseSeason parses "04-16..10-15".
 func parseSeason(s string) (Season, bool) {
-	if len(s) != 12 || s[5:7] != ".." {
+	if len(s) != len("04-16..10-15") || s[5:7] != ".." {
 		return Season{}, false
 	}
-	from, ok1 := parseMonthDay(s[:5])
-	to, ok2 := parseMonthDay(s[7:])
-	return Season{from, to}, ok1 && ok2
+	from, hasFrom := parseMonthDay(s[:5])
+	to, hasTo := parseMonthDay(s[7:])
+	return Season{From: from, To: to}, hasFrom && hasTo
 }
 
-// parseMonthDay assumes a leap year, so that 02-29 is valid.
+// parseMonthDay parses "04-16". It assumes a leap year, so that 02-29 is valid.
 func parseMonthDay(s string) (MonthDay, bool) {
 	t, err := time.Parse(time.DateOnly, "2024-"+s)
-	return monthDay(t.Month(), t.Day()), err == nil
+	if err != nil {
+		return 0, false
+	}
+	return monthDay(t.Month(), t.Day()), true
 }
 
 func monthDay(m time.Month, d int) MonthDay { return MonthDay(int(m)*100 + d) }
@@ -144,7 +154,7 @@ func (s Season) contains(md MonthDay) bool {
 		return true
 	case s.From <= s.To:
 		return s.From <= md && md <= s.To
-	default:
+	default: // the season spans the new year
 		return md >= s.From || md <= s.To
 	}
 }
@@ -177,10 +187,10 @@ type Span struct{ From, To int }
 
 // ParseSpan parses "08:00-12:00".
 func ParseSpan(s string) (Span, bool) {
-	a, b, found := strings.Cut(s, "-")
-	from, ok1 := parseClock(a)
-	to, ok2 := parseClock(b)
-	return Span{from, to}, found && ok1 && ok2 && from < to
+	fromText, toText, hasDash := strings.Cut(s, "-")
+	from, hasFrom := parseClock(fromText)
+	to, hasTo := parseClock(toText)
+	return Span{From: from, To: to}, hasDash && hasFrom && hasTo && from < to
 }
 
 // String formats the span as "08:00-12:00".
@@ -196,30 +206,33 @@ func (s *Span) UnmarshalText(b []byte) error {
 
 // minus returns the parts of s that the sorted spans do not cover.
 func (s Span) minus(spans []Span) []Span {
-	var left []Span
-	for _, x := range spans {
-		if x.From >= s.To {
+	var uncovered []Span
+	for _, cover := range spans {
+		if cover.From >= s.To {
 			break
 		}
-		if s.From < x.From {
-			left = append(left, Span{s.From, x.From})
+		if s.From < cover.From {
+			uncovered = append(uncovered, Span{From: s.From, To: cover.From})
 		}
-		s.From = max(s.From, x.To)
+		s.From = max(s.From, cover.To)
 	}
+
 	if s.From < s.To {
-		left = append(left, s)
+		uncovered = append(uncovered, s)
 	}
-	return left
+	return uncovered
 }
 
 // parseClock parses "00:00" to "24:00" into minutes.
 func parseClock(s string) (int, bool) {
-	if len(s) != 5 || s[2] != ':' {
+	if len(s) != len("00:00") || s[2] != ':' {
 		return 0, false
 	}
-	h, ok1 := parseDigits(s[:2])
-	m, ok2 := parseDigits(s[3:])
-	return h*60 + m, ok1 && ok2 && m < 60 && (h < 24 || h == 24 && m == 0)
+
+	hours, hasHours := parseDigits(s[:2])
+	minutes, hasMinutes := parseDigits(s[3:])
+	total := hours*60 + minutes
+	return total, hasHours && hasMinutes && minutes < 60 && total <= minutesPerDay
 }
 
 func clockText(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
@@ -241,21 +254,23 @@ func weekdayAt(i int) time.Weekday { return time.Weekday((i + 1) % 7) }
 func ParseWeekdays(s string) (Weekdays, bool) {
 	var set Weekdays
 	for part := range strings.SplitSeq(s, ",") {
-		a, b, isRange := strings.Cut(strings.TrimSpace(part), "-")
+		firstName, lastName, isRange := strings.Cut(strings.TrimSpace(part), "-")
 		if !isRange {
-			b = a
+			lastName = firstName
 		}
-		from := slices.Index(weekdayNames, a)
-		to := slices.Index(weekdayNames, b)
-		if from < 0 || to < from || isRange && from == to {
+
+		first := slices.Index(weekdayNames, firstName)
+		last := slices.Index(weekdayNames, lastName)
+		isRangeOfOne := isRange && first == last
+		if first < 0 || last < first || isRangeOfOne { // an unknown name has the index -1
 			return 0, false
 		}
-		for i := from; i <= to; i++ {
-			bit := Weekdays(1) << weekdayAt(i)
-			if set&bit != 0 {
+
+		for i := first; i <= last; i++ {
+			if set.Has(weekdayAt(i)) {
 				return 0, false
 			}
-			set |= bit
+			set |= 1 << weekdayAt(i)
 		}
 	}
 	return set, true
@@ -264,20 +279,21 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 // String formats the set in the shortest form that ParseWeekdays accepts.
 func (w Weekdays) String() string {
 	var parts []string
-	for i := 0; i < 7; i++ {
-		if !w.Has(weekdayAt(i)) {
+	for first := 0; first < 7; first++ {
+		if !w.Has(weekdayAt(first)) {
 			continue
 		}
-		j := i
-		for j+1 < 7 && w.Has(weekdayAt(j+1)) {
-			j++
+		last := first
+		for last+1 < 7 && w.Has(weekdayAt(last+1)) {
+			last++
 		}
-		if j > i {
-			parts = append(parts, weekdayNames[i]+"-"+weekdayNames[j])
-		} else {
-			parts = append(parts, weekdayNames[i])
+
+		part := weekdayNames[first]
+		if last > first {
+			part += "-" + weekdayNames[last]
 		}
-		i = j
+		parts = append(parts, part)
+		first = last
 	}
 	return strings.Join(parts, ", ")
 }
@@ -292,23 +308,28 @@ func (w *Weekdays) UnmarshalText(b []byte) error {
 
 // checkData returns an *InputError if the data does not describe a valid calendar.
 func checkData(d *Data) error {
+	// The name and the edition become parts of the version, in which @ and # are separators.
 	switch {
 	case d.Name == "" || strings.ContainsAny(d.Name, "@# \t\n"):
 		return inputError("a calendar needs a name without @, # or spaces")
 	case d.Edition == "" || strings.ContainsAny(d.Edition, "@# \t\n"):
 		return inputError("a calendar needs an edition without @, # or spaces")
-	case d.Offset <= -minutesPerDay || d.Offset >= minutesPerDay:
+	case !d.Offset.isUnderOneDay():
 		return inputError("the offset is more than a day")
 	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays:
 		return inputError("a calendar must cover from one day to 1000 years")
 	}
+
 	if err := checkSessions(slices.Concat(d.Sessions, d.Counter)); err != nil {
 		return err
 	}
 	if err := checkChanges(d); err != nil {
 		return err
 	}
-	return checkDates(d)
+	if err := checkDates(d); err != nil {
+		return err
+	}
+	return checkProvisionalYears(d)
 }
 
 func checkSessions(list []Sessions) error {
@@ -323,55 +344,61 @@ func checkSessions(list []Sessions) error {
 	return nil
 }
 
+// checkHours returns an *InputError unless the sessions are ascending, disjoint and within one day.
 func checkHours(list []Span) error {
-	at := 0
-	for _, h := range list {
-		if h.From < at || h.To <= h.From || h.To > minutesPerDay {
-			return inputError("session %s is invalid or out of order", h)
+	previousEnd := 0
+	for _, session := range list {
+		if session.From < previousEnd || session.To <= session.From || session.To > minutesPerDay {
+			return inputError("session %s is invalid or out of order", session)
 		}
-		at = h.To
+		previousEnd = session.To
 	}
 	return nil
 }
 
-func checkDates(d *Data) error {
-	outside := func(x Date) error {
-		return inputError("date %s is outside the calendar's range", x)
-	}
-	twice := func(x Date) error {
-		return inputError("date %s appears twice", x)
-	}
-	seen := map[Date]bool{}
-	for _, c := range d.Closures {
-		if c.Date < d.From || c.Date > d.To {
-			return outside(c.Date)
+// checkDates returns an *InputError if a closure or a worked day is outside the validity, or repeats the date of
+// another, or if a closure has invalid hours.
+func checkDates(data *Data) error {
+	taken := map[Date]bool{}
+	take := func(date Date) error {
+		if date < data.From || date > data.To {
+			return inputError("date %s is outside the calendar's range", date)
 		}
-		if seen[c.Date] {
-			return twice(c.Date)
+		if taken[date] {
+			return inputError("date %s appears twice", date)
 		}
-		seen[c.Date] = true
-		if err := checkHours(c.Hours); err != nil {
+		taken[date] = true
+		return nil
+	}
+
+	for _, closure := range data.Closures {
+		if err := take(closure.Date); err != nil {
+			return err
+		}
+		if err := checkHours(closure.Hours); err != nil {
 			return err
 		}
 	}
-	for _, c := range d.Closures {
-		seen[c.Date] = len(c.Hours) == 0 // a day worked by swap may be closed in part
+
+	// A day that is worked by swap may be closed in part, so only whole days stay taken.
+	for _, closure := range data.Closures {
+		taken[closure.Date] = len(closure.Hours) == 0
 	}
-	for _, w := range d.Worked {
-		if w.Date < d.From || w.Date > d.To {
-			return outside(w.Date)
+	for _, worked := range data.Worked {
+		if err := take(worked.Date); err != nil {
+			return err
 		}
-		if seen[w.Date] {
-			return twice(w.Date)
-		}
-		seen[w.Date] = true
 	}
-	years := map[int]bool{}
-	for _, y := range d.Provisional {
-		if y < d.From.Year() || y > d.To.Year() || years[y] {
-			return inputError("provisional year %d is outside the calendar's range or appears twice", y)
+	return nil
+}
+
+func checkProvisionalYears(data *Data) error {
+	seen := map[int]bool{}
+	for _, year := range data.Provisional {
+		if year < data.From.Year() || year > data.To.Year() || seen[year] {
+			return inputError("provisional year %d is outside the calendar's range or appears twice", year)
 		}
-		years[y] = true
+		seen[year] = true
 	}
 	return nil
 }

@@ -22,19 +22,30 @@ func ParseDate(s string) (Date, bool) {
 	if len(s) != len("2026-11-24") || s[4] != '-' || s[7] != '-' {
 		return 0, false
 	}
-	year, ok1 := parseDigits(s[:4])
-	month, ok2 := parseDigits(s[5:7])
-	day, ok3 := parseDigits(s[8:])
-	if !ok1 || !ok2 || !ok3 || month < 1 || month > 12 || day < 1 {
+
+	year, isYear := parseDigits(s[:4])
+	month, isMonth := parseDigits(s[5:7])
+	day, isDay := parseDigits(s[8:])
+	if !isYear || !isMonth || !isDay {
 		return 0, false
 	}
-	d := daysOf(int64(year), int64(month), int64(day))
-	if day > 28 { // a day past the month's end spills into the next month
-		_, _, actual := civil(d)
-		return Date(d), actual == day
+	if month < 1 || month > 12 || day < 1 {
+		return 0, false
 	}
-	return Date(d), true
+
+	days := daysOf(int64(year), int64(month), int64(day))
+	if day > 28 { // a day past the month's end spills into the next month
+		_, _, actual := civil(days)
+		return Date(days), actual == day
+	}
+	return Date(days), true
 }
+
+// The constants of civil and daysOf. An era is the 400 years after which the Gregorian calendar repeats.
+const (
+	daysPerEra     = 146097
+	daysBefore1970 = 719468 // from 0000-03-01
+)
 
 // parseDigits parses a non-empty string of ASCII digits.
 func parseDigits(s string) (n int, ok bool) {
@@ -77,45 +88,53 @@ func (d *Date) UnmarshalText(b []byte) error {
 
 // civil converts days since 1970-01-01 to year, month and day, for any value that a
 // count can reach.
+//
+// This is Howard Hinnant's algorithm civil_from_days. Its years begin in March, so that a leap day is the last day of
+// its year.
 func civil(days int64) (int, time.Month, int) {
-	z := days + 719468 // from 0000-03-01
-	era := floorDiv(z, 146097)
-	doe := z - era*146097
-	yoe := (doe - doe/1460 + doe/36524 - doe/146096) / 365
-	doy := doe - (365*yoe + yoe/4 - yoe/100)
-	mp := (5*doy + 2) / 153
-	day := doy - (153*mp+2)/5 + 1
-	month, year := mp+3, yoe+era*400
+	days += daysBefore1970
+	era := floorDiv(days, daysPerEra)
+	dayOfEra := days - era*daysPerEra
+	yearOfEra := (dayOfEra - dayOfEra/1460 + dayOfEra/36524 - dayOfEra/146096) / 365
+	dayOfYear := dayOfEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
+	monthsSinceMarch := (5*dayOfYear + 2) / 153 // five months from March or from August have 153 days
+
+	year := era*400 + yearOfEra
+	month := monthsSinceMarch + 3
+	day := dayOfYear - (153*monthsSinceMarch+2)/5 + 1
 	if month > 12 {
-		month, year = month-12, year+1
+		month -= 12
+		year++
 	}
 	return int(year), time.Month(month), int(day)
 }
 
 // daysOf is the inverse of civil. month is 1 to 12.
 func daysOf(year, month, day int64) int64 {
-	if month <= 2 {
+	if month <= 2 { // as in civil, a year begins in March
 		year--
 		month += 12
 	}
+
 	era := floorDiv(year, 400)
-	yoe := year - era*400
-	doy := (153*(month-3)+2)/5 + day - 1
-	doe := yoe*365 + yoe/4 - yoe/100 + doy
-	return era*146097 + doe - 719468
+	yearOfEra := year - era*400
+	dayOfYear := (153*(month-3)+2)/5 + day - 1
+	dayOfEra := yearOfEra*365 + yearOfEra/4 - yearOfEra/100 + dayOfYear
+	return era*daysPerEra + dayOfEra - daysBefore1970
 }
 
 // addMonths returns the same day number n months later, clamped to the month's last day:
 // 12 months after 29 February 2024 is 28 February 2025.
 func addMonths(days, n int64) int64 {
-	y, m, d := civil(days)
-	months := int64(y)*12 + int64(m) - 1 + n
-	year, month := floorDiv(months, 12), floorMod(months, 12)+1
-	if d <= 28 {
-		return daysOf(year, month, int64(d))
+	year, month, day := civil(days)
+	target := int64(year)*12 + int64(month) - 1 + n // in months since January of the year 0
+	sameDay := daysOf(floorDiv(target, 12), floorMod(target, 12)+1, int64(day))
+	if day <= 28 { // every month has that day
+		return sameDay
 	}
-	next := daysOf(floorDiv(months+1, 12), floorMod(months+1, 12)+1, 1)
-	return min(daysOf(year, month, int64(d)), next-1)
+
+	startOfNextMonth := daysOf(floorDiv(target+1, 12), floorMod(target+1, 12)+1, 1)
+	return min(sameDay, startOfNextMonth-1)
 }
 
 func floorDiv(a, b int64) int64 {
@@ -133,9 +152,13 @@ func floorMod(a, b int64) int64 { return a - floorDiv(a, b)*b }
 // offset the time is local to z. Digits past the microsecond are dropped. It returns false for any
 // other form, outside the years 1 to 9999, and for a local time that the clocks of z skip.
 func ParseInstant(s string, z Zone) (time.Time, bool) {
-	local, z, ok := parseLocal(s, z)
-	at := z.utc(local)
-	if !ok || z.skips(local) || at < minInstant-day || at > maxInstant {
+	local, zone, ok := parseLocal(s, z)
+	if !ok || zone.skips(local) {
+		return time.Time{}, false
+	}
+
+	at := zone.utc(local)
+	if at < minInstant-day || at > maxInstant { // without the day of margin that minInstant has
 		return time.Time{}, false
 	}
 	t := time.UnixMicro(at).UTC()
@@ -158,45 +181,58 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
 		return 0, z, false
 	}
-	d, ok1 := ParseDate(s[:10])
-	clock, ok2 := parseClock(s[11:16])
-	if !ok1 || !ok2 || clock == minutesPerDay {
+
+	date, isDate := ParseDate(s[:10])
+	minutes, isTime := parseClock(s[11:16])
+	if !isDate || !isTime || minutes == minutesPerDay {
 		return 0, z, false
 	}
-	micro, rest, ok := parseSeconds(s[16:])
-	switch {
-	case !ok:
+	micros, suffix, ok := parseSeconds(s[16:])
+	if !ok {
 		return 0, z, false
-	case rest == "Z" || rest == "z":
-		z = Zone{}
-	case rest != "":
-		o, ok := ParseOffset(rest)
-		if !ok {
-			return 0, z, false
-		}
-		z = o.Zone()
 	}
-	return int64(d)*day + int64(clock)*minute + micro, z, true
+	local = int64(date)*day + int64(minutes)*minute + micros
+
+	switch suffix {
+	case "":
+		return local, z, true
+	case "Z", "z":
+		return local, Zone{}, true
+	}
+	offset, ok := ParseOffset(suffix)
+	if !ok {
+		return 0, z, false
+	}
+	return local, offset.Zone(), true
 }
 
 // parseSeconds consumes an optional prefix such as ":15.25" and returns it in
 // microseconds.
-func parseSeconds(s string) (micro int64, rest string, ok bool) {
-	if s == "" || s[0] != ':' {
+func parseSeconds(s string) (micros int64, rest string, ok bool) {
+	if !strings.HasPrefix(s, ":") {
 		return 0, s, true
 	}
 	if len(s) < len(":15") {
 		return 0, "", false
 	}
+
 	seconds, ok := parseDigits(s[1:3])
-	micro, s = int64(seconds)*1_000_000, s[3:]
-	if !ok || seconds > 59 || s == "" || s[0] != '.' {
-		return micro, s, ok && seconds < 60
+	if !ok || seconds > 59 {
+		return 0, "", false
 	}
-	i := 1
-	for unit := int64(100_000); i < len(s) && '0' <= s[i] && s[i] <= '9'; i++ {
-		micro += int64(s[i]-'0') * unit
+	micros = int64(seconds) * 1_000_000
+
+	fraction, hasFraction := strings.CutPrefix(s[3:], ".")
+	if !hasFraction {
+		return micros, s[3:], true
+	}
+
+	digits := 0
+	unit := int64(100_000) // 0 after six digits, which drops the others
+	for digits < len(fraction) && '0' <= fraction[digits] && fraction[digits] <= '9' {
+		micros += int64(fraction[digits]-'0') * unit
 		unit /= 10
+		digits++
 	}
-	return micro, s[i:], i > 1
+	return micros, fraction[digits:], digits > 0
 }

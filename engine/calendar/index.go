@@ -1,6 +1,7 @@
 package calendar
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -17,44 +18,50 @@ const maxDays = 366 * 1000
 
 // buildIndex computes the calendar's lookup tables from its data.
 func (c *Calendar) buildIndex() error {
-	n := int(c.last - c.first + 1)
-	c.dayHours = make([]uint8, n)
-	c.rank = make([]int32, n+1)
-	c.minutes = make([]int32, n+1)
-	c.hours = [][]Span{nil}
-	closures, worked := c.data.Closures, c.data.Worked
-	for i := range n {
-		d := Date(c.first) + Date(i)
-		weekday := d.Weekday()
-		for len(worked) > 0 && worked[0].Date < d {
+	days := int(c.last - c.first + 1)
+	c.dayHours = make([]uint8, days)
+	c.rank = make([]int32, days+1)
+	c.minutes = make([]int32, days+1)
+	c.hours = [][]Span{nil} // index 0 is a closed day
+
+	// Both lists are sorted by date, so the loop drops their past entries and reads only the first.
+	closures := c.data.Closures
+	worked := c.data.Worked
+	for i := range days {
+		date := Date(c.first) + Date(i)
+		for len(worked) > 0 && worked[0].Date < date {
 			worked = worked[1:]
 		}
-		for len(closures) > 0 && closures[0].Date < d {
+		for len(closures) > 0 && closures[0].Date < date {
 			closures = closures[1:]
 		}
-		if len(worked) > 0 && worked[0].Date == d {
-			weekday = worked[0].For.Weekday()
+
+		weekday := date.Weekday()
+		if len(worked) > 0 && worked[0].Date == date {
+			weekday = worked[0].For.Weekday() // it has the hours of the day for which it was swapped
 		}
-		spans := hoursOn(c.data.Sessions, d, weekday)
-		if len(closures) > 0 && closures[0].Date == d {
-			spans = closures[0].remaining(spans)
+		sessions := hoursOn(c.data.Sessions, date, weekday)
+		if len(closures) > 0 && closures[0].Date == date {
+			sessions = closures[0].remaining(sessions)
 		}
-		s, err := c.internHours(spans)
+
+		hoursIndex, err := c.internHours(sessions)
 		if err != nil {
 			return err
 		}
-		c.dayHours[i] = s
+		c.dayHours[i] = hoursIndex
+		c.minutes[i+1] = c.minutes[i] + int32(totalMinutes(sessions))
 		c.rank[i+1] = c.rank[i]
-		c.minutes[i+1] = c.minutes[i] + int32(totalMinutes(spans))
-		if s != 0 {
+		if len(sessions) > 0 {
 			c.rank[i+1]++
-			c.open = append(c.open, int32(d))
+			c.open = append(c.open, int32(date))
 		}
 	}
+
 	for _, year := range c.data.Provisional {
-		a := max(int64(DateOf(year, time.January, 1)), c.first)
-		b := min(int64(DateOf(year, time.December, 31)), c.last)
-		c.provisional = append(c.provisional, [2]int64{a, b})
+		first := max(int64(DateOf(year, time.January, 1)), c.first)
+		last := min(int64(DateOf(year, time.December, 31)), c.last)
+		c.provisional = append(c.provisional, [2]int64{first, last})
 	}
 	return nil
 }
@@ -77,7 +84,8 @@ func (c *Calendar) internHours(spans []Span) (uint8, error) {
 			return uint8(i), nil
 		}
 	}
-	if len(c.hours) > 255 {
+
+	if len(c.hours) > math.MaxUint8 {
 		return 0, inputError("the calendar has too many different daily schedules")
 	}
 	c.hours = append(c.hours, slices.Clone(spans))
@@ -104,6 +112,23 @@ func (c *Calendar) rangeError() error {
 // dayOf returns the day of a local instant.
 func dayOf(local int64) int64 { return floorDiv(local, day) }
 
+// on returns the local instants at which the session begins and ends on the day d.
+func (s Span) on(d int64) (from, to int64) {
+	return d*day + int64(s.From)*minute, d*day + int64(s.To)*minute
+}
+
+// isOpen reports whether the day d is within the validity and has a session.
+func (c *Calendar) isOpen(d int64) bool { return c.covers(d) && c.dayHours[d-c.first] != 0 }
+
+// endOfValidity returns the local instant at which the calendar's last day ends.
+func (c *Calendar) endOfValidity() int64 { return (c.last + 1) * day }
+
+// totalOpenTime returns the open time of the whole validity.
+func (c *Calendar) totalOpenTime() int64 { return int64(c.minutes[len(c.dayHours)]) * minute }
+
+// openTimeBeforeDay returns the open time from the start of the validity to the day d, which must be within it.
+func (c *Calendar) openTimeBeforeDay(d int64) int64 { return int64(c.minutes[d-c.first]) * minute }
+
 func (c *Calendar) hoursOf(d int64) []Span {
 	if !c.covers(d) {
 		return nil
@@ -113,44 +138,46 @@ func (c *Calendar) hoursOf(d int64) []Span {
 
 // closeOf returns the local instant at which an open day closes.
 func (c *Calendar) closeOf(d int64) int64 {
-	spans := c.hoursOf(d)
-	return d*day + int64(spans[len(spans)-1].To)*minute
+	sessions := c.hoursOf(d)
+	_, closes := sessions[len(sessions)-1].on(d)
+	return closes
 }
 
 // rankOf returns the number of open days before d. That is also the index in c.open of
 // the first open day at or after d.
 func (c *Calendar) rankOf(d int64) int {
-	return int(c.rank[min(max(d-c.first, 0), int64(len(c.dayHours)))])
+	index := min(max(d-c.first, 0), int64(len(c.dayHours))) // d may be outside the validity
+	return int(c.rank[index])
 }
 
 // firstClosing returns the index in c.open of the first open day that closes at or after
 // the local instant.
 func (c *Calendar) firstClosing(local int64) int {
-	d := dayOf(local)
-	k := c.rankOf(d)
-	if c.covers(d) && c.dayHours[d-c.first] != 0 && c.closeOf(d) < local {
-		k++
+	date := dayOf(local)
+	if c.isOpen(date) && c.closeOf(date) < local {
+		return c.rankOf(date) + 1
 	}
-	return k
+	return c.rankOf(date)
 }
 
 // openTimeBefore returns the open time from the start of the validity to a local
 // instant.
 func (c *Calendar) openTimeBefore(local int64) int64 {
-	d := dayOf(local)
+	date := dayOf(local)
 	switch {
-	case d < c.first:
+	case date < c.first:
 		return 0
-	case d > c.last:
-		return int64(c.minutes[len(c.dayHours)]) * minute
+	case date > c.last:
+		return c.totalOpenTime()
 	}
-	sum, in := int64(c.minutes[d-c.first])*minute, local-d*day
-	for _, s := range c.hours[c.dayHours[d-c.first]] {
-		from, to := int64(s.From)*minute, int64(s.To)*minute
-		if in <= from {
+
+	sum := c.openTimeBeforeDay(date)
+	for _, session := range c.hoursOf(date) {
+		opens, closes := session.on(date)
+		if local <= opens {
 			break
 		}
-		sum += min(in, to) - from
+		sum += min(local, closes) - opens
 	}
 	return sum
 }
@@ -159,31 +186,37 @@ func (c *Calendar) openTimeBefore(local int64) int64 {
 // instant with that much open time before it. The amount must be positive and within the
 // validity.
 func (c *Calendar) earliestWithOpenTime(openTime int64) int64 {
-	lo, hi := 0, len(c.open) // search for the last open day that begins with less open time
-	for hi-lo > 1 {
-		mid := int(uint(lo+hi) >> 1)
-		if int64(c.minutes[int64(c.open[mid])-c.first])*minute < openTime {
-			lo = mid
+	// A binary search finds the last open day that begins with less open time.
+	low := 0
+	high := len(c.open)
+	for high-low > 1 {
+		middle := int(uint(low+high) >> 1)
+		if c.openTimeBeforeDay(int64(c.open[middle])) < openTime {
+			low = middle
 		} else {
-			hi = mid
+			high = middle
 		}
 	}
-	d := int64(c.open[lo])
-	left := openTime - int64(c.minutes[d-c.first])*minute
-	for _, s := range c.hours[c.dayHours[d-c.first]] {
-		length := int64(s.To-s.From) * minute
-		if left <= length {
-			return d*day + int64(s.From)*minute + left
+	date := int64(c.open[low])
+
+	remaining := openTime - c.openTimeBeforeDay(date)
+	for _, session := range c.hoursOf(date) {
+		opens, closes := session.on(date)
+		if remaining <= closes-opens {
+			return opens + remaining
 		}
-		left -= length
+		remaining -= closes - opens
 	}
-	return c.closeOf(d)
+	return c.closeOf(date)
 }
 
-// anyProvisional reports whether any of the days a to b is in a provisional year.
-func (c *Calendar) anyProvisional(a, b int64) bool {
-	for _, u := range c.provisional {
-		if a <= b && u[0] <= b && a <= u[1] {
+// anyProvisional reports whether any of the days from first to last is in a provisional year.
+func (c *Calendar) anyProvisional(first, last int64) bool {
+	if last < first {
+		return false
+	}
+	for _, year := range c.provisional {
+		if year[0] <= last && first <= year[1] {
 			return true
 		}
 	}

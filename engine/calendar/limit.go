@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/big"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -51,36 +52,46 @@ var unitSpellings = []struct {
 // a plain day if the amount is less than one, because offices do not work at night. Above that, a
 // plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
 func ParseLimit(s string) (Limit, error) {
-	body, cut, hasCut := strings.Cut(cutOffWords.Replace(s), " cut-off ")
-	l := Limit{N: 1, Unit: SameDay}
+	lengthText, cutOffText, hasCutOff := strings.Cut(cutOffWords.Replace(s), " cut-off ")
+	limit, ok := parseLength(lengthText)
+	if !ok {
+		return Limit{}, inputError("invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
+	}
+
+	if hasCutOff {
+		cutOff, ok := ParseCutOff(cutOffText)
+		if !ok {
+			return Limit{}, inputError("invalid cut-off %q; write it like 15:00", cutOffText)
+		}
+		limit.CutOff = cutOff
+	}
+	return limit, limit.Check()
+}
+
+// parseLength parses a limit without its cut-off.
+func parseLength(s string) (Limit, bool) {
 	//i18n:keep vocabulary
-	if body != "same day" && !strings.EqualFold(body, "trong ngày") {
-		digits, word, _ := strings.Cut(body, " ")
-		var ok bool
-		if l, ok = parseAmount(digits, word); !ok {
-			return Limit{}, inputError("invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
-		}
+	if s == "same day" || strings.EqualFold(s, "trong ngày") {
+		return Limit{N: 1, Unit: SameDay}, true
 	}
-	if hasCut {
-		var ok bool
-		if l.CutOff, ok = ParseCutOff(cut); !ok {
-			return Limit{}, inputError("invalid cut-off %q; write it like 15:00", cut)
-		}
-	}
-	return l, l.Check()
+	digits, word, _ := strings.Cut(s, " ")
+	return parseAmount(digits, word)
 }
 
 //i18n:keep vocabulary
 var cutOffWords = strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ")
 
+// parseAmount parses a number and the name of its unit, such as "1,5" and "ngày".
 func parseAmount(digits, word string) (Limit, bool) {
 	n, ok := parseNumber(digits)
 	if !ok {
 		return Limit{}, false
 	}
-	for _, w := range unitSpellings {
-		if word == w.one || word == w.many || strings.EqualFold(word, w.vi) {
-			return limitOf(n.Mul(n, big.NewRat(w.times, 1)), w.unit)
+
+	for _, spelling := range unitSpellings {
+		if word == spelling.one || word == spelling.many || strings.EqualFold(word, spelling.vi) {
+			n.Mul(n, big.NewRat(spelling.times, 1))
+			return limitOf(n, spelling.unit)
 		}
 	}
 	return Limit{}, false
@@ -93,51 +104,65 @@ var (
 	fractionSign = strings.NewReplacer("½", "1/2", "¼", "1/4", "¾", "3/4")
 )
 
-// parseNumber parses "7", "07", "7,5", "7.5", "1/4" or "½".
+// parseNumber parses "7", "07", "7,5", "7.5", "1/4" or "½". It rejects a number such as "1.825", which is ambiguous.
 func parseNumber(s string) (*big.Rat, bool) {
 	if utf8.RuneCountInString(s) == 1 { // "1½" must not become 11/2
 		s = fractionSign.Replace(s)
 	}
-	m := numberForm.FindStringSubmatch(s)
-	if m == nil || groupedForm.MatchString(s) {
+	match := numberForm.FindStringSubmatch(s)
+	if match == nil || groupedForm.MatchString(s) {
 		return nil, false
 	}
-	over, _ := new(big.Int).SetString(m[1]+m[2], 10)
-	under, _ := new(big.Int).SetString(cmp.Or(m[3], "1"+strings.Repeat("0", len(m[2]))), 10)
-	if under.Sign() == 0 {
+
+	// A number has decimals or a divisor, never both. "7,5" is read as 75/10.
+	whole := match[1]
+	decimals := match[2]
+	divisor := cmp.Or(match[3], "1"+strings.Repeat("0", len(decimals)))
+
+	numerator, _ := new(big.Int).SetString(whole+decimals, 10)
+	denominator, _ := new(big.Int).SetString(divisor, 10)
+	if denominator.Sign() == 0 {
 		return nil, false
 	}
-	return new(big.Rat).SetFrac(over, under), true
+	return new(big.Rat).SetFrac(numerator, denominator), true
 }
 
-// limitOf returns the limit of n units, by the rule for fractions of [ParseLimit].
+// limitOf returns the limit of n units, by the rule for fractions of [ParseLimit]. It may modify n.
 func limitOf(n *big.Rat, unit Unit) (Limit, bool) {
-	minutes := int64(1)
 	switch {
 	case n.IsInt() || unit.isDuration():
+		return roundedUpLimit(n, unit)
 	case unit == Month:
 		return Limit{}, false
 	case unit == WorkingDay || n.Cmp(big.NewRat(1, 1)) < 0:
-		unit, minutes = WorkingMinute, 8*60
+		const officeMinutesPerDay = 8 * 60
+		n.Mul(n, big.NewRat(officeMinutesPerDay, 1))
+		return roundedUpLimit(n, WorkingMinute)
 	default:
-		unit, minutes = Minute, minutesPerDay
+		n.Mul(n, big.NewRat(minutesPerDay, 1))
+		return roundedUpLimit(n, Minute)
 	}
-	n.Mul(n, big.NewRat(minutes, 1))
-	whole, rest := new(big.Int).QuoRem(n.Num(), n.Denom(), new(big.Int))
-	whole.Add(whole, big.NewInt(int64(rest.Sign())))
+}
+
+// roundedUpLimit returns the limit of n units, rounded up. It returns false if the number overflows.
+func roundedUpLimit(n *big.Rat, unit Unit) (Limit, bool) {
+	whole, remainder := new(big.Int).QuoRem(n.Num(), n.Denom(), new(big.Int))
+	if remainder.Sign() > 0 {
+		whole.Add(whole, big.NewInt(1))
+	}
 	return Limit{N: whole.Int64(), Unit: unit}, whole.IsInt64()
 }
 
 // ParseCutOff parses "00:00" to "23:59" into a value for Limit.CutOff.
 func ParseCutOff(s string) (int, bool) {
-	m, ok := parseClock(s)
-	if !ok || m == minutesPerDay {
+	minutes, ok := parseClock(s)
+	if !ok || minutes == minutesPerDay {
 		return 0, false
 	}
-	if m == 0 {
+	if minutes == 0 { // a CutOff of 0 would mean none
 		return CutOffMidnight, true
 	}
-	return m, true
+	return minutes, true
 }
 
 // Check returns an *InputError if the limit is invalid.
@@ -225,17 +250,17 @@ var Rules = []Rule{
 // RuleLimit returns the limit of n by the named rule. The error is an *InputError, also
 // if n overflows.
 func RuleLimit(name string, n int64) (Limit, error) {
-	for _, r := range Rules {
-		if r.Name != name {
-			continue
-		}
-		if n > math.MaxInt64/r.Times {
-			return Limit{}, inputError("the number is too large for any calendar")
-		}
-		l := Limit{N: n * r.Times, Unit: r.Unit}
-		return l, l.Check()
+	i := slices.IndexFunc(Rules, func(rule Rule) bool { return rule.Name == name })
+	if i < 0 {
+		return Limit{}, inputError("unknown counting rule %q", name)
 	}
-	return Limit{}, inputError("unknown counting rule %q", name)
+
+	rule := Rules[i]
+	if n > math.MaxInt64/rule.Times {
+		return Limit{}, inputError("the number is too large for any calendar")
+	}
+	limit := Limit{N: n * rule.Times, Unit: rule.Unit}
+	return limit, limit.Check()
 }
 
 // Unit is what a limit counts. The larger units of the procedure language are multiples

@@ -20,14 +20,16 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 	if c := p.renamed(text); c != nil {
 		return c, nil
 	}
-	var d Data
-	if err := json.Unmarshal([]byte(text), &d); err != nil {
+
+	var data Data
+	if err := json.Unmarshal([]byte(text), &data); err != nil {
 		return nil, err
 	}
-	c, err := New(d)
+	c, err := New(data)
 	if err != nil {
 		return nil, err
 	}
+
 	if p.byRest == nil || len(p.byRest) == maxPooled {
 		p.byRest = map[string]*Calendar{}
 	}
@@ -35,23 +37,46 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 	return c, nil
 }
 
-// renamed returns a copy of the pooled calendar whose JSON is text but for the name, or nil.
+// renamed returns a copy of the pooled calendar whose JSON is text but for the name. The copy shares the index of the
+// original. renamed returns nil if there is no such calendar or the name has a fault, and the caller then reads the
+// text in full.
 func (p *Pool) renamed(text string) *Calendar {
 	named, rest := cutName(text)
 	pooled := p.byRest[rest]
-	var only struct {
-		Name string `json:"name"`
-	}
-	if pooled == nil || json.Unmarshal([]byte(named+"}"), &only) != nil {
+	if pooled == nil {
 		return nil
 	}
+	name, ok := parseCanonicalName(named)
+	if !ok {
+		return nil
+	}
+
 	c := *pooled
-	c.data.Name, c.named = only.Name, strings.Clone(named)
-	if canonical, err := json.Marshal(only); err != nil || string(canonical) != named+"}" || checkData(&c.data) != nil {
+	c.data.Name = name
+	c.named = strings.Clone(named) // a substring would keep all of text in memory
+	if err := checkData(&c.data); err != nil {
 		return nil
 	}
 	c.version = versionOf(&c.data, []byte(text))
 	return &c
+}
+
+// parseCanonicalName returns the name in the first result of cutName. It returns false unless that JSON is exactly
+// what New would write, because a version is the hash of the canonical JSON.
+func parseCanonicalName(named string) (string, bool) {
+	object := named + "}"
+	var fields struct {
+		Name string `json:"name"`
+	}
+	if err := json.Unmarshal([]byte(object), &fields); err != nil {
+		return "", false
+	}
+
+	canonical, err := json.Marshal(fields)
+	if err != nil {
+		return "", false
+	}
+	return fields.Name, string(canonical) == object
 }
 
 // cutName cuts the canonical JSON of a calendar after its name.

@@ -1,6 +1,7 @@
 package calendar
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -44,17 +45,16 @@ func (c *Calendar) Answer(q Question) (Answer, error) {
 
 // answerOf combines the runs into an answer.
 func (c *Calendar) answerOf(runs []run) (Answer, error) {
-	a := Answer{Due: runs[len(runs)-1].due}
-	if !a.Due.IsZero() {
-		a.Expires = a.Due.Add(Tick)
-		if a.Expires.UnixMicro() > maxInstant {
+	answer := Answer{Due: runs[len(runs)-1].due}
+	if !answer.Due.IsZero() {
+		answer.Expires = answer.Due.Add(Tick)
+		if answer.Expires.UnixMicro() > maxInstant {
 			return Answer{}, c.rangeError()
 		}
 	}
-	for _, r := range runs {
-		a.Provisional = a.Provisional || r.provisional
-	}
-	return a, nil
+
+	answer.Provisional = slices.ContainsFunc(runs, func(r run) bool { return r.provisional })
+	return answer, nil
 }
 
 // run is one count from a start, with the pauses inside it.
@@ -67,62 +67,100 @@ type run struct {
 
 // runs truncates the instants of q and merges its pauses in place, and returns its runs.
 // There is one run unless pauses restart the count.
-func (c *Calendar) runs(q *Question) ([]run, error) {
-	l := q.Limit
-	if q.Running && l.Unit == SameDay {
-		l.N = min(l.N, 1)
+func (c *Calendar) runs(question *Question) ([]run, error) {
+	// The clock of a case may have an extended "same day", whose N would fail the check.
+	limit := question.Limit
+	if question.Running && limit.Unit == SameDay {
+		limit.N = min(limit.N, 1)
 	}
-	if err := l.Check(); err != nil {
+	if err := limit.Check(); err != nil {
 		return nil, err
 	}
-	q.Start = Truncate(q.Start)
-	pauses, err := checkPauses(q)
+
+	question.Start = Truncate(question.Start)
+	pauses, err := checkPauses(question)
 	if err != nil {
 		return nil, err
 	}
-	q.Pauses = pauses
-	if !q.Restart {
-		r := run{start: q.Start, pauses: pauses}
-		full, err := c.count(l, max(q.Limit.N, 1), r.start, pauses, true)
-		r.due, r.provisional, err = c.toInstant(full, err)
-		return []run{r}, err
+	question.Pauses = pauses
+
+	if question.Restart {
+		return c.restartedRuns(question)
 	}
+
+	end, err := c.count(limit, max(question.Limit.N, 1), question.Start, pauses, true)
+	if err != nil {
+		return nil, err
+	}
+	due, provisional, err := c.toInstant(end)
+	if err != nil {
+		return nil, err
+	}
+	return []run{{start: question.Start, pauses: pauses, due: due, provisional: provisional}}, nil
+}
+
+// restartedRuns returns the runs of a question whose count begins again after each pause.
+func (c *Calendar) restartedRuns(question *Question) ([]run, error) {
 	var runs []run
-	r := run{start: q.Start}
-	for _, p := range pauses {
-		r.pauses = []Pause{{From: p.From}} // as if it never ended
-		r.due, r.provisional, err = c.Due(q.Limit, r.start, r.pauses)
+	start := question.Start
+	for _, pause := range question.Pauses {
+		// With a pause that never ends, the run has a due time only if it reaches its limit before the pause.
+		endless := []Pause{{From: pause.From}}
+		due, provisional, err := c.Due(question.Limit, start, endless)
 		if err != nil {
 			return nil, err
 		}
-		runs = append(runs, r)
-		if !r.due.IsZero() || p.Open() {
+
+		runs = append(runs, run{start: start, pauses: endless, due: due, provisional: provisional})
+		if !due.IsZero() || pause.Open() {
 			return runs, nil
 		}
-		r = run{start: p.To}
+		start = pause.To
 	}
-	r.due, r.provisional, err = c.Due(q.Limit, r.start, nil)
-	return append(runs, r), err
+
+	due, provisional, err := c.Due(question.Limit, start, nil)
+	if err != nil {
+		return nil, err
+	}
+	return append(runs, run{start: start, due: due, provisional: provisional}), nil
 }
 
 // Proof explains a due date: what was counted, what was not and why, the rule, its source and the
 // calendar. It is meant for clerks and auditors, and its JSON is stable. Times are UTC.
 type Proof struct {
-	Calendar    string       `json:"calendar"`              // the version of the calendar that counted
-	Offset      Offset       `json:"offset"`                // the offset of local time from UTC at Start, such as "+07:00"
-	Zone        Zone         `json:"zone"`                  // the time zone of its dates and hours, such as "Europe/London", or its fixed offset
-	Limit       string       `json:"limit"`                 // the time allowed, such as "3 working days"
-	Rule        i18n.Text    `json:"rule"`                  // how such a limit is counted, in a sentence
-	Source      i18n.Text    `json:"source,omitzero"`       // the legal provisions on which that rule rests; omitted outside Viet Nam
-	OnPause     string       `json:"on_supplement"`         // what the count does after a pause
-	PauseSource i18n.Text    `json:"pause_source,omitzero"` // the legal provisions for that; omitted without pauses, and outside Viet Nam
-	Start       time.Time    `json:"start"`                 // the time from which the limit counts
-	Due         *time.Time   `json:"due"`                   // the last time that is not late; null while an open pause defers it
-	Expires     *time.Time   `json:"expires"`               // the first time that is late, a microsecond after Due, or null
-	Provisional bool         `json:"provisional"`           // whether the count read a year whose days off are not decided yet
-	Pauses      []PauseProof `json:"pauses,omitempty"`      // the pauses in order, merged where they overlap; omitted if none
-	Runs        []RunProof   `json:"runs"`                  // the count; there are several only if pauses restart it
-	Gross       *Gross       `json:"gross,omitempty"`       // the time from Start to Due, pauses included; omitted if unknown
+	// Calendar is the version of the calendar that counted.
+	Calendar string `json:"calendar"`
+	// Offset is the offset of local time from UTC at Start, such as "+07:00".
+	Offset Offset `json:"offset"`
+	// Zone is the time zone of its dates and hours, such as "Europe/London", or its fixed offset.
+	Zone Zone `json:"zone"`
+
+	// Limit is the time allowed, such as "3 working days".
+	Limit string `json:"limit"`
+	// Rule is how such a limit is counted, in a sentence.
+	Rule i18n.Text `json:"rule"`
+	// Source is the legal provisions on which that rule rests; omitted outside Viet Nam.
+	Source i18n.Text `json:"source,omitzero"`
+	// OnPause is what the count does after a pause.
+	OnPause string `json:"on_supplement"`
+	// PauseSource is the legal provisions for that; omitted without pauses, and outside Viet Nam.
+	PauseSource i18n.Text `json:"pause_source,omitzero"`
+
+	// Start is the time from which the limit counts.
+	Start time.Time `json:"start"`
+	// Due is the last time that is not late; null while an open pause defers it.
+	Due *time.Time `json:"due"`
+	// Expires is the first time that is late, a microsecond after Due, or null.
+	Expires *time.Time `json:"expires"`
+	// Provisional reports whether the count read a year whose days off are not decided yet.
+	Provisional bool `json:"provisional"`
+
+	// Pauses are the pauses in order, merged where they overlap; omitted if none.
+	Pauses []PauseProof `json:"pauses,omitempty"`
+	// Runs is the count; there are several only if pauses restart it.
+	Runs []RunProof `json:"runs"`
+	// Gross is the time from Start to Due, pauses included; omitted if unknown.
+	Gross *Gross `json:"gross,omitempty"`
 
 	limit Limit
 }
@@ -206,37 +244,55 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 	if err != nil {
 		return Proof{}, err
 	}
-	a, err := c.answerOf(runs)
+	answer, err := c.answerOf(runs)
 	if err != nil {
 		return Proof{}, err
 	}
-	p := Proof{
-		Calendar: c.version, Offset: c.zone.OffsetAt(q.Start), Zone: c.zone, Limit: q.Limit.String(), limit: q.Limit,
-		Rule: c.counting(q.Limit.Unit), Source: c.source(q.Limit.Unit), OnPause: onPauseResume,
-		Start: q.Start, Due: nilIfZero(a.Due), Expires: nilIfZero(a.Expires), Provisional: a.Provisional,
+	return c.explain(q, runs, answer), nil
+}
+
+// explain returns the proof for a normalised question, given its runs and its answer.
+func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
+	proof := Proof{
+		Calendar:    c.version,
+		Offset:      c.zone.OffsetAt(question.Start),
+		Zone:        c.zone,
+		Limit:       question.Limit.String(),
+		Rule:        c.counting(question.Limit.Unit),
+		Source:      c.source(question.Limit.Unit),
+		OnPause:     onPauseResume,
+		Start:       question.Start,
+		Due:         nilIfZero(answer.Due),
+		Expires:     nilIfZero(answer.Expires),
+		Provisional: answer.Provisional,
+		Gross:       c.gross(question.Start, answer.Due),
+		limit:       question.Limit,
 	}
-	if q.Restart {
-		p.OnPause = onPauseRestart
+
+	pauseSource := resumeSource
+	if question.Restart {
+		proof.OnPause = onPauseRestart
+		pauseSource = restartSource
 	}
-	for i, r := range runs {
-		w := walk{c: c, l: q.Limit, run: r}
-		proof := w.proof()
-		if i+1 < len(runs) || r.due.IsZero() && q.Restart {
-			proof.Ended = nilIfZero(q.Pauses[i].From)
+	if len(question.Pauses) > 0 && c.zone.IsVietnam() {
+		proof.PauseSource = pauseSource
+	}
+
+	for i, run := range runs {
+		walk := walk{calendar: c, limit: question.Limit, run: run}
+		runProof := walk.proof()
+
+		// Where pauses restart the count, run i either reaches its limit or is ended by pause i.
+		if question.Restart && run.due.IsZero() {
+			runProof.Ended = nilIfZero(question.Pauses[i].From)
 		}
-		p.Runs = append(p.Runs, proof)
+		proof.Runs = append(proof.Runs, runProof)
 	}
-	if len(q.Pauses) > 0 && c.zone.IsVietnam() {
-		p.PauseSource = resumeSource
-		if q.Restart {
-			p.PauseSource = restartSource
-		}
+
+	for _, pause := range question.Pauses {
+		proof.Pauses = append(proof.Pauses, c.pauseProof(question, pause, answer.Due))
 	}
-	for _, pause := range q.Pauses {
-		p.Pauses = append(p.Pauses, c.pauseProof(q, pause, a.Due))
-	}
-	p.Gross = c.gross(q.Start, a.Due)
-	return p, nil
+	return proof
 }
 
 // counting describes how the calendar counts a unit.
@@ -253,7 +309,9 @@ func (c *Calendar) counting(u Unit) i18n.Text {
 // source names the provisions on which the counting of a unit rests. The package comment lists
 // them. They are Vietnamese law, so they say nothing of other countries or other rules.
 func (c *Calendar) source(u Unit) i18n.Text {
-	if !c.zone.IsVietnam() || c.data.NoRollForward && (u == Day || u == Month) {
+	// The law moves a due date in days or months off a closed date, which NoRollForward turns off.
+	departsFromLaw := c.data.NoRollForward && (u == Day || u == Month)
+	if !c.zone.IsVietnam() || departsFromLaw {
 		return i18n.Text{}
 	}
 	return u.info().source
@@ -274,8 +332,12 @@ func (c *Calendar) gross(start, due time.Time) *Gross {
 		return nil
 	}
 	last := due.Add(-Tick) // 24:00 belongs to the day it ends
+	if !c.covers(dayOf(c.local(start))) || !c.covers(dayOf(c.local(last))) {
+		return nil
+	}
+
 	days, err := c.OpenDays(start, last)
-	if err != nil || !c.covers(dayOf(c.local(start))) || !c.covers(dayOf(c.local(last))) {
+	if err != nil {
 		return nil
 	}
 	return &Gross{
@@ -286,34 +348,47 @@ func (c *Calendar) gross(start, due time.Time) *Gross {
 }
 
 // pauseProof computes what one pause took from the count before the due.
-func (c *Calendar) pauseProof(q Question, p Pause, due time.Time) PauseProof {
-	proof := PauseProof{From: p.From, To: nilIfZero(p.To)}
-	end := c.local(p.To)
-	if p.Open() || q.Restart {
+func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) PauseProof {
+	proof := PauseProof{From: pause.From, To: nilIfZero(pause.To)}
+	if pause.Open() || question.Restart {
 		return proof
 	}
+
+	// Only the part of the pause between the start and the due time takes anything from the count.
+	start := c.local(question.Start)
+	from := max(c.local(pause.From), start)
+	to := c.local(pause.To)
 	if !due.IsZero() {
-		end = min(end, max(c.local(due), c.local(p.From)))
+		to = min(to, max(c.local(due), c.local(pause.From)))
 	}
-	from := max(c.local(p.From), c.local(q.Start))
-	base, _, err := c.baseDate(q.Limit, c.local(q.Start))
-	switch q.Limit.Unit {
+
+	switch question.Limit.Unit {
 	case WorkingMinute:
-		proof.Microseconds = max(c.openTimeBefore(end)-c.openTimeBefore(from), 0)
-	case Minute:
-		last := p.To
-		if !due.IsZero() && due.Before(last) {
-			last = due
+		proof.Microseconds = max(c.openTimeBefore(to)-c.openTimeBefore(from), 0)
+	case Minute: // the same part, but in UTC
+		end := pause.To
+		if !due.IsZero() && due.Before(end) {
+			end = due
 		}
-		proof.Microseconds = max(last.UnixMicro()-Later(p.From, q.Start).UnixMicro(), 0)
-	case Day, Month:
-		if err == nil {
-			proof.Uncounted = max(firstEnding(end)-max(firstEnding(from), base+1), 0)
-		}
+		proof.Microseconds = max(end.UnixMicro()-Later(pause.From, question.Start).UnixMicro(), 0)
 	default:
-		if err == nil {
-			proof.Uncounted = int64(max(c.firstClosing(end)-max(c.firstClosing(from), c.rankOf(base+1)), 0))
-		}
+		proof.Uncounted = c.uncountedDays(question.Limit, start, from, to)
 	}
 	return proof
+}
+
+// uncountedDays returns how many days a pause in [from, to) takes from a count of dates that begins at start. All
+// three are local instants.
+func (c *Calendar) uncountedDays(limit Limit, start, from, to int64) int64 {
+	base, _, err := c.baseDate(limit, start)
+	if err != nil { // the count itself would have failed
+		return 0
+	}
+
+	if limit.Unit == Day || limit.Unit == Month {
+		firstPaused := max(firstEnding(from), base+1)
+		return max(firstEnding(to)-firstPaused, 0)
+	}
+	firstPaused := max(c.firstClosing(from), c.rankOf(base+1))
+	return int64(max(c.firstClosing(to)-firstPaused, 0))
 }

@@ -9,69 +9,79 @@ import (
 
 // walk goes through a run date by date and records the steps of its proof.
 type walk struct {
-	c          *Calendar
-	l          Limit
+	calendar   *Calendar
+	limit      Limit
 	run        run
 	steps      []Step
-	soFar      int64
-	pastPauses int // pauses that ended before the current date
+	soFar      int64 // days counted up to the current date
+	pastPauses int   // pauses that ended before the current date
 }
 
 // longDays is the length of a run above which counted days are grouped by month.
 const longDays = 100
 
+// proof walks through the whole run and returns its proof, without Ended.
 func (w *walk) proof() RunProof {
-	p := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
+	proof := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
 	w.steps = []Step{} // not null in JSON
-	start := w.c.local(w.run.start)
-	if w.l.Unit.isDuration() {
+	start := w.calendar.local(w.run.start)
+	if w.limit.Unit.isDuration() {
 		w.addDurations(start)
-		p.Steps = w.steps
-		return p
+		proof.Steps = w.steps
+		return proof
 	}
-	base, _, err := w.c.baseDate(w.l, start)
+
+	base, _, err := w.calendar.baseDate(w.limit, start)
 	if err != nil { // the count itself would have failed
-		return p
+		return proof
 	}
-	if w.l.Unit != SameDay {
-		d := Date(base)
-		p.NotCounted, p.Moved = &d, base != dayOf(start)
+	if w.limit.Unit != SameDay {
+		proof.NotCounted = new(Date(base))
+		proof.Moved = base != dayOf(start)
 	}
-	last := w.lastDate()
-	w.addDates(base, last)
-	if n := len(w.steps); n > 0 && w.steps[n-1].Kind == StepOnward {
-		d := w.steps[n-1].From - 1
-		p.LastCounted = &d
+
+	w.addDates(base, w.lastDate())
+	proof.Steps = w.steps
+	if last := w.lastStep(); last != nil && last.Kind == StepOnward {
+		proof.LastCounted = new(last.From - 1)
 	}
-	p.Steps = w.steps
-	return p
+	return proof
+}
+
+// lastStep returns the step that was added last, or nil.
+func (w *walk) lastStep() *Step {
+	if len(w.steps) == 0 {
+		return nil
+	}
+	return &w.steps[len(w.steps)-1]
 }
 
 // lastDate returns the date on which the walk ends: the due's, or the one on which the
 // clock stopped for good.
 func (w *walk) lastDate() int64 {
 	if !w.run.due.IsZero() {
-		return dayOf(w.c.local(w.run.due) - 1)
+		return dayOf(w.calendar.local(w.run.due) - 1) // 24:00 belongs to the day it ends
 	}
 	if n := len(w.run.pauses); n > 0 {
-		return dayOf(w.c.local(w.run.pauses[n-1].From))
+		return dayOf(w.calendar.local(w.run.pauses[n-1].From))
 	}
-	return dayOf(w.c.local(w.run.start))
+	return dayOf(w.calendar.local(w.run.start))
 }
 
 // position returns where an instant lies on the walk: in local time, but for elapsed time in UTC.
 func (w *walk) position(t time.Time) int64 {
-	if w.l.Unit == Minute {
+	if w.limit.Unit == Minute {
 		return t.UnixMicro()
 	}
-	return w.c.local(t)
+	return w.calendar.local(t)
 }
 
 // pausesFrom returns the pauses that have not ended at a position. Successive
 // calls must not go back in time.
-func (w *walk) pausesFrom(local int64) []Pause {
+func (w *walk) pausesFrom(position int64) []Pause {
 	for w.pastPauses < len(w.run.pauses) {
-		if p := w.run.pauses[w.pastPauses]; p.Open() || w.position(p.To) > local {
+		pause := w.run.pauses[w.pastPauses]
+		if pause.Open() || w.position(pause.To) > position {
 			break
 		}
 		w.pastPauses++
@@ -82,26 +92,26 @@ func (w *walk) pausesFrom(local int64) []Pause {
 // isPaused reports whether the clock is paused at the local instant.
 func (w *walk) isPaused(local int64) bool {
 	pauses := w.pausesFrom(local)
-	return len(pauses) > 0 && w.c.local(pauses[0].From) <= local
+	return len(pauses) > 0 && w.calendar.local(pauses[0].From) <= local
 }
 
 // addDates adds the steps for the dates after base, up to and including last.
 func (w *walk) addDates(base, last int64) {
-	long := last-base > longDays
+	isLong := last-base > longDays
 	need := w.datesNeeded(base)
-	for d := base + 1; d <= last; d++ {
-		s := w.dateStep(d, need)
-		n := len(w.steps)
-		if n == 0 || !w.canMerge(w.steps[n-1], s, long) {
-			w.steps = append(w.steps, s)
+	for date := base + 1; date <= last; date++ {
+		step := w.dateStep(date, need)
+		prev := w.lastStep()
+		if prev == nil || !w.canMerge(*prev, step, isLong) {
+			w.steps = append(w.steps, step)
 			continue
 		}
-		prev := &w.steps[n-1]
-		prev.To = s.To
-		prev.Days = prev.Days + s.Days
-		prev.SoFar = s.SoFar
-		if s.Kind == StepCounted && w.l.Unit.Kind() == OpenDays {
-			prev.Hours = nil
+
+		prev.To = step.To
+		prev.Days += step.Days
+		prev.SoFar = step.SoFar
+		if step.Kind == StepCounted && w.limit.Unit.Kind() == OpenDays {
+			prev.Hours = nil // they were those of a single date
 		}
 	}
 }
@@ -109,167 +119,197 @@ func (w *walk) addDates(base, last int64) {
 // datesNeeded returns how many dates the limit needs. For open days it sets no bound,
 // because their count ends with the walk.
 func (w *walk) datesNeeded(base int64) int64 {
-	switch w.l.Unit {
+	switch w.limit.Unit {
 	case Day:
-		return w.l.N
+		return w.limit.N
 	case Month:
-		return addMonths(base, min(w.l.N, maxCount)) - base
+		return addMonths(base, min(w.limit.N, maxCount)) - base
 	}
 	return 1 << 62
 }
 
-// dateStep returns the step for one date.
-func (w *walk) dateStep(d, need int64) Step {
-	s := Step{From: Date(d), To: Date(d)}
-	if w.soFar == need {
-		s.Kind = StepOnward
-		return s
+// dateStep returns the step for the next date of the walk, and counts that date if the clock runs at its end. need is
+// the result of datesNeeded.
+func (w *walk) dateStep(date, need int64) Step {
+	step := Step{From: Date(date), To: Date(date)}
+	if w.soFar == need { // the walk goes on only because the due date was moved off a closed date
+		step.Kind = StepOnward
+		return step
 	}
-	if w.l.Unit.Kind() != OpenDays {
-		s.Kind = StepPaused
-		if !w.isPaused((d + 1) * day) {
-			w.soFar++
-			s.Kind = StepCounted
-			s.Days = 1
-			s.SoFar = w.soFar
+
+	// Days and months count closed dates too.
+	if w.limit.Unit.Kind() != OpenDays {
+		if w.isPaused((date + 1) * day) {
+			step.Kind = StepPaused
+		} else {
+			w.countDay(&step)
 		}
-		return s
+		return step
 	}
-	hours := w.c.hoursOf(d)
+
+	sessions := w.calendar.hoursOf(date)
 	switch {
-	case len(hours) == 0:
-		w.explainClosed(&s)
-	case w.isPaused(w.c.closeOf(d)):
-		s.Kind = StepPaused
+	case len(sessions) == 0:
+		w.explainClosed(&step)
+	case w.isPaused(w.calendar.closeOf(date)):
+		step.Kind = StepPaused
 	default:
-		w.soFar++
-		s.Kind = StepCounted
-		s.Days = 1
-		s.SoFar = w.soFar
-		for _, h := range hours {
-			s.Hours = append(s.Hours, h.String())
+		w.countDay(&step)
+		for _, session := range sessions {
+			step.Hours = append(step.Hours, session.String())
 		}
-		w.explainHours(&s)
+		w.explainHours(&step)
 	}
-	return s
+	return step
+}
+
+// countDay counts the single date of a step.
+func (w *walk) countDay(step *Step) {
+	w.soFar++
+	step.Kind = StepCounted
+	step.Days = 1
+	step.SoFar = w.soFar
 }
 
 // explainHours notes why an open date does not have the usual hours of its weekday.
-func (w *walk) explainHours(s *Step) {
-	if x, ok := w.c.closureOn(s.From); ok {
-		s.Title = x.Title
-		s.Basis = x.Basis
-		s.closedHours = x.Hours
-	} else if x, ok := w.c.workedOn(s.From); ok {
-		s.Title, s.Basis = x.Title, x.Basis
+func (w *walk) explainHours(step *Step) {
+	if closure, ok := w.calendar.closureOn(step.From); ok {
+		step.Title = closure.Title
+		step.Basis = closure.Basis
+		step.closedHours = closure.Hours
+	} else if worked, ok := w.calendar.workedOn(step.From); ok {
+		step.Title = worked.Title
+		step.Basis = worked.Basis
 	}
 }
 
 // explainClosed notes why a date has no sessions.
-func (w *walk) explainClosed(s *Step) {
-	s.Kind = StepRest
-	if len(w.c.CounterHours(s.From)) > 0 {
-		s.Title = i18n.T("counter hours do not count")
+func (w *walk) explainClosed(step *Step) {
+	step.Kind = StepRest
+	if len(w.calendar.CounterHours(step.From)) > 0 {
+		step.Title = i18n.T("counter hours do not count")
 		return
 	}
-	if x, ok := w.c.closureOn(s.From); ok {
-		s.Kind = StepClosed
-		s.Title = x.Title
-		s.Basis = x.Basis
+	if closure, ok := w.calendar.closureOn(step.From); ok {
+		step.Kind = StepClosed
+		step.Title = closure.Title
+		step.Basis = closure.Basis
 	}
 }
 
 // canMerge reports whether a date's step continues the previous step.
-func (w *walk) canMerge(prev, next Step, long bool) bool {
-	if prev.Kind != next.Kind || prev.Title != next.Title || strings.Join(prev.Basis, "\n") != strings.Join(next.Basis, "\n") {
+func (w *walk) canMerge(prev, next Step, isLong bool) bool {
+	if prev.Kind != next.Kind || prev.Title != next.Title {
 		return false
 	}
-	if next.Kind != StepCounted || w.l.Unit.Kind() != OpenDays && !w.l.Unit.isDuration() {
+	if strings.Join(prev.Basis, "\n") != strings.Join(next.Basis, "\n") {
+		return false
+	}
+
+	unit := w.limit.Unit
+	showsHours := next.Kind == StepCounted && (unit.Kind() == OpenDays || unit.isDuration())
+	if !showsHours {
 		return true
 	}
-	y1, m1, _ := prev.From.Civil()
-	y2, m2, _ := next.From.Civil()
-	return long && y1 == y2 && m1 == m2
+
+	// Each date has a step of its own for its hours. Only a long run groups such dates, by month.
+	prevYear, prevMonth, _ := prev.From.Civil()
+	nextYear, nextMonth, _ := next.From.Civil()
+	return isLong && prevYear == nextYear && prevMonth == nextMonth
 }
 
 // addDurations adds, date by date, the parts of a duration that count.
 func (w *walk) addDurations(start int64) {
-	last := w.run.due
-	if last.IsZero() {
-		last = w.run.pauses[len(w.run.pauses)-1].From
+	stopped := w.run.due
+	if stopped.IsZero() { // the last pause is open
+		stopped = w.run.pauses[len(w.run.pauses)-1].From
 	}
-	end := w.c.local(last)
-	if w.l.Unit == Minute {
+	end := w.calendar.local(stopped)
+
+	if w.limit.Unit == Minute {
 		// Elapsed time is one step, split only by its pauses.
-		s := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
-		w.addUnpaused(&s, w.position(w.run.start), w.position(last))
-		w.steps = append(w.steps, s)
+		step := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
+		w.addUnpaused(&step, w.position(w.run.start), w.position(stopped))
+		w.steps = append(w.steps, step)
 		return
 	}
-	long := dayOf(end)-dayOf(start) > longDays
-	for d := dayOf(start); d <= dayOf(end-1); d++ {
-		s := Step{From: Date(d), To: Date(d), Kind: StepCounted}
-		hours := w.c.hoursOf(d)
-		for _, h := range hours {
-			from := d*day + int64(h.From)*minute
-			to := d*day + int64(h.To)*minute
-			w.addUnpaused(&s, max(from, start), min(to, end))
+
+	isLong := dayOf(end)-dayOf(start) > longDays
+	for date := dayOf(start); date <= dayOf(end-1); date++ {
+		step := w.openTimeStep(date, start, end)
+		if step.Kind == StepPaused && date == dayOf(start) && w.calendar.closeOf(date) <= start {
+			continue // nothing was paused: the run started after that day's close
 		}
-		switch {
-		case len(hours) == 0:
-			w.explainClosed(&s)
-		case s.Microseconds == 0:
-			s.Kind = StepPaused
-			if d == dayOf(start) && w.c.closeOf(d) <= start {
-				continue // the run started after that day's close
-			}
-		default:
-			w.explainHours(&s)
-		}
-		if n := len(w.steps); n > 0 && w.canMerge(w.steps[n-1], s, long) {
-			prev := &w.steps[n-1]
-			prev.To = s.To
-			prev.Microseconds = prev.Microseconds + s.Microseconds
-			prev.Hours = nil
+
+		prev := w.lastStep()
+		if prev == nil || !w.canMerge(*prev, step, isLong) {
+			w.steps = append(w.steps, step)
 			continue
 		}
-		w.steps = append(w.steps, s)
+		prev.To = step.To
+		prev.Microseconds += step.Microseconds
+		prev.Hours = nil // they were those of a single date
 	}
+}
+
+// openTimeStep returns the step for one date of a count of working minutes, which runs between the local instants
+// start and end. An open date on which nothing counts is shown as paused.
+func (w *walk) openTimeStep(date, start, end int64) Step {
+	step := Step{From: Date(date), To: Date(date), Kind: StepCounted}
+	sessions := w.calendar.hoursOf(date)
+	for _, session := range sessions {
+		opens, closes := session.on(date)
+		w.addUnpaused(&step, max(opens, start), min(closes, end))
+	}
+
+	switch {
+	case len(sessions) == 0:
+		w.explainClosed(&step)
+	case step.Microseconds == 0:
+		step.Kind = StepPaused
+	default:
+		w.explainHours(&step)
+	}
+	return step
 }
 
 // addUnpaused adds to a step the parts of [from, to) that are outside the pauses.
-func (w *walk) addUnpaused(s *Step, from, to int64) {
-	for _, p := range w.pausesFrom(from) {
-		a := w.position(p.From)
-		if a >= to {
+func (w *walk) addUnpaused(step *Step, from, to int64) {
+	for _, pause := range w.pausesFrom(from) {
+		pausedAt := w.position(pause.From)
+		if pausedAt >= to {
 			break
 		}
-		w.addPart(s, from, a)
-		if p.Open() {
+
+		w.addPart(step, from, pausedAt)
+		if pause.Open() {
 			return
 		}
-		from = max(from, w.position(p.To))
+		from = max(from, w.position(pause.To))
 	}
-	w.addPart(s, from, to)
+	w.addPart(step, from, to)
 }
 
-func (w *walk) addPart(s *Step, from, to int64) {
+// addPart counts the positions [from, to) in a step, unless that interval is empty.
+func (w *walk) addPart(step *Step, from, to int64) {
 	if from >= to {
 		return
 	}
-	s.Microseconds += to - from
-	s.Hours = append(s.Hours, w.wallClock(from, s)+"-"+w.wallClock(to, s))
+	step.Microseconds += to - from
+	step.Hours = append(step.Hours, w.wallClock(from, step)+"-"+w.wallClock(to, step))
 }
 
 // wallClock formats a position as a time of day, with its date if the step has
 // several dates. The end of a single date is 24:00.
-func (w *walk) wallClock(local int64, s *Step) string {
-	if w.l.Unit == Minute {
-		local += w.c.zone.lastShift(local).after
+func (w *walk) wallClock(position int64, step *Step) string {
+	local := position
+	if w.limit.Unit == Minute { // its positions are in UTC
+		local += w.calendar.zone.lastShift(position).after
 	}
-	if s.From == s.To {
-		return formatTimeOfDay(local - int64(s.From)*day)
+
+	if step.From == step.To {
+		return formatTimeOfDay(local - int64(step.From)*day)
 	}
-	d := dayOf(local)
-	return Date(d).String() + " " + formatTimeOfDay(local-d*day)
+	date := dayOf(local)
+	return Date(date).String() + " " + formatTimeOfDay(local-date*day)
 }

@@ -37,7 +37,9 @@ const (
 )
 
 var dateOrders = [...]struct{ name, date, day string }{
-	DayFirst: {"dmy", "02/01/2006", "02/01"}, MonthFirst: {"mdy", "01/02/2006", "01/02"}, YearFirst: {"ymd", "2006-01-02", "01-02"},
+	DayFirst:   {name: "dmy", date: "02/01/2006", day: "02/01"},
+	MonthFirst: {name: "mdy", date: "01/02/2006", day: "01/02"},
+	YearFirst:  {name: "ymd", date: "2006-01-02", day: "01-02"},
 }
 
 // MarshalText returns dmy, mdy or ymd. The error is an *InputError.
@@ -67,7 +69,9 @@ func errDateOrder() error {
 // date without its year, both in the zone's order: "{date} 15:04".
 func (z Zone) Format(t time.Time, layout string) string {
 	order := &dateOrders[z.dates]
-	return z.Local(t).Format(strings.Replace(strings.Replace(layout, "{date}", order.date, 1), "{day}", order.day, 1))
+	layout = strings.Replace(layout, "{date}", order.date, 1)
+	layout = strings.Replace(layout, "{day}", order.day, 1)
+	return z.Local(t).Format(layout)
 }
 
 // FormatDate formats a date in the zone's order.
@@ -82,25 +86,28 @@ func ParseTypedDate(s string) (Date, bool) { return Zone{}.ParseDate(s) }
 // ParseDate parses a date as people type it: 2026-03-09, or in the zone's order, such as 09/03/2026 or 9.3.26. Where
 // the year comes first, it must have four digits. See [FullYear].
 func (z Zone) ParseDate(s string) (Date, bool) {
-	s = strings.TrimSpace(i18n.Plain(s))
-	var year, month, day string
-	if p := yearFirst.FindStringSubmatch(s); p != nil {
-		year = p[1]
-		month = p[2]
-		day = p[3]
-	} else if p := yearLast.FindStringSubmatch(s); p != nil && z.dates == DayFirst {
-		day = p[1]
-		month = p[2]
-		year = p[3]
-	} else if p != nil && z.dates == MonthFirst {
-		month = p[1]
-		day = p[2]
-		year = p[3]
-	}
+	year, month, day := z.splitTypedDate(strings.TrimSpace(i18n.Plain(s)))
 	if n, ok := parseDigits(year); ok && len(year) == 2 {
 		year = strconv.Itoa(FullYear(n))
 	}
 	return ParseDate(fmt.Sprintf("%s-%02s-%02s", year, month, day))
+}
+
+// splitTypedDate returns the digits of the parts of a date, or empty strings if the zone does not accept its form.
+func (z Zone) splitTypedDate(s string) (year, month, day string) {
+	if match := yearFirst.FindStringSubmatch(s); match != nil {
+		return match[1], match[2], match[3]
+	}
+
+	match := yearLast.FindStringSubmatch(s)
+	switch {
+	case match != nil && z.dates == DayFirst:
+		return match[3], match[2], match[1]
+	case match != nil && z.dates == MonthFirst:
+		return match[3], match[1], match[2]
+	default:
+		return "", "", ""
+	}
 }
 
 // ParseTypedInstant is [ParseInstant] that also accepts a date of [Zone.ParseDate] with a local
@@ -112,27 +119,32 @@ func ParseTypedInstant(s string, z Zone) (time.Time, bool) {
 // CheckSkipped returns an *InputError if s is written as [ParseTypedInstant] expects, but is a local time that the
 // clocks of z skip. For any other text it returns nil.
 func CheckSkipped(s string, z Zone) error {
-	if local, z, ok := parseLocal(standardInstant(s, z), z); !ok || !z.skips(local) {
-		return nil
+	local, zone, ok := parseLocal(standardInstant(s, z), z)
+	if ok && zone.skips(local) {
+		return inputError("that time does not exist, because the clocks go forward that night; give a time before or after the change")
 	}
-	return inputError("that time does not exist, because the clocks go forward that night; give a time before or after the change")
+	return nil
 }
 
-// standardInstant rewrites a typed instant for [ParseInstant].
+// standardInstant rewrites a typed instant for [ParseInstant]. Any other text is only made plain and trimmed.
 func standardInstant(s string, z Zone) string {
 	s = strings.TrimSpace(i18n.Plain(s))
-	var date, hour, rest string
-	if p := dateTime.FindStringSubmatch(s); p != nil {
-		date = p[1]
-		hour = p[2]
-		rest = p[3] + p[4]
-	} else if p := timeDate.FindStringSubmatch(s); p != nil {
-		date = p[4]
-		hour = p[1]
-		rest = p[2] + p[3]
+
+	// typedTime has two groups for the minutes, after ":" and after "h". At most one of them matches.
+	var typed, hour, minutes string
+	if match := dateTime.FindStringSubmatch(s); match != nil {
+		typed = match[1]
+		hour = match[2]
+		minutes = match[3] + match[4]
+	} else if match := timeDate.FindStringSubmatch(s); match != nil {
+		hour = match[1]
+		minutes = match[2] + match[3]
+		typed = match[4]
 	}
-	if d, ok := z.ParseDate(date); ok {
-		s = fmt.Sprintf("%sT%02s:%s", d, hour, cmp.Or(rest, "00"))
+
+	date, ok := z.ParseDate(typed)
+	if !ok {
+		return s
 	}
-	return s
+	return fmt.Sprintf("%sT%02s:%s", date, hour, cmp.Or(minutes, "00"))
 }

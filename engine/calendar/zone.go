@@ -21,10 +21,13 @@ type Zone struct {
 
 // Equal reports whether two zones have the same name, offset and changes.
 func (z Zone) Equal(other Zone) bool {
-	if z.named == nil || other.named == nil {
-		return z.offset == other.offset && z.named == other.named
+	if z.offset != other.offset {
+		return false
 	}
-	return z.offset == other.offset && z.named.name == other.named.name && slices.Equal(z.named.changes, other.named.changes)
+	if z.named == nil || other.named == nil {
+		return z.named == other.named
+	}
+	return z.named.name == other.named.name && slices.Equal(z.named.changes, other.named.changes)
 }
 
 type namedZone struct {
@@ -33,7 +36,10 @@ type namedZone struct {
 }
 
 // shift is a ClockChange in microseconds.
-type shift struct{ at, before, after int64 }
+type shift struct {
+	at            int64 // since 1970 UTC
+	before, after int64 // the offsets from UTC
+}
 
 // ClockChange is a change of a zone's offset, such as the start of summer time.
 type ClockChange struct {
@@ -46,17 +52,22 @@ func (o Offset) Zone() Zone { return Zone{offset: o} }
 
 // LocalZone returns the local time that the data describes. It does not check the data.
 func (d *Data) LocalZone() Zone {
-	z := Zone{offset: d.Offset, dates: d.Dates}
+	zone := Zone{offset: d.Offset, dates: d.Dates}
 	if d.Zone == "" {
-		return z
+		return zone
 	}
-	z.named = &namedZone{name: d.Zone}
+
+	zone.named = &namedZone{name: d.Zone}
 	before := d.Offset
-	for _, ch := range d.Changes {
-		z.named.changes = append(z.named.changes, shift{ch.At.UnixMicro(), int64(before) * minute, int64(ch.Offset) * minute})
-		before = ch.Offset
+	for _, change := range d.Changes {
+		zone.named.changes = append(zone.named.changes, shift{
+			at:     change.At.UnixMicro(),
+			before: int64(before) * minute,
+			after:  int64(change.Offset) * minute,
+		})
+		before = change.Offset
 	}
-	return z
+	return zone
 }
 
 // String returns the zone's IANA name, such as "Europe/London", or else its offset: "+07:00".
@@ -108,35 +119,47 @@ func (z Zone) At(d Date, minutes int) time.Time {
 // lastShift returns the last change at or before an instant, or one that changes nothing.
 func (z Zone) lastShift(at int64) shift {
 	if z.named != nil {
-		all := z.named.changes
-		if i := sort.Search(len(all), func(i int) bool { return all[i].at > at }); i > 0 {
-			return all[i-1]
+		changes := z.named.changes
+		next := sort.Search(len(changes), func(i int) bool { return changes[i].at > at })
+		if next > 0 {
+			return changes[next-1]
 		}
 	}
-	return shift{before: int64(z.offset) * minute, after: int64(z.offset) * minute}
+
+	offset := int64(z.offset) * minute
+	return shift{before: offset, after: offset}
 }
 
 // local returns the local instant by which dates and opening hours are counted. Unlike the
 // clocks it never goes back: it stands still while they repeat an hour. And a date whose
 // midnight is skipped still begins at 00:00.
 func (z Zone) local(at int64) int64 {
-	s := z.lastShift(at)
-	local := at + s.after
-	if s.after < s.before {
-		return max(local, s.at+s.before-1)
+	change := z.lastShift(at)
+	local := at + change.after
+
+	if wentBack := change.after < change.before; wentBack {
+		lastBeforeChange := change.at + change.before - 1
+		return max(local, lastBeforeChange)
 	}
-	if midnight := dayOf(local) * day; at == s.at && midnight >= at+s.before {
+
+	midnight := dayOf(local) * day
+	skipsMidnight := at == change.at && midnight >= at+change.before
+	if skipsMidnight {
 		return midnight
 	}
 	return local
 }
 
-// utc returns the first instant at which the clocks show a local instant, or a later one.
+// utc returns the first instant at which the clocks show a local instant. If they skip it, utc returns the instant of
+// that change.
 func (z Zone) utc(local int64) int64 {
 	if z.named != nil {
-		all := z.named.changes
-		if i := sort.Search(len(all), func(i int) bool { return all[i].at+all[i].before > local }); i > 0 {
-			return max(local-all[i-1].after, all[i-1].at)
+		// Each change is placed by the offset before it, so that a repeated hour is read as its first occurrence.
+		changes := z.named.changes
+		next := sort.Search(len(changes), func(i int) bool { return changes[i].at+changes[i].before > local })
+		if next > 0 {
+			last := changes[next-1]
+			return max(local-last.after, last.at)
 		}
 	}
 	return local - int64(z.offset)*minute
@@ -150,11 +173,13 @@ func (z Zone) skips(local int64) bool {
 
 // checkChanges returns an *InputError unless the changes are in order and days apart.
 func checkChanges(d *Data) error {
-	for i, ch := range d.Changes {
-		switch {
-		case d.Zone == "":
+	for i, change := range d.Changes {
+		if d.Zone == "" {
 			return inputError("a calendar whose clocks change needs the name of its zone")
-		case ch.Offset <= -minutesPerDay || ch.Offset >= minutesPerDay || i > 0 && ch.At.Sub(d.Changes[i-1].At) < 48*time.Hour:
+		}
+
+		isTooSoon := i > 0 && change.At.Sub(d.Changes[i-1].At) < 48*time.Hour
+		if !change.Offset.isUnderOneDay() || isTooSoon {
 			return inputError("clock change %d is invalid or out of order", i+1)
 		}
 	}
@@ -164,14 +189,19 @@ func checkChanges(d *Data) error {
 // checkChangesAreOutsideHours returns an *InputError if the clocks skip or repeat a part of a
 // session, or its edge. Working time is counted by the clock on the wall.
 func (c *Calendar) checkChangesAreOutsideHours() error {
-	for _, ch := range c.data.Changes {
-		s := c.zone.lastShift(ch.At.UnixMicro())
-		from := s.at + min(s.before, s.after)
-		to := s.at + max(s.before, s.after)
-		for d := dayOf(from - 1); d <= dayOf(to); d++ {
-			for _, h := range c.hoursOf(d) {
-				if d*day+int64(h.From)*minute <= to && from <= d*day+int64(h.To)*minute {
-					return inputError("the clocks of %s change during the session %s on %s; close that date or change its hours", c.zone, h, Date(d))
+	for _, recorded := range c.data.Changes {
+		// The clocks skip or repeat the local time between from and to.
+		change := c.zone.lastShift(recorded.At.UnixMicro())
+		from := change.at + min(change.before, change.after)
+		to := change.at + max(change.before, change.after)
+
+		// If from is a midnight, it is also the edge of a session that ends at 24:00 on the day before.
+		for date := dayOf(from - 1); date <= dayOf(to); date++ {
+			for _, session := range c.hoursOf(date) {
+				opens, closes := session.on(date)
+				if opens <= to && from <= closes {
+					return inputError("the clocks of %s change during the session %s on %s; close that date or change its hours",
+						c.zone, session, Date(date))
 				}
 			}
 		}
