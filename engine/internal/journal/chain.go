@@ -92,14 +92,25 @@ func Unreadable(err error) i18n.Text {
 	return i18n.T("it cannot be read: %v", err)
 }
 
-// displayValue prepares a value for a message. A hash is shortened to its first 8 bytes.
+// displayValue prepares a value for a message. A hash is shortened to its first 8 bytes, and a zero value that is not
+// an integer or a boolean is shown as empty.
 func displayValue(v any) any {
-	if is, ok := v.(bool); ok {
-		return map[bool]i18n.Text{true: i18n.T("set"), false: i18n.T("unset")}[is]
+	if isSet, ok := v.(bool); ok {
+		if isSet {
+			return i18n.T("set")
+		}
+		return i18n.T("unset")
 	}
-	if r := reflect.ValueOf(v); !r.IsValid() || r.IsZero() && !r.CanInt() && !r.CanUint() {
+
+	value := reflect.ValueOf(v)
+	if !value.IsValid() { // v is nil
 		return i18n.T("empty")
 	}
+	isInteger := value.CanInt() || value.CanUint()
+	if value.IsZero() && !isInteger {
+		return i18n.T("empty")
+	}
+
 	if hash, ok := v.([32]byte); ok {
 		return fmt.Sprintf("%x…", hash[:8])
 	}
@@ -117,26 +128,31 @@ type Chain struct {
 // Add verifies the next link: its number follows without a gap, its hash is that of its
 // bytes, and the bytes contain the same number and the previous link's hash. The error
 // is a *ChainError, and leaves the chain unchanged.
-func (c *Chain) Add(l Link) error {
-	want := c.seq + 1
-	broken := func(reason i18n.Text) error { return &ChainError{Seq: want, Reason: reason} }
-	if l.Seq != want {
+func (c *Chain) Add(link Link) error {
+	wantSeq := c.seq + 1
+	broken := func(reason i18n.Text) error { return &ChainError{Seq: wantSeq, Reason: reason} }
+
+	if link.Seq != wantSeq {
 		return broken(Missing)
 	}
-	if hash := Hash(l.Bytes); hash != l.Hash {
-		return broken(Differs("hash", l.Hash, hash))
+	if hash := Hash(link.Bytes); hash != link.Hash {
+		return broken(Differs("hash", link.Hash, hash))
 	}
-	seq, prev, err := c.Header(l.Bytes)
+
+	// The hash covers only the bytes, so they must name the same place in the chain as the store does.
+	seq, prev, err := c.Header(link.Bytes)
 	if err != nil {
 		return broken(Unreadable(err))
 	}
-	if seq != l.Seq {
-		return broken(Differs("seq", l.Seq, seq))
+	if seq != link.Seq {
+		return broken(Differs("seq", link.Seq, seq))
 	}
 	if prev != c.prev {
 		return broken(Differs("prev", prev, c.prev))
 	}
-	c.seq, c.prev = want, l.Hash
+
+	c.seq = wantSeq
+	c.prev = link.Hash
 	return nil
 }
 

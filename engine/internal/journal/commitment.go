@@ -23,12 +23,14 @@ func Digest(salt [32]byte, content []byte) [32]byte {
 }
 
 func digest(domain string, salt [32]byte, name string, value []byte) (sum [32]byte) {
+	// The name is encoded with its length, so that no bytes can move between the name and the value.
+	nameField := Writer{b: make([]byte, 0, 64)}
+	nameField.Item(1, name)
+
 	h := sha256.New()
-	w := Writer{b: make([]byte, 0, 64)}
-	w.Item(1, name)
 	h.Write([]byte(domain))
 	h.Write(salt[:])
-	h.Write(w.b)
+	h.Write(nameField.b)
 	h.Write(value)
 	h.Sum(sum[:0])
 	return sum

@@ -15,10 +15,10 @@ var ErrNotCanonical = errors.New("bytes are not canonical")
 // check Done once. It never panics on any input. The strings it returns share one copy
 // of the frame.
 type Reader struct {
-	b    []byte
+	b    []byte // the frame or group
 	str  string // a copy of b, made on first use
-	at   int
-	last uint64
+	at   int    // where in b the field after the current one begins
+	last uint64 // the highest tag so far
 	err  error
 
 	// The current field. tag is 0 if there is none.
@@ -48,12 +48,13 @@ func (r *Reader) Reset(b []byte) {
 
 // Uint returns the field with the tag, or 0 if it is absent.
 func (r *Reader) Uint(tag uint64) uint64 {
-	p, ok := r.take(tag)
+	payload, ok := r.take(tag)
 	if !ok {
 		return 0
 	}
-	v, n := uvarint(p)
-	if n != len(p) || v == 0 {
+
+	v, n := uvarint(payload)
+	if n != len(payload) || v == 0 { // a field with the value 0 must be omitted
 		r.fail("field %d is not a minimally encoded number", tag)
 		return 0
 	}
@@ -77,54 +78,65 @@ func (r *Reader) Bool(tag uint64) bool {
 
 // Text returns the field with the tag, or "".
 func (r *Reader) Text(tag uint64) string {
-	start := r.start
-	p, ok := r.take(tag)
+	start := r.start // take moves it to the next field
+	payload, ok := r.take(tag)
 	if !ok {
 		return ""
 	}
-	if len(p) == 0 {
+
+	if len(payload) == 0 {
 		r.fail("field %d is empty and must be omitted", tag)
 	}
-	return r.text(tag, start, p)
+	return r.text(tag, start, payload)
 }
 
 // Item returns the next element of a list of strings. ok is false after the last.
 func (r *Reader) Item(tag uint64) (s string, ok bool) {
-	start := r.start
-	p, ok := r.take(tag)
+	start := r.start // take moves it to the next field
+	payload, ok := r.take(tag)
 	if !ok {
 		return "", false
 	}
-	s = r.text(tag, start, p)
-	return s, r.err == nil
+
+	s = r.text(tag, start, payload)
+	if r.err != nil {
+		return s, false
+	}
+	return s, true
 }
 
 // Hash returns the field with the tag, or 32 zero bytes.
-func (r *Reader) Hash(tag uint64) (h [32]byte) {
-	p, ok := r.take(tag)
+func (r *Reader) Hash(tag uint64) [32]byte {
+	var zero [32]byte
+	payload, ok := r.take(tag)
 	if !ok {
-		return h
+		return zero
 	}
-	if len(p) != len(h) || [32]byte(p) == h {
+
+	if len(payload) != len(zero) || [32]byte(payload) == zero { // a zero hash must be omitted
 		r.fail("field %d is not a hash", tag)
-		return h
+		return zero
 	}
-	return [32]byte(p)
+	return [32]byte(payload)
 }
 
 // Instant returns the field with the tag in UTC, or the zero time.
 func (r *Reader) Instant(tag uint64) time.Time {
-	p, ok := r.take(tag)
+	payload, ok := r.take(tag)
 	if !ok {
 		return time.Time{}
 	}
-	v, n := uvarint(p)
-	if n == 0 || n != len(p) {
+
+	v, n := uvarint(payload)
+	if n == 0 || n != len(payload) {
 		r.fail("field %d is not a minimally encoded time", tag)
 		return time.Time{}
 	}
-	t := time.UnixMicro(unzigzag(v)).UTC()
-	if t.IsZero() || t.UnixMicro() != unzigzag(v) {
+
+	// Writing the time again must give the same bytes, and a Writer omits the zero time.
+	micros := unzigzag(v)
+	t := time.UnixMicro(micros).UTC()
+	if t.IsZero() || t.UnixMicro() != micros {
 		r.fail("field %d is not a valid time", tag)
 		return time.Time{}
 	}
@@ -135,12 +147,13 @@ func (r *Reader) Instant(tag uint64) time.Time {
 // absent or a list has no more elements. The caller must check g.Done, or pass its error
 // to Fail.
 func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
-	start := r.start
-	p, ok := r.take(tag)
+	start := r.start // take moves it to the next field
+	payload, ok := r.take(tag)
 	if !ok {
 		return false
 	}
-	*g = Reader{b: p, str: r.asString()[start : start+len(p)]}
+
+	*g = Reader{b: payload, str: r.asString()[start : start+len(payload)]}
 	g.advance()
 	return true
 }
@@ -150,7 +163,10 @@ func (r *Reader) NextTag() uint64 { return r.tag }
 
 // Repeats returns how many fields in a row have the tag of the next one: the length of its list.
 func (r *Reader) Repeats() (n int) {
-	for ahead := *r; ahead.tag == r.tag && r.tag != 0; ahead.advance() {
+	if r.tag == 0 {
+		return 0
+	}
+	for ahead := *r; ahead.tag == r.tag; ahead.advance() {
 		n++
 	}
 	return n
@@ -161,8 +177,12 @@ func (r *Reader) Empty() bool { return len(r.b) == 0 }
 
 // Fail sets the reader's error, unless err is nil or an error is already set.
 func (r *Reader) Fail(err error) {
-	if r.err == nil && err != nil {
-		r.err, r.tag = err, 0 // no field matches from here on
+	if err == nil {
+		return
+	}
+	if r.err == nil {
+		r.err = err
+		r.tag = 0 // no field matches from here on
 	}
 }
 
@@ -183,41 +203,48 @@ func (r *Reader) take(tag uint64) ([]byte, bool) {
 	return r.pop(), true
 }
 
+// pop is the rare part of take, which is kept out of it so that take can be inlined.
 func (r *Reader) pop() []byte {
-	p := r.payload
+	payload := r.payload
 	r.advance()
-	return p
+	return payload
 }
 
 // advance parses the following field and makes it the current one.
 func (r *Reader) advance() {
-	r.tag, r.payload = 0, nil
+	r.tag = 0
+	r.payload = nil
 	if r.at == len(r.b) {
 		return
 	}
-	tag, n := uvarint(r.b[r.at:])
-	if n == 0 || tag == 0 || tag < r.last {
+
+	tag, tagBytes := uvarint(r.b[r.at:])
+	if tagBytes == 0 || tag == 0 || tag < r.last {
 		r.fail("byte %d: the tag is invalid or out of order", r.at)
 		return
 	}
-	at := r.at + n
-	size, n := uvarint(r.b[at:])
-	at += n
-	if n == 0 || size > uint64(len(r.b)-at) {
+
+	size, sizeBytes := uvarint(r.b[r.at+tagBytes:])
+	start := r.at + tagBytes + sizeBytes
+	if sizeBytes == 0 || size > uint64(len(r.b)-start) {
 		r.fail("byte %d: the field runs past the end of the data", r.at)
 		return
 	}
-	r.tag, r.last = tag, tag
-	r.start, r.at = at, at+int(size)
-	r.payload = r.b[at:r.at]
+
+	r.tag = tag
+	r.last = tag
+	r.start = start
+	r.at = start + int(size)
+	r.payload = r.b[start:r.at]
 }
 
-func (r *Reader) text(tag uint64, start int, p []byte) string {
-	if !utf8.Valid(p) {
+// text returns a payload, which begins at start in r.b, as a part of the one string that all results share.
+func (r *Reader) text(tag uint64, start int, payload []byte) string {
+	if !utf8.Valid(payload) {
 		r.fail("field %d is not valid UTF-8", tag)
 		return ""
 	}
-	return r.asString()[start : start+len(p)]
+	return r.asString()[start : start+len(payload)]
 }
 
 // asString returns the bytes of this frame or group as one string.
@@ -237,16 +264,19 @@ func (r *Reader) fail(format string, args ...any) {
 // uvarint reads a minimally encoded number. n is 0 if p does not start with one.
 func uvarint(p []byte) (v uint64, n int) {
 	for i, b := range p {
-		if i == 10 || i == 9 && b > 1 {
+		// Nine bytes hold 63 bits. A tenth may add only one more, and so must be the last.
+		if i == 9 && b > 1 {
 			return 0, 0
 		}
+
 		v |= uint64(b&0x7f) << (7 * i)
-		if b < 0x80 {
-			if b == 0 && i > 0 {
-				return 0, 0
-			}
-			return v, i + 1
+		if b >= 0x80 { // more bytes follow
+			continue
 		}
+		if b == 0 && i > 0 { // the number has a shorter encoding
+			return 0, 0
+		}
+		return v, i + 1
 	}
 	return 0, 0
 }

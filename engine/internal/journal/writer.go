@@ -85,8 +85,9 @@ func (w *Writer) Instant(tag uint64, t time.Time) {
 
 // OpenGroup is a group that has been begun and not ended.
 type OpenGroup struct {
-	tag, outer uint64
-	at         int
+	tag   uint64
+	outer uint64 // the Writer's last tag in the enclosing group
+	at    int    // where in the buffer the group begins
 }
 
 // Begin opens a group, whose fields have tags of their own. Groups may be nested.
@@ -99,12 +100,14 @@ func (w *Writer) Begin(tag uint64) OpenGroup {
 
 // End closes a group and writes it even if it is empty, as a list element needs.
 func (w *Writer) End(g OpenGroup) {
+	// The length is known only now, so the payload moves up to make room for the tag and the length.
 	size := len(w.b) - g.at
-	head := sizeUvarint(g.tag) + sizeUvarint(uint64(size))
-	w.b = slices.Grow(w.b, head)[:len(w.b)+head]
-	copy(w.b[g.at+head:], w.b[g.at:g.at+size])
-	at := g.at + binary.PutUvarint(w.b[g.at:], g.tag)
-	binary.PutUvarint(w.b[at:], uint64(size))
+	headerSize := sizeUvarint(g.tag) + sizeUvarint(uint64(size))
+	w.b = slices.Grow(w.b, headerSize)[:len(w.b)+headerSize]
+	copy(w.b[g.at+headerSize:], w.b[g.at:g.at+size])
+
+	tagBytes := binary.PutUvarint(w.b[g.at:], g.tag)
+	binary.PutUvarint(w.b[g.at+tagBytes:], uint64(size))
 	w.last = g.outer
 }
 
