@@ -15,13 +15,14 @@ type Base struct {
 }
 
 // NewBase returns the base for the entry or record that has a sequence number and a hash.
-func NewBase(seq int64, hash [32]byte) Base { return Base{seq, [8]byte(hash[:])} }
+func NewBase(seq int64, hash [32]byte) Base { return Base{Seq: seq, hash: [8]byte(hash[:])} }
 
 // ParseBase reads what [Base.String] wrote, and reports whether text has that form.
 func ParseBase(text string) (b Base, ok bool) {
+	// Errors are ignored, because the comparison at the end finds them all.
 	seq, digits, _ := strings.Cut(text, "-")
-	hash, _ := hex.DecodeString(digits) // the comparison below finds every error
 	b.Seq, _ = strconv.ParseInt(seq, 10, 64)
+	hash, _ := hex.DecodeString(digits)
 	copy(b.hash[:], hash)
 	return b, b.String() == text
 }

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -22,32 +21,41 @@ const (
 func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []store.PrivateValue) {
 	for i := range data {
 		name := data[i].Name
-		if f := m.Field(name); f == nil || !f.Search {
+		if field := m.Field(name); field == nil || !field.Search {
 			continue
 		}
+
 		value := data[i].Input().Text
-		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fieldExactMark + name, Value: []byte(FieldSearchText(name, value))})
+		found = append(found, store.PrivateValue{
+			Name:  store.SearchPrefix + fieldExactMark + name,
+			Value: []byte(FieldSearchText(name, value)),
+		})
 		if words := SearchValues(name, value); len(words) > 0 {
-			found = append(found, store.PrivateValue{Name: store.SearchPrefix + fieldWordsMark + name, Value: words[0].Value})
+			found = append(found, store.PrivateValue{
+				Name:  store.SearchPrefix + fieldWordsMark + name,
+				Value: words[0].Value, // the words in order, not in reverse
+			})
 		}
 	}
 	return found
 }
 
-// EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and the
-// case after the entry. A migration adds them for all values, because the new version may make more fields searchable.
-// Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk of
-// another district adds the value that [TakenInSearchText] finds.
+// EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and
+// the case after the entry. A migration adds them for all values, because the new version may make more fields
+// searchable. Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk
+// of another district adds the value that [TakenInSearchText] finds.
 func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry) []store.PrivateValue {
 	data := e.Data
 	if e.Migration != nil {
 		data = c.Data
 	}
 	found := FieldSearchValues(m, data)
+
 	if isTakenIn(e) {
 		district, _ := c.TakenInBy()
 		found = append(found, store.PrivateValue{Name: takenInName, Value: []byte(TakenInSearchText(district))})
 	}
+
 	for i := range found {
 		found[i].Seq = e.Seq
 	}
@@ -62,7 +70,8 @@ func MayHaveFieldSearchValues(e *casefile.Entry) bool {
 // takenInName is the name of the search value that tells which district took a case in. No erasure names it.
 const takenInName = store.SearchPrefix + fieldExactMark + "@desk"
 
-// isTakenIn reports whether an entry is an opening at the desk of another district.
+// isTakenIn reports whether an entry is an opening at the desk of another district. Its actor is then written
+// "DISTRICT:OFFICER".
 func isTakenIn(e *casefile.Entry) bool { return e.Opening != nil && strings.Contains(e.Actor, ":") }
 
 // TakenInSearchText returns the text that finds the cases which the desk of a district took in for another. No typed
@@ -71,7 +80,8 @@ func TakenInSearchText(district string) string { return "\x03" + district + "\x0
 
 // IsFieldSearchValue reports whether p is one of the [FieldSearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {
-	return slices.ContainsFunc([]string{fieldWordsMark, fieldExactMark}, func(mark string) bool { return strings.HasPrefix(p.Name, store.SearchPrefix+mark) })
+	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldWordsMark) ||
+		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark)
 }
 
 // FieldSearchText returns the text that finds the cases in which a searchable field has had a value. No typed text

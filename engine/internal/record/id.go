@@ -24,37 +24,48 @@ func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	if _, err := io.ReadFull(random, id[6:]); err != nil {
 		return uuid.Nil, fmt.Errorf("cannot generate an id: %w", err)
 	}
-	var ms [8]byte
-	binary.BigEndian.PutUint64(ms[:], uint64(max(now.UnixMilli(), 0)))
-	copy(id[:6], ms[2:])
-	id[6] = id[6]&0x0f | 0x70
+
+	// The first 48 bits are the milliseconds since 1970.
+	var millis [8]byte
+	binary.BigEndian.PutUint64(millis[:], uint64(max(now.UnixMilli(), 0)))
+	copy(id[:6], millis[2:])
+	return withUUIDVersion(id, 7), nil
+}
+
+// withUUIDVersion returns id with the bits that RFC 9562 reserves for the version and the variant.
+func withUUIDVersion(id uuid.UUID, version byte) uuid.UUID {
+	id[6] = id[6]&0x0f | version<<4
 	id[8] = id[8]&0x3f | 0x80
-	return id, nil
+	return id
 }
 
 // deriveID returns a UUID v8 that depends only on parts.
 func deriveID(parts ...string) uuid.UUID {
 	h := sha256.New()
-	for _, p := range parts {
-		var n [8]byte
-		binary.BigEndian.PutUint64(n[:], uint64(len(p)))
-		h.Write(n[:])
-		io.WriteString(h, p)
+	for _, part := range parts {
+		// Without the lengths, "ab" and "c" would give the same id as "a" and "bc".
+		var length [8]byte
+		binary.BigEndian.PutUint64(length[:], uint64(len(part)))
+		h.Write(length[:])
+		io.WriteString(h, part)
 	}
+
 	var id uuid.UUID
 	copy(id[:], h.Sum(nil))
-	id[6] = id[6]&0x0f | 0x80
-	id[8] = id[8]&0x3f | 0x80
-	return id
+	return withUUIDVersion(id, 8)
 }
 
 // ParseID parses the id of a command or a case. Any text that is not a UUID maps to a UUID
 // derived from it, so callers may use ids of their own.
 func ParseID(text string) uuid.UUID {
-	if id, err := uuid.Parse(text); err == nil && id != uuid.Nil {
-		return id
+	id, err := uuid.Parse(text)
+	if err != nil {
+		return deriveID("id", text)
 	}
-	return deriveID("id", text)
+	if id == uuid.Nil { // it would mean that there is no id
+		return deriveID("id", text)
+	}
+	return id
 }
 
 // KeyID returns the id of the case that a caller's key names in a district.

@@ -26,43 +26,62 @@ const leafPage = 256
 
 // Leaves yields the entries of a district's log with their numbers, which it reads with rows, as
 // [store.Cases.Rows] does. The sequence ends at the first error.
-func Leaves(district string, log iter.Seq2[store.Record, error], rows func([]store.Key) ([]store.Row, error)) iter.Seq2[Leaf, error] {
+func Leaves(
+	district string, log iter.Seq2[store.Record, error], rows func([]store.Key) ([]store.Row, error),
+) iter.Seq2[Leaf, error] {
 	return func(yield func(Leaf, error) bool) {
 		var page []store.Record
-		flush := func() bool {
-			if len(page) == 0 {
-				return true
-			}
-			var keys []store.Key
-			index := map[uuid.UUID]int{}
-			for _, rec := range page {
-				if _, seen := index[rec.Case]; !seen {
-					index[rec.Case] = len(keys)
-					keys = append(keys, store.Key{District: district, Case: rec.Case})
-				}
-			}
-			found, err := rows(keys)
-			if err != nil {
-				yield(Leaf{}, err)
-				return false
-			}
-			for _, rec := range page {
-				if row := &found[index[rec.Case]]; !yield(Leaf{rec, row.Number, row.Seq > 0}, nil) {
-					return false
-				}
-			}
-			page = page[:0]
-			return true
-		}
 		for rec, err := range log {
 			if err != nil {
-				_ = flush() && yield(Leaf{Record: rec}, err)
+				// The entries that were read before the error come first.
+				if yieldLeaves(district, page, rows, yield) {
+					yield(Leaf{Record: rec}, err)
+				}
 				return
 			}
-			if page = append(page, rec); len(page) == leafPage && !flush() {
+
+			page = append(page, rec)
+			if len(page) < leafPage {
+				continue
+			}
+			if !yieldLeaves(district, page, rows, yield) {
 				return
 			}
+			page = page[:0]
 		}
-		flush()
+		yieldLeaves(district, page, rows, yield)
 	}
+}
+
+// yieldLeaves reads the rows for a page of entries in one call, and yields the leaves or the error. It reports whether
+// the sequence goes on.
+func yieldLeaves(
+	district string, page []store.Record, rows func([]store.Key) ([]store.Row, error), yield func(Leaf, error) bool,
+) bool {
+	if len(page) == 0 {
+		return true
+	}
+
+	var keys []store.Key
+	indexOfCase := map[uuid.UUID]int{} // in keys, and so in found
+	for _, rec := range page {
+		if _, seen := indexOfCase[rec.Case]; !seen {
+			indexOfCase[rec.Case] = len(keys)
+			keys = append(keys, store.Key{District: district, Case: rec.Case})
+		}
+	}
+
+	found, err := rows(keys)
+	if err != nil {
+		yield(Leaf{}, err)
+		return false
+	}
+
+	for _, rec := range page {
+		row := &found[indexOfCase[rec.Case]]
+		if !yield(Leaf{Record: rec, Number: row.Number, HasRow: row.Seq > 0}, nil) {
+			return false
+		}
+	}
+	return true
 }

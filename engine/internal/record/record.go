@@ -39,83 +39,110 @@ func IsOutdated(row *store.Row) bool { return len(row.Doc) > 0 && row.Doc[0] < C
 // EncodeCase returns the row of a case whose last entry has the hash head. It does not set Wake,
 // which is not part of the fold.
 func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
-	r := store.Row{
-		District: c.District, Seq: c.Seq, At: c.At, Outcome: string(c.Outcome),
-		Unit: c.Holder.Unit, Officer: c.Holder.Officer,
-		Doc: casefile.EncodeCase(append(append(make([]byte, 0, 1024), Codec), head[:]...), c),
+	doc := make([]byte, 0, 1024)
+	doc = append(doc, Codec)
+	doc = append(doc, head[:]...)
+	row := store.Row{
+		District: c.District,
+		Seq:      c.Seq,
+		At:       c.At,
+		Outcome:  string(c.Outcome),
+		Unit:     c.Holder.Unit,
+		Officer:  c.Holder.Officer,
+		Doc:      casefile.EncodeCase(doc, c),
 	}
+
 	var err error
-	if r.Case, err = uuid.Parse(c.ID); err != nil {
-		return r, err
+	row.Case, err = uuid.Parse(c.ID)
+	if err != nil {
+		return row, err
 	}
 	if c.Follows != "" {
-		r.Follows, err = uuid.Parse(c.Follows)
+		row.Follows, err = uuid.Parse(c.Follows)
 	}
-	return r, err
+	return row, err
 }
 
 // Key returns the store's key of a case that an entry names.
-func Key(district, id string) (k store.Key, err error) {
-	k.District = district
-	k.Case, err = uuid.Parse(id)
-	return k, err
+func Key(district, id string) (store.Key, error) {
+	parsed, err := uuid.Parse(id)
+	return store.Key{District: district, Case: parsed}, err
 }
 
 // Summary returns the part of a case's summary that follows from its last entry. The caller adds
 // the fields that depend on the calendar, the findings and the current time.
 func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
-	s := store.Summary{
-		Seq: c.Seq, Procedure: c.Procedure, State: c.State, Outcome: string(c.Outcome),
-		Unit: c.Holder.Unit, Officer: c.Holder.Officer, Opened: c.Opened, Changed: c.At, Due: casefile.StatusOf(m, c).Due,
+	summary := store.Summary{
+		Seq:       c.Seq,
+		Procedure: c.Procedure,
+		State:     c.State,
+		Outcome:   string(c.Outcome),
+		Unit:      c.Holder.Unit,
+		Officer:   c.Holder.Officer,
+		Opened:    c.Opened,
+		Changed:   c.At,
+		Due:       casefile.StatusOf(m, c).Due,
 	}
 	if !c.Ended() {
-		s.Late = lateAfter(m, c)
+		summary.Late = lateAfter(m, c)
 	}
-	if m.Confidential {
-		s.Found = store.ConfidentialMark
-	} else if c.Parent.Case != "" {
-		s.Found = store.ChildMark
+
+	switch {
+	case m.Confidential:
+		summary.Found = store.ConfidentialMark
+	case c.Parent.Case != "":
+		summary.Found = store.ChildMark
 	}
+
 	var err error
-	s.Case, err = uuid.Parse(c.ID)
-	return s, err
+	summary.Case, err = uuid.Parse(c.ID)
+	return summary, err
 }
 
 // lateAfter returns the instant after which an office is late in an open case, in this
 // visit or on an active clock. It returns zero if there is none.
-func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
-	consider := func(t *casefile.Timer) {
-		at := t.Due
-		if t.Expired && (at.IsZero() || !at.Before(c.At)) { // extended since, or paused
-			at = c.At.Add(-calendar.Tick)
-		}
-		if !at.IsZero() && (first.IsZero() || at.Before(first)) {
-			first = at
-		}
-	}
+func lateAfter(m *procedure.Machine, c *casefile.Case) time.Time {
+	var first time.Time
 	if m.State(c.State).Works() {
-		consider(&c.Visit)
+		first = timerLateAfter(&c.Visit, c.At)
 	}
 	for i := range c.Clocks {
 		if c.Clocks[i].Active {
-			consider(&c.Clocks[i])
+			first = calendar.Sooner(first, timerLateAfter(&c.Clocks[i], c.At))
 		}
 	}
 	return first
 }
 
+// timerLateAfter returns the instant after which a timer counts as late, or zero. lastEntry is the time of the case's
+// last entry.
+func timerLateAfter(timer *casefile.Timer, lastEntry time.Time) time.Time {
+	// A timer that has expired stays late, even if it has since been paused or extended.
+	hasPastDue := !timer.Due.IsZero() && timer.Due.Before(lastEntry)
+	if timer.Expired && !hasPastDue {
+		return lastEntry.Add(-calendar.Tick)
+	}
+	return timer.Due
+}
+
 // DecodeCase returns the case in a row of the current format, and the hash of its last entry. The
 // error is a *store.CorruptError.
 func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
-	err = fmt.Errorf("the row's document is too short, or its format is not version %d", Codec)
-	if doc := row.Doc; len(doc) > 1+len(head) && doc[0] == Codec {
-		head = [32]byte(doc[1:])
-		c, err = casefile.DecodeCase(doc[1+len(head):])
+	corrupt := func(cause error) error {
+		return &store.CorruptError{District: row.District, Case: row.Case, Why: journal.Unreadable(cause)}
 	}
+
+	const headerSize = 1 + len(head) // Codec and the hash
+	if len(row.Doc) <= headerSize || row.Doc[0] != Codec {
+		return nil, head, corrupt(fmt.Errorf("the row's document is too short, or its format is not version %d", Codec))
+	}
+
+	head = [32]byte(row.Doc[1:])
+	c, err = casefile.DecodeCase(row.Doc[headerSize:])
 	if err != nil {
-		err = &store.CorruptError{District: row.District, Case: row.Case, Why: journal.Unreadable(err)}
+		return c, head, corrupt(err)
 	}
-	return c, head, err
+	return c, head, nil
 }
 
 // EncodeEntry returns the record of an entry that follows the entry with the hash prev.
@@ -124,16 +151,19 @@ func EncodeEntry(prev [32]byte, e *casefile.Entry) (store.Record, error) {
 	if err != nil {
 		return store.Record{}, err
 	}
-	b := casefile.EncodeEntry(make([]byte, 0, 512), prev, e)
-	return store.Record{Seq: e.Seq, Command: command, Bytes: b, Hash: journal.Hash(b)}, nil
+
+	encoded := casefile.EncodeEntry(make([]byte, 0, 512), prev, e)
+	return store.Record{Seq: e.Seq, Command: command, Bytes: encoded, Hash: journal.Hash(encoded)}, nil
 }
 
 // CommandID returns the id of the command that made an entry, or uuid.Nil.
-func CommandID(e *casefile.Entry) (id uuid.UUID, err error) {
+func CommandID(e *casefile.Entry) (uuid.UUID, error) {
 	if e.Command == "" {
 		return uuid.Nil, nil
 	}
-	if id, err = uuid.Parse(e.Command); err != nil {
+
+	id, err := uuid.Parse(e.Command)
+	if err != nil {
 		return uuid.Nil, fmt.Errorf("command id %q: %w", e.Command, err)
 	}
 	return id, nil
@@ -156,40 +186,43 @@ const ApplicantName = "@applicant"
 // from the name of other reasons, so that erasing those keeps it.
 const ErasureName = "@erasure"
 
-// ExtraDocumentWords returns the name of the private value that holds the words of an extra document. The extra document's own
-// name is that of the document which supplies it.
+// ExtraDocumentWords returns the name of the private value that holds the words of an extra document. The extra
+// document's own name is that of the document which supplies it.
 func ExtraDocumentWords(extra string) string { return "@" + extra }
 
 // Commitments returns the commitments of an entry, keyed by the names of their private values.
-func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
+func Commitments(entry *casefile.Entry) map[string]casefile.Commitment {
 	var all map[string]casefile.Commitment // most entries have none
-	commit := func(name string, to casefile.Commitment) {
-		if to.IsZero() {
+	add := func(name string, commitment casefile.Commitment) {
+		if commitment.IsZero() {
 			return
 		}
 		if all == nil {
 			all = map[string]casefile.Commitment{}
 		}
-		all[name] = to
+		all[name] = commitment
 	}
-	for i := range e.Data {
-		commit(e.Data[i].Name, e.Data[i].Commitment)
+
+	isErasure := entry.Kind == casefile.Erased
+	for i := range entry.Data {
+		add(entry.Data[i].Name, entry.Data[i].Commitment)
 	}
-	for i := range e.Documents {
-		if e.Kind != casefile.Erased { // an erasure only lists documents of other entries
-			commit(e.Documents[i].Name, e.Documents[i].Commitment)
+	if !isErasure { // an erasure only lists documents of other entries
+		for i := range entry.Documents {
+			add(entry.Documents[i].Name, entry.Documents[i].Commitment)
 		}
 	}
-	for _, extra := range e.ExtraDocuments {
-		commit(ExtraDocumentWords(extra.Name), extra.Commitment)
+	for _, extra := range entry.ExtraDocuments {
+		add(ExtraDocumentWords(extra.Name), extra.Commitment)
 	}
-	if e.Kind == casefile.Erased {
-		commit(ErasureName, e.Reason)
+
+	if isErasure {
+		add(ErasureName, entry.Reason)
 	} else {
-		commit(procedure.NeedReason, e.Reason)
+		add(procedure.NeedReason, entry.Reason)
 	}
-	if e.Opening != nil {
-		commit(ApplicantName, e.Opening.Applicant)
+	if entry.Opening != nil {
+		add(ApplicantName, entry.Opening.Applicant)
 	}
 	return all
 }
@@ -213,20 +246,23 @@ const maxSearchBytes = 80
 // SearchWords splits text into words of lower-case letters and digits without diacritics. An
 // identity or telephone number becomes one word, however it is written.
 func SearchWords(text string) []string {
+	text = strings.ReplaceAll(i18n.Plain(text), "+84", "0") // Viet Nam's country code
+
 	var words []string
-	inNumber := false                                                                        // the previous word is a number that no comma has ended
-	for typed := range strings.FieldsSeq(strings.ReplaceAll(i18n.Plain(text), "+84", "0")) { // Viet Nam's country code
+	inNumber := false // the previous word is a number that no comma has ended
+	for typed := range strings.FieldsSeq(text) {
 		word := i18n.Fold(typed)
 		if word == "" {
 			continue
 		}
-		digits := strings.Trim(word, "0123456789") == ""
-		if digits && inNumber {
+
+		isNumber := strings.Trim(word, "0123456789") == ""
+		if isNumber && inNumber {
 			words[len(words)-1] += word
 		} else {
 			words = append(words, word)
 		}
-		inNumber = digits && !strings.ContainsAny(typed, ",;")
+		inNumber = isNumber && !strings.ContainsAny(typed, ",;")
 	}
 	return words
 }
@@ -236,7 +272,10 @@ func SearchWords(text string) []string {
 func fileSearchValues(attachment casefile.Document) (found []store.PrivateValue) {
 	files := attachment.Files.List()
 	for i, file := range files[:min(len(files), MaxFiles)] {
-		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fileMarks[i:i+1] + attachment.Name, Value: []byte(FileSearchText(file))})
+		found = append(found, store.PrivateValue{
+			Name:  store.SearchPrefix + fileMarks[i:i+1] + attachment.Name,
+			Value: []byte(FileSearchText(file)),
+		})
 	}
 	return found
 }
@@ -251,7 +290,10 @@ func ScanSearchValues(attachment string, files []File) []store.PrivateValue {
 	if len(files) == 0 {
 		return nil
 	}
-	return []store.PrivateValue{{Name: store.SearchPrefix + "=" + attachment, Value: append([]byte{1}, files[0].Digest...)}}
+	return []store.PrivateValue{{
+		Name:  store.SearchPrefix + "=" + attachment,
+		Value: append([]byte{1}, files[0].Digest...),
+	}}
 }
 
 // fileMarks tell the search values of a document's files apart.
@@ -282,7 +324,7 @@ func EncodeFiles(files []File) (value []byte, public casefile.Files) {
 // DecodeFiles returns the files in the private value of a document, and what the journal must hold of
 // them. ok is false for any other value, such as the empty one that an erasure leaves.
 func DecodeFiles(value []byte) (files []File, public casefile.Files, ok bool) {
-	if json.Unmarshal(value, &files) != nil {
+	if err := json.Unmarshal(value, &files); err != nil {
 		return nil, "", false
 	}
 	_, public = EncodeFiles(files)
@@ -306,39 +348,34 @@ func SearchValues(name, value string) []store.PrivateValue {
 	if len(words) == 0 {
 		return nil
 	}
-	one := func(mark string) store.PrivateValue {
-		text := strings.Join(words, " ")
-		return store.PrivateValue{Name: store.SearchPrefix + mark + name, Value: []byte(text[:min(len(text), maxSearchBytes)])}
-	}
-	found := []store.PrivateValue{one(">")}
+
+	found := []store.PrivateValue{wordsSearchValue(">"+name, words)}
 	if len(words) > 1 {
 		slices.Reverse(words)
-		found = append(found, one("<"))
+		found = append(found, wordsSearchValue("<"+name, words))
 	}
 	return found
+}
+
+// wordsSearchValue returns the search value that holds words in the given order.
+func wordsSearchValue(markedName string, words []string) store.PrivateValue {
+	text := strings.Join(words, " ")
+	return store.PrivateValue{
+		Name:  store.SearchPrefix + markedName,
+		Value: []byte(text[:min(len(text), maxSearchBytes)]),
+	}
 }
 
 // SearchValuesOf returns the search values that are stored with an entry. m is the version under which the entry was
 // decided, and values are its private values. The values that a case gets from a relative have none.
 func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {
-	if e.Actor == casefile.Engine || e.Actor == casefile.Parent || e.Opening != nil && e.Opening.Parent.Case != "" {
+	opensChild := e.Opening != nil && e.Opening.Parent.Case != ""
+	if e.Actor == casefile.Engine || e.Actor == casefile.Parent || opensChild {
 		return nil
 	}
-	for _, p := range values {
-		document := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Name == p.Name })
-		switch f := m.Field(p.Name); {
-		case len(p.Value) == 0:
-		case p.Name == ApplicantName:
-			found = append(found, SearchValues(p.Name, string(p.Value))...)
-		case document >= 0:
-			found = append(found, fileSearchValues(e.Documents[document])...)
-			if e.Opening != nil { // for the search for duplicates
-				files, _, _ := DecodeFiles(p.Value)
-				found = append(found, ScanSearchValues(p.Name, files)...)
-			}
-		case f != nil && (f.Type == procedure.String || f.Type == procedure.PersonalNumber):
-			found = append(found, SearchValues(p.Name, string(p.Value))...)
-		}
+
+	for _, private := range values {
+		found = append(found, searchValuesOfOne(m, e, private)...)
 	}
 	for i := range found {
 		found[i].Seq = e.Seq
@@ -346,17 +383,46 @@ func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.Priv
 	return found
 }
 
+// searchValuesOfOne returns the search values for one private value of an entry. Only the applicant, documents, and
+// fields that hold a string or a personal number have any.
+func searchValuesOfOne(m *procedure.Machine, e *casefile.Entry, private store.PrivateValue) []store.PrivateValue {
+	if len(private.Value) == 0 {
+		return nil
+	}
+	if private.Name == ApplicantName {
+		return SearchValues(private.Name, string(private.Value))
+	}
+
+	document := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Name == private.Name })
+	if document >= 0 {
+		found := fileSearchValues(e.Documents[document])
+		if e.Opening != nil { // for the search for duplicates
+			files, _, _ := DecodeFiles(private.Value)
+			found = append(found, ScanSearchValues(private.Name, files)...)
+		}
+		return found
+	}
+
+	field := m.Field(private.Name)
+	if field != nil && (field.Type == procedure.String || field.Type == procedure.PersonalNumber) {
+		return SearchValues(private.Name, string(private.Value))
+	}
+	return nil
+}
+
 // Handle returns the value that identifies an applicant's cases under one procedure. It is an HMAC
 // under the district's secret, so it reveals nothing by itself. Case, spacing, look-alikes and
 // Unicode composition do not affect it. It is stored as a private value of the opening, and must be
 // erased with the applicant.
 func Handle(secret []byte, procedure, applicant string) []byte {
+	normalised := norm.NFC.String(strings.ToLower(i18n.Plain(applicant)))
 	w := journal.NewWriter(nil)
 	w.Text(1, procedure)
-	w.Text(2, strings.Join(strings.Fields(norm.NFC.String(strings.ToLower(i18n.Plain(applicant)))), " "))
-	h := hmac.New(sha256.New, secret)
-	h.Write(w.Bytes())
-	return h.Sum(nil)
+	w.Text(2, strings.Join(strings.Fields(normalised), " "))
+
+	mac := hmac.New(sha256.New, secret)
+	mac.Write(w.Bytes())
+	return mac.Sum(nil)
 }
 
 // FilesOf returns the commitments to all the files of some documents.

@@ -31,27 +31,30 @@ const AwaitsHead = "?"
 // FullSummary is [Summary] with the fields that need the history of c and its findings. It sets all but Edition and
 // RefreshAt. Nodes store its result and audits compare with it, so a new field belongs here or in Summary.
 func FullSummary(
-	state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History, found []finding.Finding, replacement finding.Replacement,
+	state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History,
+	found []finding.Finding, replacement finding.Replacement,
 ) (store.Summary, error) {
+	summary, err := Summary(m, c)
+
 	if replacement != finding.NotReplaced {
-		found = finding.Replaced(slices.Clone(found))
+		found = finding.Replaced(slices.Clone(found)) // Replaced reuses the slice, which is the caller's
 	}
-	row, err := Summary(m, c)
-	row.Found = strings.TrimSpace(row.Found + " " + indicatorIDs(found))
-	row.AwaitsAnswerFrom = awaitedParties(state, h, found)
+	summary.Found = strings.TrimSpace(summary.Found + " " + indicatorIDs(found))
+	summary.AwaitsAnswerFrom = awaitedParties(state, h, found)
+	if c.Pending != nil {
+		summary.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + summary.AwaitsAnswerFrom)
+	}
+
 	counted := finding.RowOf(h, replacement, time.Time{}, h.Until)
 	if !counted.IsCounted() {
-		row.Outcome = store.Uncounted
+		summary.Outcome = store.Uncounted
 	}
-	if x := counted.Result; !x.At.IsZero() {
-		row.Settled = x.At
-		row.SettledLate = x.IsLate
-		row.Month = x.Month + " " + x.Unit
+	if result := counted.Result; !result.At.IsZero() {
+		summary.Settled = result.At
+		summary.SettledLate = result.IsLate
+		summary.Month = result.Month + " " + result.Unit
 	}
-	if c.Pending != nil {
-		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)
-	}
-	return row, err
+	return summary, err
 }
 
 // indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.
@@ -72,18 +75,20 @@ func awaitedParties(state *register.State, h *history.History, found []finding.F
 		if len(found[i].Parties) == 0 {
 			parties = append(parties, "/") // no unit answers for it, but a head must find it
 		}
-		for _, p := range found[i].Answerable() {
-			parties = append(parties, p.Unit+"/")
-			if p.Officer != "" {
-				parties = append(parties, p.Officer)
+		for _, party := range found[i].Answerable() {
+			parties = append(parties, party.Unit+"/")
+			if party.Officer != "" {
+				parties = append(parties, party.Officer)
 			}
 		}
 	}
-	for _, p := range h.Case.Prompts {
-		if p.Kind == casefile.Asked {
-			parties = append(parties, p.Officer)
+
+	for _, prompt := range h.Case.Prompts {
+		if prompt.Kind == casefile.Asked {
+			parties = append(parties, prompt.Officer)
 		}
 	}
+
 	slices.Sort(parties)
 	return strings.Join(slices.Compact(parties), " ")
 }
