@@ -85,8 +85,8 @@ func (s *State) LastSignOut() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause != Promoted })
 }
 
-// LastRestore returns the latest epoch that needed approval and may have lost work, or the zero Epoch. The record of what
-// was sent before it is incomplete.
+// LastRestore returns the latest epoch that needed approval and may have lost work, or the zero Epoch. The record of
+// what was sent before it is incomplete.
 func (s *State) LastRestore() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.NeedsApproval && e.Cause.IsLoss() })
 }
@@ -133,11 +133,13 @@ func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
 // SharedUpTo returns the last position up to which a log that was read in an epoch, or before the
 // first for "", is known to agree with this district's, which ends at end.
 func (s *State) SharedUpTo(epoch string, end int64) int64 {
-	next := 1 + slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
-	switch {
-	case next == 0 && epoch != "": // the epoch itself is lost, and with it where it branched off
-		return 0
-	case next < len(s.epochs):
+	index := slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch }) // -1 for "" too
+	if index < 0 && epoch != "" {
+		return 0 // the epoch itself is lost, and with it where it branched off
+	}
+
+	// The two logs may differ from where the next epoch began.
+	if next := index + 1; next < len(s.epochs) {
 		return s.epochs[next].Position
 	}
 	return end
@@ -156,46 +158,49 @@ func (s *State) RecordsForEpoch(e Epoch, by string, at time.Time) ([]Record, err
 
 // addEpoch begins a recorded epoch, or returns why it is invalid.
 func (s *State) addEpoch(r *Record) (reason i18n.Text) {
-	e := Epoch{By: r.By, At: r.At, Record: r.Position}
-	if err := json.Unmarshal([]byte(r.Body), &e); err != nil {
-		return journal.Unreadable(err)
+	epoch := Epoch{By: r.By, At: r.At, Record: r.Position}
+	if reason := r.readBody(&epoch); !reason.IsZero() {
+		return reason
 	}
-	if e.ID == "" || e.ID != r.Key {
-		return journal.Differs("key", r.Key, e.ID)
+	if epoch.ID == "" || epoch.ID != r.Key {
+		return journal.Differs("key", r.Key, epoch.ID)
 	}
-	s.epochs = append(slices.Clip(s.epochs), e)
-	if e.Cause == Joined {
+
+	s.epochs = append(slices.Clip(s.epochs), epoch)
+	if epoch.Cause == Joined {
 		s.withdrawals = nil // they concern the catalogue of the other database
 	}
-	return reason
+	return i18n.Text{}
 }
 
-// addApproval takes in a recorded approval, or returns why it is invalid.
+// addApproval applies a recorded approval, or returns why it is invalid.
 func (s *State) addApproval(r *Record) (reason i18n.Text) {
 	if id := s.LastSignOut().ID; id != r.Key {
 		return journal.Differs("key", r.Key, id)
 	}
 	s.approval = r.Position
-	return reason
+	return i18n.Text{}
 }
 
 // epochMark returns the mark in the number of a case opened at an instant, or "". Numbers count
 // by the day, so only those of the day on which an epoch began may have been issued already.
-func (s *State) epochMark(opened time.Time, local func(time.Time) time.Time) string {
-	for _, e := range slices.Backward(s.epochs) {
-		if !e.At.Before(opened) {
+func (s *State) epochMark(opened time.Time, toLocal func(time.Time) time.Time) string {
+	for _, epoch := range slices.Backward(s.epochs) {
+		if !epoch.At.Before(opened) {
 			continue
 		}
-		if local(e.At).Format(time.DateOnly) == local(opened).Format(time.DateOnly) {
-			return e.mark() + "-"
+
+		beganThatDay := toLocal(epoch.At).Format(time.DateOnly) == toLocal(opened).Format(time.DateOnly)
+		if !beganThatDay {
+			return ""
 		}
-		break
+		return epoch.mark() + "-"
 	}
 	return ""
 }
 
-// ChildMark returns the mark in the number of a child that is opened in the epoch, such as "R482913.", or "". A parent that is
-// older than a loss may have had other children, so the mark is needed on any later day too.
+// ChildMark returns the mark in the number of a child that is opened in the epoch, such as "R482913.", or "". A parent
+// that is older than a loss may have had other children, so the mark is needed on any later day too.
 func (e Epoch) ChildMark(parentOpened time.Time) string {
 	if e.ID != "" && e.Cause.IsLoss() && !parentOpened.After(e.At) {
 		return e.mark() + "."

@@ -35,7 +35,8 @@ const (
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind,
+		OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind:
 		return true
 	}
 	return false
@@ -90,8 +91,8 @@ type Omission struct {
 	Conflicts []i18n.Text `json:"conflicts,omitempty"`
 }
 
-// Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Reminder, Credential, Webhook, Omission, Schedule, Withdrawal or title, or an empty struct for an approval.
+// Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its List, Erasure,
+// Reminder, Credential, Webhook, Omission, Schedule, Withdrawal or title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
@@ -111,38 +112,60 @@ type evidence struct {
 	earlier  *evidence
 }
 
-// addEvidence takes in a record of evidence, or returns why it is invalid.
+// addEvidence applies a record of evidence, or returns why it is invalid. Of some kinds the state keeps nothing, and
+// their bodies are only checked.
 func (s *State) addEvidence(r *Record) (reason i18n.Text) {
-	var err error
 	switch r.Kind {
 	case ListKind:
-		s.evidence = &evidence{earlier: s.evidence}
-		if err = json.Unmarshal([]byte(r.Body), &s.evidence.list); err == nil && s.evidence.list.Key() != r.Key {
-			return journal.Differs("key", r.Key, s.evidence.list.Key())
-		}
+		return s.addList(r)
 	case ListErasureKind:
 		s.evidence = &evidence{code: r.Key, earlier: s.evidence}
+		return i18n.Text{}
 	case ListReminderKind:
-		s.evidence = &evidence{code: r.Key, reminder: &Reminder{Position: r.Position, At: r.At}, earlier: s.evidence}
-		err = json.Unmarshal([]byte(r.Body), s.evidence.reminder)
+		reminder := &Reminder{Position: r.Position, At: r.At}
+		s.evidence = &evidence{code: r.Key, reminder: reminder, earlier: s.evidence}
+		return r.readBody(reminder)
 	case WebhookKind:
-		var body Webhook
-		if err = json.Unmarshal([]byte(r.Body), &body); !body.IsRemoved { // a removal that then fails must not end a suspension
-			s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
-		}
+		return s.addWebhook(r)
 	case ScheduleKind:
-		err = s.addSchedule(r)
+		return s.addSchedule(r)
 	case OverridesKind:
 		s.overrides = r.Body
+		return i18n.Text{}
 	case OmissionKind:
-		err = json.Unmarshal([]byte(r.Body), new(Omission))
-	default:
-		err = json.Unmarshal([]byte(r.Body), new(Credential))
+		return r.readBody(new(Omission))
+	default: // TokenKind or InvitationKind
+		return r.readBody(new(Credential))
 	}
-	if err != nil {
-		return journal.Unreadable(err)
+}
+
+// addList applies a record of ListKind, or returns why it is invalid.
+func (s *State) addList(r *Record) (reason i18n.Text) {
+	var list List
+	if reason := r.readBody(&list); !reason.IsZero() {
+		return reason
 	}
-	return reason
+	if list.Key() != r.Key {
+		return journal.Differs("key", r.Key, list.Key())
+	}
+
+	s.evidence = &evidence{list: list, earlier: s.evidence}
+	return i18n.Text{}
+}
+
+// addWebhook applies a record of WebhookKind, or returns why it is invalid.
+func (s *State) addWebhook(r *Record) (reason i18n.Text) {
+	var webhook Webhook
+	if reason := r.readBody(&webhook); !reason.IsZero() {
+		return reason
+	}
+
+	// A webhook is suspended when its last author loses the right to change it. Whoever removes it does not become
+	// its author, because a removal that then fails must not end a suspension.
+	if !webhook.IsRemoved {
+		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
+	}
+	return i18n.Text{}
 }
 
 // WebhookAuthor returns the author and the instant of a webhook's addition or last change, or zeros if there is none.
@@ -158,13 +181,19 @@ func (s *State) WebhookAuthor(id string) (by string, at time.Time) {
 // Lists returns the digests of the lists in force by their keys, and the codes of the external cases whose
 // applicants were erased.
 func (s *State) Lists() (digests map[string]string, erased map[string]bool) {
-	digests, erased = map[string]string{}, map[string]bool{}
+	digests = map[string]string{}
+	erased = map[string]bool{}
 	for e := s.evidence; e != nil; e = e.earlier {
-		switch key := e.list.Key(); {
-		case e.reminder != nil:
-		case e.code != "":
+		if e.reminder != nil {
+			continue
+		}
+		if e.code != "" {
 			erased[e.code] = true
-		case digests[key] == "":
+			continue
+		}
+
+		// The chain runs backwards, so the first list with a key is the one in force.
+		if key := e.list.Key(); digests[key] == "" {
 			digests[key] = e.list.Digest
 		}
 	}
@@ -209,16 +238,21 @@ func (l StoredList) Pack() []byte {
 // maxListBytes bounds an unpacked list, because an auditor reads copies that others have made.
 const maxListBytes = 1 << 30
 
-// UnpackList reads the value of an item.
+// UnpackList reads the value of an item. If the value is damaged, it returns what it could read beside the error.
 func UnpackList(value []byte) (StoredList, error) {
-	z, err := gzip.NewReader(bytes.NewReader(value))
+	unzipped, err := gzip.NewReader(bytes.NewReader(value))
 	if err != nil {
 		return StoredList{}, err
 	}
-	text, err := io.ReadAll(io.LimitReader(z, maxListBytes))
-	end := bytes.IndexByte(text, '\n') + 1
-	if err == nil && end == 0 {
-		err = errors.New("the list has no line")
+
+	text, err := io.ReadAll(io.LimitReader(unzipped, maxListBytes))
+	publicEnd := bytes.IndexByte(text, '\n') + 1
+	list := StoredList{Public: text[:publicEnd], Personal: text[publicEnd:]}
+	if err != nil {
+		return list, err
 	}
-	return StoredList{text[:end], text[end:]}, err
+	if publicEnd == 0 {
+		return list, errors.New("the list has no line")
+	}
+	return list, nil
 }

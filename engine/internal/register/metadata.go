@@ -72,60 +72,105 @@ type Run struct {
 
 // Metadata returns the metadata of the register, without logins.
 func (s *State) Metadata() *Metadata {
-	t, org := s.Timeline, s.Timeline.Latest()
+	org := s.Timeline.Latest()
 	meta := &Metadata{
-		District: s.District, Title: s.Title, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
-		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Province: org.Province(), OnlyOversees: org.OnlyOversees(),
-		HasLeft: s.HasLeft(), HasLists: s.evidence != nil, Overseers: Overseers(org), Bound: boundDistricts(t.Facts()),
-		Withdrawals: s.withdrawals,
+		District:     s.District,
+		Title:        s.Title,
+		Position:     s.Position,
+		Began:        s.Timeline.NextChange(time.Time{}).UTC(),
+		ChangedAt:    s.ChangedAt.UTC(),
+		Continues:    org.Continues(),
+		ContinuedBy:  org.ContinuedBy(),
+		Province:     org.Province(),
+		OnlyOversees: org.OnlyOversees(),
+		HasLeft:      s.HasLeft(),
+		HasLists:     s.evidence != nil,
+		Overseers:    Overseers(org),
+		Bound:        boundDistricts(s.Timeline.Facts()),
+		Withdrawals:  s.withdrawals,
 	}
 	if cal := s.LatestCalendar(); cal != nil {
-		data := cal.Data()
-		end := data.To + 1
-		if len(data.Provisional) > 0 {
-			end = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
-		}
-		meta.Calendar = data.Name
-		meta.Edition = data.Edition
-		meta.CalendarTitle = data.Title
-		meta.DecidedUntil = cal.Zone().At(end, 0).UTC()
+		meta.setCalendar(cal)
 	}
-	for _, e := range s.epochs {
-		if e.Cause.IsLoss() {
-			meta.LastLoss = e.At.UTC()
+
+	for _, epoch := range s.epochs {
+		if epoch.Cause.IsLoss() {
+			meta.LastLoss = epoch.At.UTC()
 		}
 	}
 	if s.AwaitsApproval() {
 		meta.UnapprovedSince = s.LastSignOut().At.UTC()
 	}
-	codes := map[string]bool{s.District: true}
-	procedures := map[string]bool{}
-	for at := meta.Began; !at.IsZero(); at = t.NextChange(at.Add(calendar.Tick)) {
-		then := t.At(at.Add(calendar.Tick))
-		codes[cmp.Or(then.Code(), s.District)] = true
-		for _, name := range then.Procedures() {
-			procedures[name] = true
-		}
-	}
-	meta.Codes = slices.Sorted(maps.Keys(codes))
-	for _, name := range slices.Sorted(maps.Keys(procedures)) {
-		r := Run{Name: name, Version: org.Version(name), IsAdopted: t.Adoption(name) != nil, Withdrawn: t.Withdrawn(name), Tightened: Tightened(org, name)}
-		if r.Version != 0 {
-			r.After = t.InForceSince(name).Sub(meta.Began)
-		} else if ran := t.Versions(name); len(ran) > 1 { // it ends with 0
-			r.Last = ran[len(ran)-2]
-		}
-		meta.Runs = append(meta.Runs, r)
+
+	codes, procedures := s.codesAndProceduresSince(meta.Began)
+	meta.Codes = codes
+	for _, name := range procedures {
+		meta.Runs = append(meta.Runs, s.runOf(name, meta.Began))
 	}
 	return meta
 }
 
+// setCalendar sets the fields that describe the calendar in force.
+func (m *Metadata) setCalendar(cal *calendar.Calendar) {
+	data := cal.Data()
+	m.Calendar = data.Name
+	m.Edition = data.Edition
+	m.CalendarTitle = data.Title
+
+	firstUndecided := data.To + 1
+	if len(data.Provisional) > 0 {
+		firstUndecided = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
+	}
+	m.DecidedUntil = cal.Zone().At(firstUndecided, 0).UTC()
+}
+
+// codesAndProceduresSince returns [Metadata.Codes], and the sorted names of all the procedures that the district has
+// run. began is the instant of the first record.
+func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []string) {
+	codeSet := map[string]bool{s.District: true}
+	procedureSet := map[string]bool{}
+	for change := began; !change.IsZero(); {
+		after := change.Add(calendar.Tick) // a change is in force only after its own instant
+		org := s.Timeline.At(after)
+		codeSet[cmp.Or(org.Code(), s.District)] = true
+		for _, name := range org.Procedures() {
+			procedureSet[name] = true
+		}
+		change = s.Timeline.NextChange(after)
+	}
+	return slices.Sorted(maps.Keys(codeSet)), slices.Sorted(maps.Keys(procedureSet))
+}
+
+// runOf describes a procedure that the district runs or has run. began is the instant of the first record.
+func (s *State) runOf(procedure string, began time.Time) Run {
+	org := s.Timeline.Latest()
+	run := Run{
+		Name:      procedure,
+		Version:   org.Version(procedure),
+		IsAdopted: s.Timeline.Adoption(procedure) != nil,
+		Withdrawn: s.Timeline.Withdrawn(procedure),
+		Tightened: Tightened(org, procedure),
+	}
+	if run.Version != 0 {
+		run.After = s.Timeline.InForceSince(procedure).Sub(began)
+		return run
+	}
+
+	// The district no longer runs the procedure, so the list of its versions ends with 0.
+	if versions := s.Timeline.Versions(procedure); len(versions) > 1 {
+		run.Last = versions[len(versions)-2]
+	}
+	return run
+}
+
 // Run returns a procedure in the district, or the zero Run if it has never had it.
 func (m *Metadata) Run(procedure string) Run {
-	if at, found := slices.BinarySearchFunc(m.Runs, procedure, func(r Run, name string) int { return strings.Compare(r.Name, name) }); found {
-		return m.Runs[at]
+	compareName := func(run Run, name string) int { return strings.Compare(run.Name, name) }
+	i, found := slices.BinarySearchFunc(m.Runs, procedure, compareName)
+	if !found {
+		return Run{}
 	}
-	return Run{}
+	return m.Runs[i]
 }
 
 // Since returns when the version in force was recorded.
@@ -136,7 +181,7 @@ func (m *Metadata) Since(r Run) time.Time { return m.Began.Add(r.After) }
 func Overseers(org *organisation.View) (units map[string][]string) {
 	for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 		for _, unit := range org.BoundUnits("", role) {
-			if !strings.Contains(unit, ":") {
+			if isForeign := strings.Contains(unit, ":"); !isForeign {
 				continue
 			}
 			if units == nil {
@@ -159,18 +204,21 @@ func Tightened(org *organisation.View, procedure string) (limits map[string][]or
 	return limits
 }
 
+// boundDistricts returns the other districts whose units the facts bind to a role, sorted. Such a unit is written
+// "DISTRICT:UNIT".
 func boundDistricts(facts []organisation.Fact) (districts []string) {
-	for _, f := range facts {
-		if f.Kind != organisation.BindingFact || !strings.Contains(f.Body, ":") {
+	for _, fact := range facts {
+		if fact.Kind != organisation.BindingFact || !strings.Contains(fact.Body, ":") {
 			continue
 		}
-		units, _ := organisation.ParseBody[[]string](f.Body) // the fold has read it
+		units, _ := organisation.ParseBody[[]string](fact.Body) // the fold has read it
 		for _, unit := range units {
 			if district, _, isForeign := strings.Cut(unit, ":"); isForeign {
 				districts = append(districts, district)
 			}
 		}
 	}
+
 	slices.Sort(districts)
 	return slices.Compact(districts)
 }
@@ -178,11 +226,14 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 // SetLogins records how those who serve in a register sign in, unless names are not the ones to which it commits.
 // It keeps two bytes of each login. That rules out nearly all districts, and names nobody.
 func (m *Metadata) SetLogins(s *State, names map[string]Name) {
-	if !maps.EqualFunc(names, s.names, func(n Name, commitment string) bool { return n.Commitment() == commitment }) {
+	hasCommitment := func(name Name, commitment string) bool { return name.Commitment() == commitment }
+	if !maps.EqualFunc(names, s.names, hasCommitment) {
 		return
 	}
+
 	for _, id := range s.Timeline.Latest().People() {
-		mark := loginMark(cmp.Or(names[id].Login, id), names[id].Login == "")
+		login := names[id].Login
+		mark := loginMark(cmp.Or(login, id), login == "")
 		m.Logins = append(m.Logins, mark[:]...)
 	}
 }
@@ -190,15 +241,21 @@ func (m *Metadata) SetLogins(s *State, names map[string]Name) {
 // MayHaveLogin reports whether somebody may serve in the district who has a login or, with isID, who has
 // that id and no login.
 func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
+	if m.Logins == nil { // they are not known
+		return true
+	}
+
 	mark := loginMark(login, isID)
 	for i := 0; i+1 < len(m.Logins); i += 2 {
 		if [2]byte(m.Logins[i:]) == mark {
 			return true
 		}
 	}
-	return m.Logins == nil
+	return false
 }
 
+// loginMark returns the two bytes that stand for a login in [Metadata.Logins]: 15 bits of its checksum, and one bit
+// that is set if it is an officer's id.
 func loginMark(login string, isID bool) [2]byte {
 	sum := uint16(crc32.ChecksumIEEE([]byte(login))) &^ 1
 	if isID {
@@ -210,7 +267,8 @@ func loginMark(login string, isID bool) [2]byte {
 // ReportedWithdrawn returns the versions that reports call withdrawn, given the highest published version. There are
 // none if only district files have set the version, and the district now runs the highest version or none.
 func (r Run) ReportedWithdrawn(highest int) []int {
-	if r.IsAdopted || r.Version != 0 && r.Version < highest {
+	runsOlderVersion := r.Version != 0 && r.Version < highest
+	if r.IsAdopted || runsOlderVersion {
 		return r.Withdrawn
 	}
 	return nil

@@ -72,22 +72,28 @@ func commitsTo(records []naming, commitment string) bool {
 // before it, unless the id may have changed hands in between.
 func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string {
 	records := s.namings[officer]
-	n, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })
+	split, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })
+	earlier := records[:split]
+	later := records[split:]
+
 	since := at
-	if n > 0 {
-		since = records[n-1].at // a finding can arise after its officer has left
-		if name, ok := stored.names[records[n-1].commitment]; ok {
+	if len(earlier) > 0 {
+		inForce := earlier[len(earlier)-1]
+		if name, ok := stored.names[inForce.commitment]; ok {
 			return name
 		}
+		since = inForce.at // a finding can arise after its officer has left
 	}
-	if commitsTo(records[:n], stored.last) { // the names were read before the newest was stored
+	if commitsTo(earlier, stored.last) { // the names were read before the newest was stored
 		return stored.names[stored.last]
 	}
-	for _, later := range records[n:] {
-		if later.commitment == "" {
+
+	// No stored name was in force at that instant, but the oldest may apply in retrospect.
+	for _, rec := range later {
+		if rec.commitment == "" { // an erasure
 			break
 		}
-		if later.commitment == stored.first && !s.leftBetween(officer, since, later.at) {
+		if rec.commitment == stored.first && !s.leftBetween(officer, since, rec.at) {
 			return stored.names[stored.first]
 		}
 	}
@@ -101,9 +107,12 @@ func (s *State) leftBetween(officer string, from, to time.Time) bool {
 		if change.IsZero() || !change.Before(to) {
 			return false
 		}
-		from = change.Add(calendar.Tick)
-		if s.Timeline.At(change).IsServing(officer) && !s.Timeline.At(from).IsServing(officer) {
+
+		// A change is in force only after its own instant.
+		after := change.Add(calendar.Tick)
+		if s.Timeline.At(change).IsServing(officer) && !s.Timeline.At(after).IsServing(officer) {
 			return true
 		}
+		from = after
 	}
 }

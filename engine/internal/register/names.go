@@ -42,8 +42,7 @@ func (n Name) Commitment() string {
 
 // commitmentAfter returns the commitment to one name. previous is the commitment to the name before it, or "".
 func (n Name) commitmentAfter(previous string) string {
-	var salt [32]byte
-	copy(salt[:], n.Salt)
+	// Each optional part has its own number of separators, so that none can pass for another.
 	value := withoutSeparator(n.Name)
 	if n.Email != "" {
 		value += "\x00" + withoutSeparator(n.Email)
@@ -54,6 +53,9 @@ func (n Name) commitmentAfter(previous string) string {
 	if previous != "" {
 		value += "\x00\x00\x00" + previous
 	}
+
+	var salt [32]byte
+	copy(salt[:], n.Salt)
 	sum := journal.Commit(salt, withoutSeparator(n.Login), []byte(value))
 	return hex.EncodeToString(sum[:])
 }
@@ -71,6 +73,7 @@ func (s *State) WithNames(records []Record, changes Names, by string, at time.Ti
 	if len(changes) == 0 {
 		return records, nil
 	}
+
 	body, err := json.Marshal(changes)
 	if err != nil {
 		return nil, err
@@ -81,21 +84,29 @@ func (s *State) WithNames(records []Record, changes Names, by string, at time.Ti
 // addNames puts recorded commitments in force, or returns why they are invalid.
 func (s *State) addNames(r *Record) (reason i18n.Text) {
 	var changes Names
-	if err := json.Unmarshal([]byte(r.Body), &changes); err != nil {
-		return journal.Unreadable(err)
+	if reason := r.readBody(&changes); !reason.IsZero() {
+		return reason
 	}
+
+	// Earlier states share the old maps.
 	names := Names{}
 	maps.Copy(names, s.names)
 	namings := map[string][]naming{}
 	maps.Copy(namings, s.namings)
+
 	for _, id := range slices.Sorted(maps.Keys(changes)) {
-		names[id] = changes[id]
-		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: changes[id]})
+		commitment := changes[id]
+		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: commitment})
+		if commitment == "" {
+			delete(names, id)
+		} else {
+			names[id] = commitment
+		}
 	}
-	maps.DeleteFunc(names, func(_, commitment string) bool { return commitment == "" })
+
 	s.names = names
 	s.namings = namings
-	return reason
+	return i18n.Text{}
 }
 
 // NameChange is what one record did to officers' names. Each list has ids, sorted.
@@ -118,26 +129,32 @@ func (ch NameChange) Text() i18n.Text {
 // NameChanges returns what each record of NamesKind did, by its position. records must be a whole
 // register that [Fold] accepts.
 func NameChanges(records []Record) map[int64]NameChange {
-	all, known := map[int64]NameChange{}, Names{}
-	for _, r := range records {
-		var changes Names
-		if r.Kind != NamesKind || json.Unmarshal([]byte(r.Body), &changes) != nil {
+	byPosition := map[int64]NameChange{}
+	known := Names{}
+	for _, rec := range records {
+		if rec.Kind != NamesKind {
 			continue
 		}
-		var ch NameChange
+		var changes Names
+		if err := json.Unmarshal([]byte(rec.Body), &changes); err != nil {
+			continue // Fold accepts no such record
+		}
+
+		var change NameChange
 		for _, id := range slices.Sorted(maps.Keys(changes)) {
 			_, isKnown := known[id]
 			switch {
 			case changes[id] == "":
-				ch.Erased = append(ch.Erased, id)
+				change.Erased = append(change.Erased, id)
 			case isKnown:
-				ch.Replaced = append(ch.Replaced, id)
+				change.Replaced = append(change.Replaced, id)
 			default:
-				ch.Added = append(ch.Added, id)
+				change.Added = append(change.Added, id)
 			}
 		}
-		all[r.Position] = ch
+
+		byPosition[rec.Position] = change
 		maps.Copy(known, changes) // an erased name stays known, so that giving another one shows
 	}
-	return all
+	return byPosition
 }

@@ -3,13 +3,13 @@ package register
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Schedule holds the commitments to changes that are scheduled for a date, by [PlanKey]. In the body of a record of
@@ -45,31 +45,39 @@ func (s *State) Schedule() Schedule { return s.schedule }
 // stored has the values of the items, by id. An item whose plan is no longer scheduled does not count, because it is
 // never used, and an interruption can leave it behind.
 func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
+	// The plans that are missing or were altered.
 	for _, key := range slices.Sorted(maps.Keys(s.schedule)) {
-		p := s.schedule[key]
+		plan := s.schedule[key]
 		id, isOwn := strings.CutPrefix(key, PlanKey(s.District, ""))
-		if isOwn && p.Digest != "" && p.Digest != PlanDigest(stored[id]) {
+		isScheduled := plan.Digest != ""
+		if isOwn && isScheduled && plan.Digest != PlanDigest(stored[id]) {
 			ids = append(ids, id)
 		}
 	}
+
+	// The plans that were never recorded. A district without records does not exist yet, and the plan that will create
+	// it is recorded in another register.
 	for _, id := range slices.Sorted(maps.Keys(stored)) {
-		if _, ok := s.schedule[PlanKey(s.District, id)]; !ok && s.Position > 0 {
+		_, isRecorded := s.schedule[PlanKey(s.District, id)]
+		if !isRecorded && s.Position > 0 {
 			ids = append(ids, id)
 		}
 	}
+
 	slices.Sort(ids)
 	return ids
 }
 
-// addSchedule takes in a record of ScheduleKind.
-func (s *State) addSchedule(r *Record) error {
+// addSchedule applies a record of ScheduleKind, or returns why it is invalid.
+func (s *State) addSchedule(r *Record) (reason i18n.Text) {
 	var changes Schedule
-	if err := json.Unmarshal([]byte(r.Body), &changes); err != nil {
-		return err
+	if reason := r.readBody(&changes); !reason.IsZero() {
+		return reason
 	}
-	next := Schedule{}
+
+	next := Schedule{} // earlier states share the old map
 	maps.Copy(next, s.schedule)
 	maps.Copy(next, changes)
 	s.schedule = next
-	return nil
+	return i18n.Text{}
 }

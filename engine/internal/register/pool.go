@@ -42,29 +42,31 @@ type Pool struct {
 
 // Calendar implements [Parser].
 func (p *Pool) Calendar(body string) (_ *calendar.Calendar, reason i18n.Text) {
-	c, err := p.calendars.Read(body)
+	cal, err := p.calendars.Read(body)
 	if err != nil {
 		return nil, journal.Unreadable(err)
 	}
-	return c, reason
+	return cal, i18n.Text{}
 }
 
 // Framework implements [Parser].
 func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
-	if f := p.frameworks[body]; f != nil {
-		return f, reason
+	if pooled := p.frameworks[body]; pooled != nil {
+		return pooled, i18n.Text{}
 	}
+
 	var data indicator.Data
 	if err := json.Unmarshal([]byte(body), &data); err != nil {
 		return nil, journal.Unreadable(err)
 	}
-	f, faults := finding.NewFramework(data)
+	framework, faults := finding.NewFramework(data)
 	if len(faults) > 0 {
 		return nil, i18n.T("%s: %s", faults[0].Path, faults[0].Text)
 	}
+
 	if p.frameworks == nil || len(p.frameworks) == maxPooledFrameworks {
 		p.frameworks = map[string]*finding.Framework{}
 	}
-	p.frameworks[body] = f
-	return f, reason
+	p.frameworks[body] = framework
+	return framework, i18n.Text{}
 }

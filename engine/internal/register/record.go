@@ -1,9 +1,11 @@
 package register
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -89,10 +91,12 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagDistrict, r.District)
 	w.Int(tagPosition, r.Position)
 	w.Instant(tagAt, r.At)
+
 	w.Text(tagKind, r.Kind)
 	w.Text(tagKey, r.Key)
 	w.Text(tagBody, r.Body)
 	w.Text(tagBy, r.By)
+
 	w.Bool(tagVirtual, r.Virtual)
 	w.Text(tagOverrides, r.Overrides)
 	w.Text(tagTitle, r.Title)
@@ -125,6 +129,14 @@ func (r *Record) fact() organisation.Fact {
 	return organisation.Fact{Kind: organisation.Kind(r.Kind), Key: r.Key, Body: r.Body}
 }
 
+// readBody decodes the record's JSON body into the value that into points to, or returns why it cannot.
+func (r *Record) readBody(into any) (reason i18n.Text) {
+	if err := json.Unmarshal([]byte(r.Body), into); err != nil {
+		return journal.Unreadable(err)
+	}
+	return i18n.Text{}
+}
+
 // Change is a record together with the body it replaced.
 type Change struct {
 	Record
@@ -136,16 +148,17 @@ type Change struct {
 // Changes pairs each record with the body it replaced. records must be the whole
 // register, in order.
 func Changes(records []Record) []Change {
-	type name struct{ kind, key string }
-	current := map[name]string{}
-	list := make([]Change, len(records))
-	for i, r := range records {
-		id := name{r.Kind, r.Key}
-		if r.Kind == CalendarKind || r.Kind == FrameworkKind {
-			id.key = "" // only one is in force at a time
+	type subject struct{ kind, key string }
+	bodies := map[subject]string{}
+
+	changes := make([]Change, len(records))
+	for i, rec := range records {
+		about := subject{kind: rec.Kind, key: rec.Key}
+		if rec.Kind == CalendarKind || rec.Kind == FrameworkKind {
+			about.key = "" // only one is in force at a time
 		}
-		list[i] = Change{Record: r, Before: current[id]}
-		current[id] = r.Body
+		changes[i] = Change{Record: rec, Before: bodies[about]}
+		bodies[about] = rec.Body
 	}
-	return list
+	return changes
 }

@@ -78,33 +78,37 @@ func Fold(district string, records []Record) (*State, error) {
 	return (&State{District: district}).With(records)
 }
 
-// Excerpt returns the state that some records of a register give without the others. Its positions and hashes mean nothing.
-// It sorts the records.
+// Excerpt returns the state that some records of a register give without the others. Its positions and hashes mean
+// nothing. It sorts the records.
 func Excerpt(district string, records []Record) (*State, error) {
 	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Position, b.Position) })
-	s := &State{District: district}
-	for _, r := range records {
-		next, err := s.chain([]Record{{Kind: r.Kind, Key: r.Key, Body: r.Body}}, r.By, r.At)
+
+	state := &State{District: district}
+	for _, rec := range records {
+		// With accepts only an unbroken chain, so each record is numbered and hashed again.
+		relinked, err := state.chain([]Record{{Kind: rec.Kind, Key: rec.Key, Body: rec.Body}}, rec.By, rec.At)
 		if err != nil {
 			return nil, err
 		}
-		s, err = s.With(next)
+		state, err = state.With(relinked)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return s, nil
+	return state, nil
 }
 
 // With returns the state after more records, which it verifies like Fold. Their instants
 // may differ but must not decrease.
 func (s *State) With(records []Record) (*State, error) {
+	// The copy shares its slices and maps with s, so whatever changes one must clip or clone it first.
 	next := *s
 	for len(records) > 0 {
 		n := 1 // records of one instant change the organisation together
 		for n < len(records) && records[n].At.Equal(records[0].At) {
 			n++
 		}
+
 		if err := next.fold(records[:n]); err != nil {
 			return nil, err
 		}
@@ -113,81 +117,101 @@ func (s *State) With(records []Record) (*State, error) {
 	return &next, nil
 }
 
-// fold applies the records of one instant.
+// fold verifies and applies the records of one instant. The error is a *journal.ChainError, and leaves s half changed.
 func (s *State) fold(records []Record) error {
-	var changes []organisation.Fact
-	var positions []int64 // of the changes
+	var facts []organisation.Fact
+	var factPositions []int64
 	var encoded []byte
 	for i := range records {
-		r := &records[i]
-		encoded = r.encode(encoded[:0])
-		reason := s.checkRecord(r, encoded)
-		if reason.IsZero() && r.Title != "" {
-			reason = s.setTitle(r.Title)
+		rec := &records[i]
+		encoded = rec.encode(encoded[:0])
+		if reason := s.checkRecord(rec, encoded); !reason.IsZero() {
+			return &journal.ChainError{Seq: s.Position + 1, Reason: reason}
 		}
-		if reason.IsZero() {
-			switch r.Kind {
-			case CalendarKind:
-				reason = s.addCalendar(r)
-			case FrameworkKind:
-				reason = s.addFramework(r)
-			case NamesKind:
-				reason = s.addNames(r)
-			case TitleKind:
-				reason = s.setTitle(r.Body)
-			case WithdrawalKind:
-				reason = s.addWithdrawal(r)
-			case EpochKind:
-				reason = s.addEpoch(r)
-			case ApprovalKind:
-				reason = s.addApproval(r)
-			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverridesKind:
-				reason = s.addEvidence(r)
-			case RevisionKind:
-				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {
-					reason = journal.Unreadable(err)
-				}
-			case GapKind:
-				if err := json.Unmarshal([]byte(r.Body), new(Gap)); err != nil {
-					reason = journal.Unreadable(err)
-				}
-			default:
-				changes = append(changes, r.fact())
-				positions = append(positions, r.Position)
-			}
-		}
+
+		isFact, reason := s.apply(rec)
 		if !reason.IsZero() {
 			return &journal.ChainError{Seq: s.Position + 1, Reason: reason}
 		}
-		if r.Position == 1 {
-			s.Virtual = r.Virtual
+		if isFact {
+			facts = append(facts, rec.fact())
+			factPositions = append(factPositions, rec.Position)
 		}
-		s.Position = r.Position
-		s.At = r.At
-		s.Head = r.Hash
-		if r.Kind != EpochKind && r.Kind != ApprovalKind {
-			s.headBeforeEpochs = r.Hash
-		}
-		if !isEvidence(r.Kind) {
-			s.Changed = r.Position
-			s.ChangedAt = r.At
-			s.ChangedHash = r.Hash
-		}
+		s.advanceTo(rec)
 	}
-	if s.Changed < records[0].Position {
+
+	// Evidence concerns no case, so it must not look like a change of the organisation.
+	firstPosition := records[0].Position
+	if onlyEvidence := s.Changed < firstPosition; onlyEvidence {
 		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
 		return nil
 	}
-	t, err := s.Timeline.With(s.Position, s.At, s.Zone(), changes)
+
+	timeline, err := s.Timeline.With(s.Position, s.At, s.Zone(), facts)
 	if err != nil {
-		seq := records[0].Position
-		if change, ok := errors.AsType[*organisation.ChangeError](err); ok {
-			seq = positions[change.Index]
+		faulty := firstPosition
+		if changeErr, ok := errors.AsType[*organisation.ChangeError](err); ok {
+			faulty = factPositions[changeErr.Index]
 		}
-		return &journal.ChainError{Seq: seq, Reason: journal.Unreadable(err)}
+		return &journal.ChainError{Seq: faulty, Reason: journal.Unreadable(err)}
 	}
-	s.Timeline = t
+	s.Timeline = timeline
 	return nil
+}
+
+// apply puts the content of a record in force, or returns why it is invalid. It does not apply a fact of the
+// organisation but reports it, because the facts of one instant must be applied together.
+func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
+	if rec.Title != "" {
+		if reason := s.setTitle(rec.Title); !reason.IsZero() {
+			return false, reason
+		}
+	}
+
+	switch rec.Kind {
+	case CalendarKind:
+		return false, s.addCalendar(rec)
+	case FrameworkKind:
+		return false, s.addFramework(rec)
+	case NamesKind:
+		return false, s.addNames(rec)
+	case TitleKind:
+		return false, s.setTitle(rec.Body)
+	case WithdrawalKind:
+		return false, s.addWithdrawal(rec)
+	case EpochKind:
+		return false, s.addEpoch(rec)
+	case ApprovalKind:
+		return false, s.addApproval(rec)
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind,
+		ScheduleKind, OverridesKind:
+		return false, s.addEvidence(rec)
+	case RevisionKind:
+		return false, rec.readBody(&s.Revision)
+	case GapKind: // it puts nothing in force, but must be well formed
+		return false, rec.readBody(new(Gap))
+	default:
+		return true, i18n.Text{}
+	}
+}
+
+// advanceTo makes rec the last record of the state.
+func (s *State) advanceTo(rec *Record) {
+	if rec.Position == 1 {
+		s.Virtual = rec.Virtual
+	}
+	s.Position = rec.Position
+	s.At = rec.At
+	s.Head = rec.Hash
+
+	if rec.Kind != EpochKind && rec.Kind != ApprovalKind {
+		s.headBeforeEpochs = rec.Hash
+	}
+	if !isEvidence(rec.Kind) {
+		s.Changed = rec.Position
+		s.ChangedAt = rec.At
+		s.ChangedHash = rec.Hash
+	}
 }
 
 // checkRecord returns why r is not the intact next record, or the zero Text. encoded is
@@ -213,32 +237,37 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 
 // addCalendar puts a recorded calendar in force, or returns why it is invalid.
 func (s *State) addCalendar(r *Record) (reason i18n.Text) {
-	c := r.calendar
-	if c == nil || c.JSON() != r.Body {
-		if c, reason = s.parser().Calendar(r.Body); !reason.IsZero() {
+	// A record that this process has made still has its calendar, which saves parsing the body.
+	cal := r.calendar
+	if cal == nil || cal.JSON() != r.Body {
+		cal, reason = s.parser().Calendar(r.Body)
+		if !reason.IsZero() {
 			return reason
 		}
 	}
-	if c.Version() != r.Key {
-		return journal.Differs("key", r.Key, c.Version())
+	if cal.Version() != r.Key {
+		return journal.Differs("key", r.Key, cal.Version())
 	}
-	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: c})
+
+	added := calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: cal}
+	s.calendars = append(slices.Clip(s.calendars), added)
 	s.overrides = r.Overrides
-	return reason
+	return i18n.Text{}
 }
 
 // addFramework puts a recorded indicator framework in force, or returns why it is
 // invalid.
 func (s *State) addFramework(r *Record) (reason i18n.Text) {
-	f, reason := s.parser().Framework(r.Body)
+	framework, reason := s.parser().Framework(r.Body)
 	if !reason.IsZero() {
 		return reason
 	}
-	if f.Version() != r.Key {
-		return journal.Differs("key", r.Key, f.Version())
+	if framework.Version() != r.Key {
+		return journal.Differs("key", r.Key, framework.Version())
 	}
-	s.frameworks = append(slices.Clip(s.frameworks), frameworkRecord{r.Position, f})
-	return reason
+
+	s.frameworks = append(slices.Clip(s.frameworks), frameworkRecord{position: r.Position, framework: framework})
+	return i18n.Text{}
 }
 
 func (s *State) parser() Parser {
@@ -285,8 +314,8 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 	return nil
 }
 
-// CalendarAuthor returns the officer who recorded the calendar that is in force at an instant, and when. The officer is
-// "" if the file was loaded without naming one.
+// CalendarAuthor returns the officer who recorded the calendar that is in force at an instant, and when. The officer
+// is "" if the file was loaded without naming one.
 func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time) {
 	for _, r := range slices.Backward(s.calendars) {
 		if !r.at.Before(instant) {
@@ -304,15 +333,17 @@ func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time
 // retrospect, or the zero time if there is none. Those records concern no work that was finished before then.
 func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
 	for i := 1; i < len(s.calendars); i++ {
-		r := &s.calendars[i]
-		if r.position <= after {
+		rec := &s.calendars[i]
+		if rec.position <= after {
 			continue
 		}
-		days := calendar.ChangedDays(s.calendars[i-1].calendar, r.calendar)
+		days := calendar.ChangedDays(s.calendars[i-1].calendar, rec.calendar)
 		if len(days) == 0 {
 			continue
 		}
-		if start := r.calendar.Midnight(slices.Min(days)); !start.After(r.at) {
+
+		start := rec.calendar.Midnight(slices.Min(days))
+		if hadBegun := !start.After(rec.at); hadBegun {
 			first = calendar.Sooner(first, start)
 		}
 	}
@@ -326,12 +357,13 @@ func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
 // Confidential cases have a series of their own, so that they leave no gap in the other. It ends
 // in M, for "mật" (secret): "H29.12-261201M-".
 func (s *State) Series(opened time.Time, isConfidential bool) string {
-	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
-	local := time.Time.UTC
+	toLocal := time.Time.UTC
 	if cal := s.CalendarAt(opened); cal != nil {
-		local = cal.Local
+		toLocal = cal.Local
 	}
-	series := code + local(opened).Format("-060102-") + s.epochMark(opened, local)
+
+	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
+	series := code + toLocal(opened).Format("-060102-") + s.epochMark(opened, toLocal)
 	if isConfidential {
 		return strings.TrimSuffix(series, "-") + "M-"
 	}
@@ -389,7 +421,9 @@ var ErrInvalidFile = errors.New("not a valid file for this district")
 // applied. A nil framework keeps the one in force. by is an officer or CommandLine, and
 // at is truncated to microseconds. The caller appends the records; s is not modified.
 // The error wraps ErrInvalidFile, ErrBackdated or ErrLeft.
-func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, at time.Time) ([]Record, error) {
+func (s *State) RecordsForFile(
+	f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, at time.Time,
+) ([]Record, error) {
 	if f.District != s.District {
 		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
 	}
@@ -398,14 +432,14 @@ func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, fra
 			return nil, fmt.Errorf("%w: %s: %s", ErrInvalidFile, fault.Path, fault.Text.EN)
 		}
 	}
-	changes := s.calendarChange(cal)
+
+	changes := s.calendarChange(cal) // WithOverrides expects it first
 	if f.Revision > s.Revision {
 		changes = append(changes, Record{Kind: RevisionKind, Body: strconv.Itoa(f.Revision)})
 	}
-	if old := s.LatestFramework(); framework != nil && (old == nil || old.Version() != framework.Version()) {
-		changes = append(changes, Record{Kind: FrameworkKind, Key: framework.Version(), Body: framework.JSON()})
-	}
-	return s.chain(append(changes, recordsOf(s.Timeline.DiffFile(f))...), by, at)
+	changes = append(changes, s.frameworkChange(framework)...)
+	changes = append(changes, recordsOf(s.Timeline.DiffFile(f))...)
+	return s.chain(changes, by, at)
 }
 
 // RecordsForFacts is like RecordsForFile for single changes of the organisation. None of
@@ -415,7 +449,9 @@ func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Ti
 }
 
 // RecordsForCalendar is like RecordsForFacts, and also puts a calendar in force unless it is.
-func (s *State) RecordsForCalendar(cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
+func (s *State) RecordsForCalendar(
+	cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time,
+) ([]Record, error) {
 	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
 }
 
@@ -442,6 +478,18 @@ func (s *State) calendarChange(cal *calendar.Calendar) []Record {
 	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
 }
 
+// frameworkChange returns the record that puts a framework in force, or none if it is in force or nil.
+func (s *State) frameworkChange(framework *finding.Framework) []Record {
+	if framework == nil {
+		return nil
+	}
+	old := s.LatestFramework()
+	if old != nil && old.Version() == framework.Version() {
+		return nil
+	}
+	return []Record{{Kind: FrameworkKind, Key: framework.Version(), Body: framework.JSON()}}
+}
+
 // RecordsForGap is like RecordsForFile for the confirmation of a gap.
 func (s *State) RecordsForGap(gap Gap, by string, at time.Time) ([]Record, error) {
 	body, err := json.Marshal(gap)
@@ -459,26 +507,32 @@ func recordsOf(facts []organisation.Fact) []Record {
 	return changes
 }
 
-// chain numbers, links and hashes changes as the next records of the register.
+// chain numbers, links and hashes changes, in place, as the next records of the register. The error wraps ErrBackdated
+// or ErrLeft.
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
+	if len(changes) == 0 {
+		return changes, nil
+	}
+
 	at = calendar.Truncate(at)
-	if len(changes) > 0 && at.Before(s.At) {
+	if at.Before(s.At) {
 		return nil, fmt.Errorf("%w: %s", ErrBackdated, s.At.Format(time.RFC3339Nano))
 	}
-	if len(changes) > 0 && s.HasLeft() && changes[0].Kind != EpochKind {
+	if s.HasLeft() && changes[0].Kind != EpochKind { // only an epoch can reopen the district
 		return nil, fmt.Errorf("%q: %w", s.District, ErrLeft)
 	}
+
 	prev := s.Head
 	for i := range changes {
-		r := &changes[i]
-		r.District = s.District
-		r.Position = s.Position + int64(i) + 1
-		r.At = at
-		r.By = by
-		r.Prev = prev
-		r.Virtual = s.Virtual && r.Position == 1
-		r.seal()
-		prev = r.Hash
+		rec := &changes[i]
+		rec.District = s.District
+		rec.Position = s.Position + int64(i) + 1
+		rec.At = at
+		rec.By = by
+		rec.Prev = prev
+		rec.Virtual = s.Virtual && rec.Position == 1
+		rec.seal()
+		prev = rec.Hash
 	}
 	return changes, nil
 }

@@ -17,20 +17,21 @@ func (s *State) WithTitle(records []Record, title i18n.Text, by string, at time.
 	if title.Equal(s.Title) {
 		return records, nil
 	}
+
 	change := Evidence(TitleKind, "", title)
-	if s.Position > 0 {
-		return s.chain(append(slices.Clip(records), change), by, at)
+	if s.Position == 0 { // the first title is a part of the first record
+		records[0].Title = change.Body
+		return s.chain(records, by, at)
 	}
-	records[0].Title = change.Body
-	return s.chain(records, by, at)
+	return s.chain(append(slices.Clip(records), change), by, at)
 }
 
-// setTitle takes in a recorded title, or returns why it is invalid.
+// setTitle applies a recorded title, or returns why it is invalid.
 func (s *State) setTitle(body string) (reason i18n.Text) {
 	var title i18n.Text
 	if err := json.Unmarshal([]byte(body), &title); err != nil {
 		return journal.Unreadable(err)
 	}
 	s.Title = title
-	return reason
+	return i18n.Text{}
 }

@@ -1,12 +1,10 @@
 package register
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
 )
 
 // Withdrawal is the body of a record of [WithdrawalKind]. Every district's register gets one when a version of a
@@ -23,16 +21,18 @@ type Withdrawal struct {
 // must not modify the result.
 func (s *State) Withdrawals() []Withdrawal { return s.withdrawals }
 
-// addWithdrawal takes in a record of WithdrawalKind.
+// addWithdrawal applies a record of WithdrawalKind, or returns why it is invalid. It replaces any earlier record about
+// the same version.
 func (s *State) addWithdrawal(r *Record) (reason i18n.Text) {
-	var w Withdrawal
-	if err := json.Unmarshal([]byte(r.Body), &w); err != nil {
-		return journal.Unreadable(err)
+	var withdrawal Withdrawal
+	if reason := r.readBody(&withdrawal); !reason.IsZero() {
+		return reason
 	}
-	w.At = r.At.UTC()
+	withdrawal.At = r.At.UTC()
+
 	others := slices.DeleteFunc(slices.Clone(s.withdrawals), func(earlier Withdrawal) bool {
-		return earlier.Procedure == w.Procedure && earlier.Version == w.Version
+		return earlier.Procedure == withdrawal.Procedure && earlier.Version == withdrawal.Version
 	})
-	s.withdrawals = append(others, w)
-	return reason
+	s.withdrawals = append(others, withdrawal)
+	return i18n.Text{}
 }
