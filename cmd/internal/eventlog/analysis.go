@@ -54,15 +54,56 @@ func traceID(t *Trace) string {
 
 // Add counts one case and does not keep the trace. Errors come from AnalysisOptions.Row and
 // AnalysisOptions.Finding, or from building a history for the latter. A start after its completion is an [*Error].
-func (a *Analysis) Add(t *Trace) error {
-	id := traceID(t)
+func (a *Analysis) Add(trace *Trace) error {
+	id := traceID(trace)
 	if a.o.Only != nil && *a.o.Only != id {
 		return nil
 	}
-	a.line.read(t, &a.o)
-	if err := a.line.addStarts(t, &a.o); err != nil {
+
+	a.line.read(trace, &a.o)
+	if err := a.line.addStarts(trace, &a.o); err != nil {
 		return err
 	}
+	if !a.o.FileOrder {
+		a.line.sort()
+	}
+
+	a.countEvents()
+	a.countTimes(trace)
+	a.repeats.add(a.line.events, a.o.Repeats)
+
+	// Memory must not grow with the events of the log, so they are listed only for a case that was asked for.
+	var detail *CaseDetail
+	if a.o.Only != nil {
+		detail = a.line.detail(id)
+	}
+
+	for i, counter := range a.units {
+		row := counter.add(trace, id, a.line.events, detail)
+		if a.o.Row == nil {
+			continue
+		}
+		if err := a.o.Row(i, row); err != nil {
+			return err
+		}
+	}
+	for _, counter := range a.actors {
+		counter.add(trace, id, a.line.events, detail)
+	}
+	if detail != nil {
+		a.f.Details = append(a.f.Details, *detail)
+	}
+
+	for _, counter := range a.units {
+		if err := counter.finder.flush(a.o.Finding); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// countEvents adds the current case and its events to the totals.
+func (a *Analysis) countEvents() {
 	a.f.Cases++
 	a.f.Events += len(a.line.events)
 	a.f.LeftOut += a.line.leftOut
@@ -73,72 +114,51 @@ func (a *Analysis) Add(t *Trace) error {
 	if a.line.disordered {
 		a.f.OutOfOrder++
 	}
-	if !a.o.FileOrder {
-		a.line.sort()
-	}
-	a.countTimes(t)
-	a.repeats.add(a.line.events, a.o.Repeats)
-	var detail *CaseDetail
-	if a.o.Only != nil {
-		detail = a.line.detail(id)
-	}
-	for i, r := range a.units {
-		row := r.add(t, id, a.line.events, detail)
-		if a.o.Row == nil {
-			continue
-		}
-		if err := a.o.Row(i, row); err != nil {
-			return err
-		}
-	}
-	for _, r := range a.actors {
-		r.add(t, id, a.line.events, detail)
-	}
-	if detail != nil {
-		a.f.Details = append(a.f.Details, *detail)
-	}
-	for _, r := range a.units {
-		if err := r.finder.flush(a.o.Finding); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // countTimes updates the figures that depend only on instants.
-func (a *Analysis) countTimes(t *Trace) {
-	timed, ties := 0, 0
-	var first, last, widest int64
-	for _, m := range a.line.events {
-		if !m.timed {
+func (a *Analysis) countTimes(trace *Trace) {
+	var timed, ties int
+	var first, last, widestGap int64
+	for _, event := range a.line.events {
+		if !event.timed {
 			continue
 		}
-		if a.o.Calendar != nil && isOutside(a.o.Calendar, &m) {
+		if a.o.Calendar != nil && isOutside(a.o.Calendar, &event) {
 			a.f.OutsideCalendar++
 		}
-		if timed++; timed == 1 {
-			first = m.at
-		} else {
-			if m.at == last {
-				ties++
-			}
-			if gap := m.at - last; timed == 2 || gap > widest {
-				widest = gap
-			}
+
+		timed++
+		if timed == 1 {
+			first = event.at
+			last = event.at
+			continue
 		}
-		last = m.at
+
+		gap := event.at - last
+		last = event.at
+		if gap == 0 {
+			ties++
+		}
+		// In file order every gap may be negative, so the first one counts whatever its size.
+		if isFirstGap := timed == 2; isFirstGap || gap > widestGap {
+			widestGap = gap
+		}
 	}
+	if timed == 0 {
+		return
+	}
+
 	a.f.Ties += ties
 	if ties > 0 {
 		a.f.CasesWithTies++
 	}
-	if timed > 0 {
-		a.duration = append(a.duration, last-first)
-	}
+	a.duration = append(a.duration, last-first)
 	if timed > 1 {
-		a.idle = append(a.idle, widest)
+		a.idle = append(a.idle, widestGap)
 	}
-	if due, ok := a.line.due(t, &a.o); ok && timed > 0 {
+
+	if due, ok := a.line.due(trace, &a.o); ok {
 		a.f.Due.Cases++
 		end := a.line.end()
 		if end > due {
@@ -151,22 +171,24 @@ func (a *Analysis) countTimes(t *Trace) {
 // Figures returns the figures of the cases added so far, labelled with the name of the
 // log. Unit perspectives named in except are left out.
 func (a *Analysis) Figures(log string, except ...string) *Figures {
-	f := a.f
-	f.Log = log
-	f.Times = a.line.times
-	f.Duration = a.duration.summary(day)
-	f.Idle = a.idle.summary(day)
-	f.RepeatedCases = a.repeats.cases
-	f.RepeatedActivity = sortedByCases(a.repeats.repeated)
-	f.ImmediateSelfLoop = sortedByCases(a.repeats.looped)
-	if f.Due != nil {
-		due := *f.Due
+	figures := a.f
+	figures.Log = log
+	figures.Times = a.line.times
+	figures.Duration = a.duration.summary(day)
+	figures.Idle = a.idle.summary(day)
+	if figures.Due != nil {
+		due := *figures.Due // a copy, because Add goes on counting in the original
 		due.Margin = a.margin.summary(day)
-		f.Due = &due
+		figures.Due = &due
 	}
-	f.Units = perspectives(a.units, except)
-	f.Actors = perspectives(a.actors, nil)
-	return &f
+
+	figures.RepeatedCases = a.repeats.cases
+	figures.RepeatedActivity = sortedByCases(a.repeats.repeated)
+	figures.ImmediateSelfLoop = sortedByCases(a.repeats.looped)
+
+	figures.Units = perspectives(a.units, except)
+	figures.Actors = perspectives(a.actors, nil)
+	return &figures
 }
 
 // MissingPolicy says how an event without a unit affects the visits of its case.
@@ -272,33 +294,39 @@ func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: m
 // removed before neighbours are compared. An event without an activity repeats nothing
 // but separates its neighbours.
 func (r *repeats) add(events []timedEvent, transition string) {
-	r.names, r.loops = r.names[:0], r.loops[:0]
-	before := ""
+	r.names = r.names[:0]
+	r.loops = r.loops[:0]
+	previous := ""
 	for i := range events {
-		m := &events[i]
-		if m.isStart || !m.is(transition) {
+		event := &events[i]
+		if event.isStart || !event.is(transition) {
 			continue
 		}
-		if m.activity != "" {
-			r.names = append(r.names, m.activity)
-			if m.activity == before {
-				r.loops = append(r.loops, before)
+		if event.activity != "" {
+			r.names = append(r.names, event.activity)
+			if event.activity == previous {
+				r.loops = append(r.loops, previous)
 			}
 		}
-		before = m.activity
+		previous = event.activity
 	}
-	// Sorting makes equal names adjacent, which saves a map.
+
+	// Sorting makes equal names adjacent, which saves a map. The case counts once for each
+	// repeated activity, at its second occurrence.
 	slices.Sort(r.names)
-	again := false
+	hasRepeat := false
 	for i := 1; i < len(r.names); i++ {
-		if r.names[i] == r.names[i-1] && (i == 1 || r.names[i] != r.names[i-2]) {
+		isRepeat := r.names[i] == r.names[i-1]
+		isCounted := i >= 2 && r.names[i] == r.names[i-2]
+		if isRepeat && !isCounted {
 			r.repeated[r.names[i]]++
-			again = true
+			hasRepeat = true
 		}
 	}
-	if again {
+	if hasRepeat {
 		r.cases++
 	}
+
 	slices.Sort(r.loops)
 	for _, name := range slices.Compact(r.loops) {
 		r.looped[name]++

@@ -14,8 +14,8 @@ import (
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
 const defaultUnitKey = "org:group"
 
-// AnalysisRequest is an analysis as the user of `motcua eventlog analyse` asks for it: a mapping file, and flags that override it.
-// Unlike an [Analysis], it checks that the log has the attributes that the user named.
+// AnalysisRequest is an analysis as the user of `motcua eventlog analyse` asks for it: a mapping file, and flags that
+// override it. Unlike an [Analysis], it checks that the log has the attributes that the user named.
 type AnalysisRequest struct {
 	// AnalysisOptions needs a Calendar. The attributes and rules in it are replaced by those of the fields below.
 	AnalysisOptions
@@ -61,28 +61,32 @@ func (r *AnalysisRequest) UnitRules() []UnitRule {
 
 // options merges the mapping file and the flags.
 func (r *AnalysisRequest) options() AnalysisOptions {
-	o, m := r.AnalysisOptions, cmp.Or(r.Mapping, &Mapping{})
-	o.Activity = m.Activity
-	o.Instant = m.Instant
-	o.Start = cmp.Or(r.StartColumn, m.Start)
-	o.Lifecycle = m.Lifecycle
-	o.Transitions = m.Transitions
-	o.Deadline = m.Deadline
-	o.Units = r.UnitRules()
-	if m.Offset != nil {
-		o.Local = m.Offset.Zone()
+	mapping := cmp.Or(r.Mapping, &Mapping{})
+	opts := r.AnalysisOptions
+	opts.Activity = mapping.Activity
+	opts.Instant = mapping.Instant
+	opts.Lifecycle = mapping.Lifecycle
+	opts.Transitions = mapping.Transitions
+	opts.Deadline = mapping.Deadline
+	if mapping.Offset != nil {
+		opts.Local = mapping.Offset.Zone()
 	}
+
+	// A flag overrides the mapping file.
+	opts.Start = cmp.Or(r.StartColumn, mapping.Start)
+	opts.Units = r.UnitRules()
 	if r.ActivityKey != "" {
-		o.Activity = []string{r.ActivityKey}
+		opts.Activity = []string{r.ActivityKey}
 	}
 	if r.TimeColumn != nil {
-		o.Instant = *r.TimeColumn
+		opts.Instant = *r.TimeColumn
 	}
 	if r.ActorKey != "" {
-		o.Actors = []UnitRule{AttributeRule(r.ActorKey)}
+		opts.Actors = []UnitRule{AttributeRule(r.ActorKey)}
 	}
-	o.setDefaults()
-	return o
+
+	opts.setDefaults()
+	return opts
 }
 
 // readOptions returns the options with which to open the log.
@@ -107,14 +111,16 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	if err != nil {
 		return AnalysisPage{}, err
 	}
+
+	opts := r.options()
 	if format == XES && r.CaseColumn != "" {
 		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
 	}
-	o := r.options()
-	if format != CSV && o.Start != "" {
+	if format != CSV && opts.Start != "" {
 		return AnalysisPage{}, i18n.NewError("only a CSV log can have a start column")
 	}
-	analysis := NewAnalysis(o)
+
+	analysis := NewAnalysis(opts)
 	for trace, err := range log.Traces() {
 		if err != nil {
 			return AnalysisPage{}, err
@@ -123,23 +129,38 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 			return AnalysisPage{}, err
 		}
 	}
-	if err := r.checkKeys(&o, log, format); err != nil {
+
+	// The keys of a log are known only once all of it has been read. The default unit key may be
+	// missing, since the user did not ask for it; its empty perspective is then left out.
+	if err := r.checkKeys(&opts, log, format); err != nil {
 		return AnalysisPage{}, err
 	}
 	var dropped []string
-	if len(o.Units) == 1 && r.isDefault(o.Units[0]) && !log.Has(defaultUnitKey) {
+	usesDefaultUnit := len(opts.Units) == 1 && r.isDefault(opts.Units[0])
+	if usesDefaultUnit && !log.Has(defaultUnitKey) {
 		dropped = []string{defaultUnitKey}
 	}
-	f := analysis.Figures(r.File, dropped...)
-	f.Orphans, f.Dates = log.Orphans(), log.Dates()
-	if f.Times.Unreadable > f.Times.Read {
-		return AnalysisPage{}, i18n.NewError("%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", f.Times.First.Text())
+
+	figures := analysis.Figures(r.File, dropped...)
+	figures.Orphans = log.Orphans()
+	figures.Dates = log.Dates()
+	if figures.Times.Unreadable > figures.Times.Read {
+		example := figures.Times.First.Text()
+		return AnalysisPage{}, i18n.NewError("%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", example)
 	}
-	if r.Only != nil && f.Cases == 0 {
+	if r.Only != nil && figures.Cases == 0 {
 		return AnalysisPage{}, i18n.NewError("the log has no case %q", *r.Only)
 	}
-	page := AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Assumed: o.Local, Office: o.Calendar.Zone()}
-	if file, ok := log.(*csvReader); ok && o.Start == "" {
+
+	page := AnalysisPage{
+		Figures:   figures,
+		Top:       r.Top,
+		Missing:   opts.Missing,
+		FileOrder: opts.FileOrder,
+		Assumed:   opts.Local,
+		Office:    opts.Calendar.Zone(),
+	}
+	if file, isCSV := log.(*csvReader); isCSV && opts.Start == "" {
 		page.UnusedTimes = file.unusedTimes()
 	}
 	return page, nil
@@ -160,28 +181,38 @@ func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 }
 
 // checkKeys refuses requested attributes that no event of the log has.
-func (r *AnalysisRequest) checkKeys(o *AnalysisOptions, log Log, format Format) error {
-	has := func(key string) bool { return log.Has(key) || r.Mapping != nil && strings.HasPrefix(key, "case:") }
+func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
+	has := func(key string) bool {
+		// A mapping file may name attributes of the case, and a Log tracks only those of events.
+		isCaseAttribute := r.Mapping != nil && strings.HasPrefix(key, "case:")
+		return isCaseAttribute || log.Has(key)
+	}
+
 	var unknown []string
-	for _, rule := range o.Units {
+	for _, rule := range opts.Units {
 		if !r.isDefault(rule) && !slices.ContainsFunc(rule.From, has) {
 			unknown = append(unknown, rule.From...)
 		}
 	}
 	timeColumn := *cmp.Or(r.TimeColumn, new(""))
-	for _, key := range []string{r.ActivityKey, r.ActorKey, timeColumn, o.Deadline} {
+	for _, key := range []string{r.ActivityKey, r.ActorKey, timeColumn, opts.Deadline} {
 		if key != "" && !has(key) {
 			unknown = append(unknown, key)
 		}
 	}
-	if format == CSV && timeColumn == "" && !o.FileOrder && !has(o.Instant) {
-		unknown = append(unknown, o.Instant) // without times, any order of events would be made up
+
+	// Without times, any order of events would be made up.
+	needsDefaultTimeColumn := format == CSV && timeColumn == "" && !opts.FileOrder
+	if needsDefaultTimeColumn && !has(opts.Instant) {
+		unknown = append(unknown, opts.Instant)
 	}
 	if len(unknown) == 0 {
 		return nil
 	}
+
 	for i, key := range unknown {
 		unknown[i] = strconv.Quote(key)
 	}
-	return i18n.NewError("events have no key %s; the log has: %s", strings.Join(unknown, ", "), strings.Join(log.Keys(), ", "))
+	present := strings.Join(log.Keys(), ", ")
+	return i18n.NewError("events have no key %s; the log has: %s", strings.Join(unknown, ", "), present)
 }

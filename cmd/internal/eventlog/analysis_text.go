@@ -31,62 +31,74 @@ type figuresPrinter struct {
 
 // Text describes the whole log, then each perspective.
 func (p AnalysisPage) Text(lang i18n.Lang) string {
-	f := p.Figures
-	t := &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
-	t.log()
-	t.repetition()
-	for _, u := range f.Units {
-		t.perspective(t.Say("Units"), u)
+	out := &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
+	out.log()
+	out.repetition()
+
+	for _, units := range p.Units {
+		out.perspective(out.Say("Units"), units)
 	}
-	for _, u := range f.Actors {
-		t.perspective(t.Say("People"), u)
+	for _, actors := range p.Actors {
+		out.perspective(out.Say("People"), actors)
 	}
-	if len(f.Units) == 0 {
-		t.Line("\n%s", t.Say("The log has no org:group; use --unit KEY to see how cases move between units."))
+	if len(p.Units) == 0 {
+		out.Line("\n%s", out.Say("The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
-	for _, c := range f.Details {
-		t.detail(c)
+
+	for _, detail := range p.Details {
+		out.detail(detail)
 	}
-	return t.String()
+	return out.String()
 }
 
+// log prints the size of the log and how long its cases took.
 func (t *figuresPrinter) log() {
-	f := t.Figures
-	t.Line("%s: %s, %s", f.Log, t.Printer.Cases(f.Cases), t.Say("%d {event|events}", f.Events))
+	figures := t.Figures
+	t.Line("%s: %s, %s", figures.Log, t.Printer.Cases(figures.Cases), t.Say("%d {event|events}", figures.Events))
+	t.caveats()
+
+	t.Line("")
+	t.summary(t.Say("First to last event, days"), figures.Duration, 1)
+	t.summary(t.Say("Longest wait in a case, days"), figures.Idle, 1)
+	if due := figures.Due; due != nil {
+		lateShare := t.Percent(int64(due.Late), int64(due.Cases))
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Past the due date"),
+			due.Attribute, t.Printer.Cases(due.Cases), t.Say("with a due date, late:"), due.Late, lateShare)
+	}
+}
+
+// caveats prints what the log lacks, what was left out of the figures, and what had to be assumed.
+func (t *figuresPrinter) caveats() {
+	figures := t.Figures
 	note := func(n int, msg i18n.Msg, args ...any) {
 		if n > 0 {
 			t.Line("  %s: %d", t.Say(msg, args...), n)
 		}
 	}
-	note(f.EmptyCases, "cases without events")
-	note(f.Untimed, "events without a time")
-	if f.Dates != "" {
-		t.Line("  %s %s; %s", t.Say("dates are read as"), f.Dates, t.Say("change this with --time-format"))
+
+	note(figures.EmptyCases, "cases without events")
+	note(figures.Untimed, "events without a time")
+	if figures.Dates != "" {
+		t.Line("  %s %s; %s", t.Say("dates are read as"), figures.Dates, t.Say("change this with --time-format"))
 	}
-	if f.Times.Local {
+	if figures.Times.Local {
 		t.Line("  %s", t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)", t.Assumed, t.Office))
 	}
-	note(f.Orphans, "events outside any case, not counted")
-	note(f.LeftOut, "events of other transitions, not counted")
-	note(f.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
-	if f.Ties > 0 {
-		t.Line("  %s: %d (%s); %s", t.Say("events with the same time as the previous one"), f.Ties,
-			t.Printer.Cases(f.CasesWithTies), t.Say("only the file shows their order"))
+
+	note(figures.Orphans, "events outside any case, not counted")
+	note(figures.LeftOut, "events of other transitions, not counted")
+	note(figures.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
+
+	if figures.Ties > 0 {
+		t.Line("  %s: %d (%s); %s", t.Say("events with the same time as the previous one"), figures.Ties,
+			t.Printer.Cases(figures.CasesWithTies), t.Say("only the file shows their order"))
 	}
-	if f.OutOfOrder > 0 {
+	if figures.OutOfOrder > 0 {
 		order := t.Say("sorted by time")
 		if t.FileOrder {
 			order = t.Say("kept in file order")
 		}
-		t.Line("  %s: %d; %s",
-			t.Say("cases not in time order in the file"), f.OutOfOrder, order)
-	}
-	t.Line("")
-	t.summary(t.Say("First to last event, days"), f.Duration, 1)
-	t.summary(t.Say("Longest wait in a case, days"), f.Idle, 1)
-	if d := f.Due; d != nil {
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Past the due date"),
-			d.Attribute, t.Printer.Cases(d.Cases), t.Say("with a due date, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+		t.Line("  %s: %d; %s", t.Say("cases not in time order in the file"), figures.OutOfOrder, order)
 	}
 }
 
@@ -144,44 +156,53 @@ func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	}
 }
 
-func (t *figuresPrinter) perspective(what string, u *Perspective) {
-	cases := 0
-	for _, n := range u.PerCase {
-		cases += n
+// perspective prints how cases moved between the units of one rule, and how long the units held them.
+func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
+	allCases := 0
+	for _, n := range stats.PerCase {
+		allCases += n
 	}
-	of := func(n int) string {
-		return fmt.Sprintf("%s (%s)", t.Printer.Cases(n), t.Percent(int64(n), int64(cases)))
+	casesWithShare := func(n int) string {
+		return fmt.Sprintf("%s (%s)", t.Printer.Cases(n), t.Percent(int64(n), int64(allCases)))
 	}
-	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
-	if u.Missing > 0 {
+
+	t.Line("\n%s: %s — %d", heading, stats.Name, stats.Units)
+	if stats.Missing > 0 {
 		policy := map[MissingPolicy]string{
 			SkipMissing:    t.Say("skipped"),
 			BreakAtMissing: t.Say("treated as a break in the sequence"),
 			MissingAsUnit:  t.Say("counted as a separate unit"),
 		}[t.Missing]
-		t.Line("  %s: %d (%s), %s", t.Say("events without a unit"), u.Missing,
-			t.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
+		share := t.Percent(int64(stats.Missing), int64(stats.Missing+stats.WithUnit))
+		t.Line("  %s: %d (%s), %s", t.Say("events without a unit"), stats.Missing, share, policy)
 	}
-	t.Line("  %s: %d, %s %d %s", t.Say("Handovers"), u.Handovers, t.Say("at most"), u.MaxHandovers,
-		textIf(u.MaxHandovers > 0, t.Say("(case ")+u.MaxHandoversCase+")"))
-	t.histogram(t.Say("handovers per case"), u.PerCase)
-	t.Line("  %s: %s, %s", t.Say("Returned to a unit that held it before"), of(u.Returning),
-		t.Say("%d {time|times}", u.Returns))
-	t.Line("  %s: %s, %s, %d %s", t.Say("Ping-pong (A-B-A)"), of(u.PingPongCases),
-		t.Say("%d {time|times}", u.Windows), u.Disjoint, t.Say("without overlap"))
-	printTop(t, u.PingPongPairs, func(p PingPongPair) {
-		t.Line("  %6d  %s ⇄ %s", p.Count, t.name(p.A), t.name(p.B))
+
+	t.Line("  %s: %d, %s %d %s", t.Say("Handovers"), stats.Handovers, t.Say("at most"), stats.MaxHandovers,
+		textIf(stats.MaxHandovers > 0, t.Say("(case ")+stats.MaxHandoversCase+")"))
+	t.histogram(t.Say("handovers per case"), stats.PerCase)
+
+	t.Line("  %s: %s, %s", t.Say("Returned to a unit that held it before"), casesWithShare(stats.Returning),
+		t.Say("%d {time|times}", stats.Returns))
+	t.Line("  %s: %s, %s, %d %s", t.Say("Ping-pong (A-B-A)"), casesWithShare(stats.PingPongCases),
+		t.Say("%d {time|times}", stats.Windows), stats.Disjoint, t.Say("without overlap"))
+	printTop(t, stats.PingPongPairs, func(pair PingPongPair) {
+		t.Line("  %6d  %s ⇄ %s", pair.Count, t.name(pair.A), t.name(pair.B))
 	})
-	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), u.Longest)
-	t.Line("  %s: %d%s", t.Say("Directed handover pairs"), len(u.Pairs),
-		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" of them in both directions")))
-	printTop(t, u.Pairs, func(p HandoverPair) {
-		t.Line("  %6d %7s  %s → %s", p.Count, t.Percent(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
+	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), stats.Longest)
+
+	reciprocalShare := t.Percent(int64(stats.Reciprocal*1000+0.5), 1000)
+	t.Line("  %s: %d%s", t.Say("Directed handover pairs"), len(stats.Pairs),
+		textIf(len(stats.Pairs) > 0, ", "+reciprocalShare+t.Say(" of them in both directions")))
+	printTop(t, stats.Pairs, func(pair HandoverPair) {
+		share := t.Percent(int64(pair.Count), int64(stats.Handovers))
+		t.Line("  %6d %7s  %s → %s", pair.Count, share, t.name(pair.From), t.name(pair.To))
 	})
-	t.components(u)
-	t.summary("  "+t.Say("Time held before handover, hours"), u.Holding, 3600)
-	if u.Working != nil {
-		t.summary("  "+t.Say("… in working time, hours"), *u.Working, 3600)
+	t.components(stats)
+
+	const secondsPerHour = 3600
+	t.summary("  "+t.Say("Time held before handover, hours"), stats.Holding, secondsPerHour)
+	if stats.Working != nil {
+		t.summary("  "+t.Say("… in working time, hours"), *stats.Working, secondsPerHour)
 	}
 }
 
@@ -214,33 +235,42 @@ func (t *figuresPrinter) name(unit string) string {
 const barWidth = 30
 
 // histogram draws a bar chart. Keys beyond the first t.Top share one bar.
-func (t *figuresPrinter) histogram(what string, c Histogram) {
-	keys := c.Keys()
-	lines := max(t.Top, 1)
-	highest, whole := 0, 0
+func (t *figuresPrinter) histogram(title string, counts Histogram) {
+	keys := counts.Keys()
+	if len(keys) == 0 {
+		return
+	}
+	ownBars := max(t.Top, 1)
+	if len(keys) == ownBars+1 { // a shared bar for a single key would save no line
+		ownBars++
+	}
+
 	type bar struct {
 		label string
-		n     int
+		count int
 	}
-	var list []bar
-	for i, k := range keys {
-		whole += c[k]
-		if i < lines || len(keys) == lines+1 {
-			list = append(list, bar{fmt.Sprint(k), c[k]})
-		} else if i == lines {
-			list = append(list, bar{fmt.Sprintf("≥%d", k), c[k]})
-		} else {
-			list[len(list)-1].n += c[k]
+	var bars []bar
+	for i, key := range keys {
+		switch {
+		case i < ownBars:
+			bars = append(bars, bar{fmt.Sprint(key), counts[key]})
+		case i == ownBars:
+			bars = append(bars, bar{fmt.Sprintf("≥%d", key), counts[key]})
+		default:
+			bars[ownBars].count += counts[key]
 		}
 	}
-	for _, b := range list {
-		highest = max(highest, b.n)
+
+	var highest, total int
+	for _, b := range bars {
+		highest = max(highest, b.count)
+		total += b.count
 	}
-	if len(list) > 0 {
-		t.Line("    %s:", what)
-	}
-	for _, b := range list {
-		t.Line("    %5s %7d %7s %s", b.label, b.n, t.Percent(int64(b.n), int64(whole)), strings.Repeat("█", (b.n*barWidth+highest-1)/highest))
+
+	t.Line("    %s:", title)
+	for _, b := range bars {
+		length := (b.count*barWidth + highest - 1) / highest // rounded up, so that every bar shows
+		t.Line("    %5s %7d %7s %s", b.label, b.count, t.Percent(int64(b.count), int64(total)), strings.Repeat("█", length))
 	}
 }
 

@@ -33,67 +33,76 @@ type timeline struct {
 }
 
 // read loads the events of a trace in file order.
-func (l *timeline) read(t *Trace, o *AnalysisOptions) {
+func (l *timeline) read(trace *Trace, opts *AnalysisOptions) {
 	*l = timeline{events: l.events[:0], times: l.times}
+
 	// An event without an instant sorts after its predecessor, or first if no instant
 	// precedes it.
 	last := int64(math.MinInt64)
-	for i := range t.Events {
-		e := &t.Events[i]
-		m := timedEvent{event: e}
-		m.transition, _ = lastText(e.Attrs, o.Lifecycle)
-		if len(o.Transitions) > 0 && m.transition != "" && !slices.Contains(o.Transitions, strings.ToLower(m.transition)) {
+	for i := range trace.Events {
+		event := &trace.Events[i]
+		transition, _ := lastText(event.Attrs, opts.Lifecycle)
+		isFiltered := len(opts.Transitions) > 0 && transition != ""
+		if isFiltered && !slices.Contains(opts.Transitions, strings.ToLower(transition)) {
 			l.leftOut++
 			continue
 		}
-		m.activity = activity(e, o.Activity)
-		if text, ok := lastText(e.Attrs, o.Instant); ok {
-			m.at, m.timed = parseInstant(text, o.Local)
-			l.times.note(t, e, text, m.timed)
+
+		parsed := timedEvent{event: event, transition: transition, activity: activity(event, opts.Activity)}
+		if text, ok := lastText(event.Attrs, opts.Instant); ok {
+			parsed.at, parsed.timed = parseInstant(text, opts.Local)
+			l.times.note(trace, event, text, parsed.timed)
 		}
-		if m.timed {
-			l.disordered = l.disordered || m.at < last
-			last = m.at
+
+		if parsed.timed {
+			l.disordered = l.disordered || parsed.at < last
+			last = parsed.at
 		} else {
 			l.untimed++
 		}
-		m.sortKey = last
-		l.events = append(l.events, m)
+		parsed.sortKey = last
+		l.events = append(l.events, parsed)
 	}
 }
 
 // addStarts puts a start before each event that says when its activity began. Unless the file's order is to be kept,
 // it orders the activities by their starts. An activity that ends just as the next one begins then stays ahead of it
 // when the events are sorted; otherwise the case would seem to go back and forth.
-func (l *timeline) addStarts(t *Trace, o *AnalysisOptions) error {
-	if o.Start == "" {
+func (l *timeline) addStarts(trace *Trace, opts *AnalysisOptions) error {
+	if opts.Start == "" {
 		return nil
 	}
-	activities := make([][]timedEvent, len(l.events))
+
+	activities := make([][]timedEvent, len(l.events)) // each is an end, or a start and an end
 	for i, end := range l.events {
 		end.transition = cmp.Or(end.transition, "complete")
-		text, _ := lastText(end.event.Attrs, o.Start)
-		at, timed := parseInstant(text, o.Local)
-		l.times.note(t, end.event, text, timed)
-		switch {
-		case !timed:
+		text, _ := lastText(end.event.Attrs, opts.Start)
+		startedAt, hasStart := parseInstant(text, opts.Local)
+		l.times.note(trace, end.event, text, hasStart)
+		if !hasStart {
 			activities[i] = []timedEvent{end}
 			continue
-		case !end.timed:
-			end.sortKey = at
-		case at > end.at:
-			return newError("the start in %q is after the end in %q", o.Start, o.Instant).at(end.event.Line, 1)
 		}
+
+		if !end.timed {
+			end.sortKey = startedAt // an end without a time stays right after its start
+		} else if startedAt > end.at {
+			return newError("the start in %q is after the end in %q", opts.Start, opts.Instant).at(end.event.Line, 1)
+		}
+
 		start := end
-		start.at = at
-		start.sortKey = at
+		start.at = startedAt
+		start.sortKey = startedAt
 		start.timed = true
 		start.isStart = true
 		activities[i] = []timedEvent{start, end}
 	}
-	if !o.FileOrder {
+
+	if !opts.FileOrder {
 		slices.SortStableFunc(activities, func(a, b []timedEvent) int {
-			return cmp.Or(cmp.Compare(a[0].sortKey, b[0].sortKey), cmp.Compare(a[len(a)-1].sortKey, b[len(b)-1].sortKey))
+			byStart := cmp.Compare(a[0].sortKey, b[0].sortKey)
+			byEnd := cmp.Compare(a[len(a)-1].sortKey, b[len(b)-1].sortKey)
+			return cmp.Or(byStart, byEnd)
 		})
 	}
 	l.events = slices.Concat(activities...)
@@ -101,14 +110,15 @@ func (l *timeline) addStarts(t *Trace, o *AnalysisOptions) error {
 }
 
 // note counts whether the time of an event could be parsed.
-func (t *TimeStats) note(trace *Trace, e *Event, text string, timed bool) {
+func (t *TimeStats) note(trace *Trace, event *Event, text string, timed bool) {
 	switch {
 	case timed:
 		t.Read++
 		t.Local = t.Local || !hasOffset(text)
 	case text != "":
-		if t.Unreadable++; t.First == nil {
-			t.First = &BadTime{e.Line, traceID(trace), text}
+		t.Unreadable++
+		if t.First == nil {
+			t.First = &BadTime{Line: event.Line, Case: traceID(trace), Time: text}
 		}
 	}
 }
@@ -191,9 +201,13 @@ func (m *timedEvent) text() string {
 // is unknown, rather than 0, if either has no instant or lies outside the calendar's
 // validity.
 func workingTime(cal *calendar.Calendar, a, b *timedEvent) (working time.Duration, known bool) {
-	if cal == nil || !a.timed || !b.timed || isOutside(cal, a) || isOutside(cal, b) {
+	if cal == nil || !a.timed || !b.timed {
 		return 0, false
 	}
+	if isOutside(cal, a) || isOutside(cal, b) {
+		return 0, false
+	}
+
 	from, to := time.UnixMicro(a.at), time.UnixMicro(b.at)
 	return cal.Between(from, to) - cal.Between(to, from), true // one of them is 0
 }
@@ -205,37 +219,42 @@ func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 
 // Thread returns the path of the case through the units of a perspective, for drawing.
 // Events without a time are left out, and the case ends with its last event.
-func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, l i18n.Lang) view.Timeline {
-	t := view.Timeline{}
-	lanes := map[string]int{}
-	visits := c.Visits[perspective]
+func (c *CaseDetail) Thread(perspective string, cal *calendar.Calendar, lang i18n.Lang) view.Timeline {
+	var path view.Timeline
 	var end time.Time
-	lane := 0
-	for _, e := range c.Events {
-		at, err := time.Parse(time.RFC3339Nano, e.At)
+	lanes := map[string]int{} // by unit
+	visits := c.Visits[perspective]
+	for _, event := range c.Events {
+		at, err := time.Parse(time.RFC3339Nano, event.At)
 		if err != nil {
 			continue
 		}
-		for len(visits) > 0 && visits[0].Event == e.Event {
-			v, known := visits[0], false
-			if lane, known = lanes[v.Unit]; !known {
-				lane = len(t.Lanes)
-				lanes[v.Unit] = lane
-				t.Lanes = append(t.Lanes, view.TimelineLane{Title: v.Unit})
-			}
-			t.Segments = append(t.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: v.Distance > 0})
-			visits = visits[1:]
-		}
 		end = at
-	}
-	for i := range t.Segments {
-		t.Segments[i].To = end
-		if i+1 < len(t.Segments) {
-			t.Segments[i].To = t.Segments[i+1].From
+
+		// Each visit that this event begins becomes a segment in the lane of its unit.
+		for len(visits) > 0 && visits[0].Event == event.Event {
+			visit := visits[0]
+			visits = visits[1:]
+			lane, known := lanes[visit.Unit]
+			if !known {
+				lane = len(path.Lanes)
+				lanes[visit.Unit] = lane
+				path.Lanes = append(path.Lanes, view.TimelineLane{Title: visit.Unit})
+			}
+			path.Segments = append(path.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: visit.Distance > 0})
 		}
-		s := t.Segments[i]
-		t.Lanes[s.Lane].Used += cal.Between(s.From, s.To)
 	}
-	t.Heading = i18n.T("Timeline of case %s: %d events, %d visits, %d units", c.Case, len(c.Events), len(t.Segments), len(t.Lanes)).In(l)
-	return t
+
+	for i := range path.Segments {
+		segment := &path.Segments[i]
+		segment.To = end
+		if i+1 < len(path.Segments) {
+			segment.To = path.Segments[i+1].From
+		}
+		path.Lanes[segment.Lane].Used += cal.Between(segment.From, segment.To)
+	}
+
+	path.Heading = i18n.T("Timeline of case %s: %d events, %d visits, %d units",
+		c.Case, len(c.Events), len(path.Segments), len(path.Lanes)).In(lang)
+	return path
 }

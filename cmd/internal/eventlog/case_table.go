@@ -44,28 +44,37 @@ func (t *CaseTable) Close() {
 }
 
 // AddRow spools a row. It has the signature of AnalysisOptions.Row.
-func (t *CaseTable) AddRow(rule int, r CaseRow) error {
-	g := &t.groups[rule]
-	cells := []string{g.rule, r.Case}
-	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {
+func (t *CaseTable) AddRow(rule int, row CaseRow) error {
+	group := &t.groups[rule]
+	counts := []int{ // in the order of caseTableHeader
+		row.Events, row.WithUnit, row.Handovers, row.Units, row.Returns,
+		row.PingPongs, row.Disjoint, row.LongestAlternation, row.MaxDistance,
+	}
+
+	cells := []string{group.rule, row.Case}
+	for _, n := range counts {
 		cells = append(cells, strconv.Itoa(n))
 	}
-	return g.rows.Write(cells...)
+	return group.rows.Write(cells...)
 }
 
 // Write writes the header and the rows. If the figures have no units, it writes only the header.
-func (t *CaseTable) Write(w io.Writer, f *Figures) error {
-	if _, err := io.WriteString(w, caseTableHeader); err != nil || len(f.Units) == 0 {
+func (t *CaseTable) Write(w io.Writer, figures *Figures) error {
+	if _, err := io.WriteString(w, caseTableHeader); err != nil {
 		return err
 	}
-	for _, g := range t.groups {
-		if err := g.rows.Flush(); err != nil {
+	if len(figures.Units) == 0 {
+		return nil
+	}
+
+	for _, group := range t.groups {
+		if err := group.rows.Flush(); err != nil {
 			return err
 		}
-		if _, err := g.spool.Seek(0, io.SeekStart); err != nil {
+		if _, err := group.spool.Seek(0, io.SeekStart); err != nil {
 			return err
 		}
-		if _, err := io.Copy(w, g.spool); err != nil {
+		if _, err := io.Copy(w, group.spool); err != nil {
 			return err
 		}
 	}

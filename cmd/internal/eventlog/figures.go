@@ -200,24 +200,26 @@ type Perspectives []*Perspective
 
 // MarshalJSON writes an object keyed by name that keeps the order of the list.
 func (u Perspectives) MarshalJSON() ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
+	var out bytes.Buffer
+	enc := json.NewEncoder(&out)
 	enc.SetEscapeHTML(false)
-	b.WriteByte('{')
-	for i, unit := range u {
+
+	out.WriteByte('{')
+	for i, perspective := range u {
 		if i > 0 {
-			b.WriteByte(',')
+			out.WriteByte(',')
 		}
-		if err := enc.Encode(unit.Name); err != nil {
+		if err := enc.Encode(perspective.Name); err != nil {
 			return nil, err
 		}
-		b.WriteByte(':')
-		if err := enc.Encode(unit); err != nil {
+		out.WriteByte(':')
+		if err := enc.Encode(perspective); err != nil {
 			return nil, err
 		}
 	}
-	b.WriteByte('}')
-	return b.Bytes(), nil
+
+	out.WriteByte('}')
+	return out.Bytes(), nil
 }
 
 // SampleSummary describes a sample. Quantiles use the nearest rank: the smallest value with at
@@ -251,13 +253,26 @@ func (s sample) summary(unit int64) SampleSummary {
 		return SampleSummary{}
 	}
 	slices.Sort(s)
-	of := big.NewInt(unit)
-	rank := func(p int) Decimal {
-		return ratio(big.NewInt(s[(p*len(s)+99)/100-1]), of)
+
+	divisor := big.NewInt(unit)
+	meanDivisor := new(big.Int).Mul(divisor, big.NewInt(int64(len(s))))
+	percentile := func(percent int) Decimal {
+		rank := (percent*len(s) + 99) / 100 // rounded up, and counted from 1
+		return ratio(big.NewInt(s[rank-1]), divisor)
 	}
+
 	return SampleSummary{
-		N: len(s), Min: ratio(big.NewInt(s[0]), of), Max: rank(100), Mean: ratio(s.sum(), new(big.Int).Mul(of, big.NewInt(int64(len(s))))),
-		P05: rank(5), P25: rank(25), P50: rank(50), P75: rank(75), P90: rank(90), P95: rank(95), P99: rank(99),
+		N:    len(s),
+		Min:  ratio(big.NewInt(s[0]), divisor),
+		Max:  percentile(100),
+		Mean: ratio(s.sum(), meanDivisor),
+		P05:  percentile(5),
+		P25:  percentile(25),
+		P50:  percentile(50),
+		P75:  percentile(75),
+		P90:  percentile(90),
+		P95:  percentile(95),
+		P99:  percentile(99),
 	}
 }
 

@@ -55,7 +55,11 @@ func (f *finder) begin(name, perspective string) {
 	}
 }
 
-func (f *finder) start() { f.trace, f.events = finding.NewTrace(f.system), f.events[:0] }
+// start begins an empty history.
+func (f *finder) start() {
+	f.trace = finding.NewTrace(f.system)
+	f.events = f.events[:0]
+}
 
 // restart starts a new history within a case, so that no finding spans this point.
 func (f *finder) restart() {
@@ -73,46 +77,60 @@ const maxHistoryEvents = 1000
 // observe adds an event and the unit that holds the case from then on; "" keeps the
 // current holder. An event without an instant proves nothing and is ignored. One that is
 // earlier than its predecessor gets the predecessor's instant.
-func (f *finder) observe(event int, m *timedEvent, unit string) {
-	if f == nil || !m.timed || f.err != nil {
+func (f *finder) observe(position int, event *timedEvent, unit string) {
+	if f == nil || !event.timed || f.err != nil {
 		return
 	}
 	if unit != "" || f.holder == "" {
-		f.holder, f.named = unit, event
+		f.holder = unit
+		f.named = position
 	}
 	if len(f.events) == maxHistoryEvents {
 		f.find()
 		f.start()
 	}
-	f.events = append(f.events, evidence{event, f.named})
-	f.err = f.trace.Observe(time.UnixMicro(m.at).UTC(), m.activity, f.holder)
+
+	f.events = append(f.events, evidence{event: position, named: f.named})
+	f.err = f.trace.Observe(time.UnixMicro(event.at).UTC(), event.activity, f.holder)
 }
 
 // find collects the findings of the current history.
 func (f *finder) find() {
-	for _, x := range f.trace.Findings() {
+	for _, detected := range f.trace.Findings() {
 		out := Finding{
-			Case: f.caseID, Indicator: x.Indicator, Perspective: f.perspective,
-			Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{},
+			Case:        f.caseID,
+			Indicator:   detected.Indicator,
+			Perspective: f.perspective,
+			Units:       []string{},
+			From:        detected.From,
+			To:          detected.To,
+			Parameters:  map[string]string{},
 		}
-		for _, p := range x.Parties {
-			if p.Unit != "" {
-				out.Units = append(out.Units, strings.TrimSpace(p.Unit))
+		for _, parameter := range detected.Parameters {
+			out.Parameters[parameter.Name] = parameter.Value
+		}
+
+		// Trimming turns unnamedUnit back into the empty name.
+		for _, party := range detected.Parties {
+			if party.Unit != "" {
+				out.Units = append(out.Units, strings.TrimSpace(party.Unit))
 			}
 		}
-		for _, unit := range x.Receivers {
+		for _, unit := range detected.Receivers {
 			out.Units = append(out.Units, strings.TrimSpace(unit))
 		}
-		for _, seq := range x.Cites {
-			out.Events = append(out.Events, f.events[seq-1].named, f.events[seq-1].event)
+
+		// The cited events must show the finding by themselves, so each comes with the event that named its unit.
+		for _, seq := range detected.Cites {
+			cited := f.events[seq-1]
+			out.Events = append(out.Events, cited.named, cited.event)
 		}
 		slices.Sort(out.Events)
 		out.Events = slices.Compact(out.Events)
-		if hours := f.system.Hours; hours.Covers(hours.DateOf(x.From)) && hours.Covers(hours.DateOf(x.To)) {
-			out.Working = new(Decimal(x.Lost.Microseconds()) / second)
-		}
-		for _, p := range x.Parameters {
-			out.Parameters[p.Name] = p.Value
+
+		cal := f.system.Hours
+		if cal.Covers(cal.DateOf(detected.From)) && cal.Covers(cal.DateOf(detected.To)) {
+			out.Working = new(Decimal(detected.Lost.Microseconds()) / second)
 		}
 		f.found = append(f.found, out)
 	}
@@ -132,7 +150,7 @@ func (f *finder) flush(to func(Finding) error) error {
 	return f.err
 }
 
-// unnamedUnit is the id that a history gives the empty unit of policy Own. Unit names
+// unnamedUnit is the id that a history gives the empty unit under MissingAsUnit. Unit names
 // are trimmed, so it cannot collide with one.
 const unnamedUnit = " "
 

@@ -55,52 +55,66 @@ func (r *unitCounter) unit(t *Trace, m *timedEvent) (finding.UnitIndex, bool) {
 // index returns the index of a unit. Names that look the same are one unit, in its first spelling.
 func (r *unitCounter) index(name string) finding.UnitIndex {
 	plain := plainName(name)
-	u, ok := r.byName[plain]
-	if !ok {
-		u = finding.UnitIndex(len(r.names))
-		r.names, r.byName[plain] = append(r.names, name), u
+	unit, known := r.byName[plain]
+	if !known {
+		unit = finding.UnitIndex(len(r.names))
+		r.names = append(r.names, name)
+		r.byName[plain] = unit
 	}
-	return u
+	return unit
 }
 
-// add counts one case, given its events in order.
-func (r *unitCounter) add(t *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
+// add counts one case, given its events in order. It appends the visits to detail, unless that is nil.
+func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name)
 	row := CaseRow{Case: id, Events: len(events)}
+
 	var began *timedEvent // the first event of the current visit
 	for i := range events {
-		m := &events[i]
-		u, ok := r.unit(t, m)
-		if ok && u != noUnit {
+		event := &events[i]
+		unit, applies := r.unit(trace, event)
+		switch {
+		case !applies: // the rule expects no unit here, so none is missing
+		case unit == noUnit:
+			unit = r.countMissing(i, event)
+		default:
 			row.WithUnit++
-		} else if ok {
-			r.f.Missing++
-			switch r.o.Missing {
-			case BreakAtMissing:
-				r.walk.Break()
-				r.finder.observe(i, m, "")
-				r.finder.restart()
-			case MissingAsUnit:
-				u = r.index("")
-			}
 		}
-		r.finder.observe(i, m, r.holder(u))
-		if u == noUnit {
+
+		r.finder.observe(i, event, r.holder(unit))
+		if unit == noUnit {
 			continue
 		}
-		step, entered := r.walk.Enter(u)
-		if !entered {
+		visit, isNewVisit := r.walk.Enter(unit)
+		if !isNewVisit {
 			continue
 		}
-		r.countVisit(u, step, began, m)
+
+		r.countVisit(unit, visit, began, event)
 		if detail != nil {
-			r.appendVisit(detail, u, step, began, m)
+			r.appendVisit(detail, unit, visit, began, event)
 		}
-		began = m
+		began = event
 	}
+
 	r.countCase(&row)
 	return row
+}
+
+// countMissing counts an event that should name a unit and does not, and applies the MissingPolicy. It returns the
+// unit that stands in, or noUnit.
+func (r *unitCounter) countMissing(position int, event *timedEvent) finding.UnitIndex {
+	r.f.Missing++
+	switch r.o.Missing {
+	case BreakAtMissing:
+		r.walk.Break()
+		r.finder.observe(position, event, "")
+		r.finder.restart()
+	case MissingAsUnit:
+		return r.index("")
+	}
+	return noUnit
 }
 
 // countVisit counts a visit that begins with the event m. began is the first event of
@@ -127,25 +141,29 @@ func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m 
 
 // countCase completes the row of a case and adds it to the totals.
 func (r *unitCounter) countCase(row *CaseRow) {
-	s := r.walk.Stats()
-	row.WalkStats = s
-	f := &r.f
-	f.WithUnit += row.WithUnit
-	f.Handovers += s.Handovers
-	if r.cases == 0 || s.Handovers > f.MaxHandovers {
-		f.MaxHandovers, f.MaxHandoversCase = s.Handovers, row.Case
+	stats := r.walk.Stats()
+	row.WalkStats = stats
+
+	totals := &r.f
+	totals.WithUnit += row.WithUnit
+	totals.Handovers += stats.Handovers
+	totals.PerCase[stats.Handovers]++
+	if r.cases == 0 || stats.Handovers > totals.MaxHandovers {
+		totals.MaxHandovers = stats.Handovers
+		totals.MaxHandoversCase = row.Case
 	}
 	r.cases++
-	f.PerCase[s.Handovers]++
-	f.Longest[s.LongestAlternation]++
-	f.Returns += s.Returns
-	if s.Returns > 0 {
-		f.Returning++
+
+	totals.Returns += stats.Returns
+	if stats.Returns > 0 {
+		totals.Returning++
 	}
-	f.Windows += s.PingPongs
-	f.Disjoint += s.Disjoint
-	if s.PingPongs > 0 {
-		f.PingPongCases++
+
+	totals.Longest[stats.LongestAlternation]++
+	totals.Windows += stats.PingPongs
+	totals.Disjoint += stats.Disjoint
+	if stats.PingPongs > 0 {
+		totals.PingPongCases++
 	}
 }
 
