@@ -58,17 +58,18 @@ type checker struct {
 // newChecker returns a checker for a procedure. needs lists the documents and fields (or
 // procedure.NeedReason and procedure.NeedLacks) that the log records; other needs are not
 // checked. It is an error if the procedure does not declare one of them.
-func newChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*checker, error) {
-	for _, n := range needs {
-		if n != procedure.NeedReason && n != procedure.NeedLacks && m.Field(n) == nil && m.Document(n) == nil {
-			return nil, fmt.Errorf("replay: procedure %s has no field or document %q", m.Name, n)
+func newChecker(machine *procedure.Machine, cal *calendar.Calendar, needs []string) (*checker, error) {
+	for _, need := range needs {
+		if !isKnownNeed(machine, need) {
+			return nil, fmt.Errorf("replay: procedure %s has no field or document %q", machine.Name, need)
 		}
 	}
-	org, err := standInOrganisation(m)
+
+	org, err := standInOrganisation(machine)
 	if err != nil {
 		return nil, err
 	}
-	return &checker{m: m, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(m)}, nil
+	return &checker{m: machine, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(machine)}, nil
 }
 
 // CheckCase checks one case, given its events in chronological order. Deviations go into the
@@ -77,7 +78,8 @@ func (k *checker) CheckCase(id string, events []observedEvent) error {
 	k.c = casefile.Case{ID: id, District: "log"}
 	k.tally.begin(id)
 	for i := range events {
-		k.index, k.event = i, events[i]
+		k.index = i
+		k.event = events[i]
 		if err := k.checkEvent(); err != nil {
 			return fmt.Errorf("replay: case %q event %d %q: %w", id, i+1, events[i].Activity, err)
 		}
@@ -88,36 +90,43 @@ func (k *checker) CheckCase(id string, events []observedEvent) error {
 
 // checkEvent checks and counts the current event.
 func (k *checker) checkEvent() error {
-	e := &k.event
+	event := &k.event
 	k.tally.totals.Events++
+
+	// An event that cannot be checked is counted, and leaves the case as it is.
 	switch {
-	case len(e.Events) == 0 && e.State == "":
-		k.tally.countUnmapped(e.Activity)
+	case len(event.Events) == 0 && event.State == "":
+		k.tally.countUnmapped(event.Activity)
 		return nil
-	case e.At.IsZero():
+	case event.At.IsZero():
 		k.tally.count(&k.tally.totals.Undated)
 		return nil
-	case !k.cal.Covers(k.cal.DateOf(e.At)):
+	case !k.cal.Covers(k.cal.DateOf(event.At)):
 		k.tally.count(&k.tally.totals.OutsideCalendar)
 		return nil
 	}
-	k.at = calendar.Later(calendar.Truncate(e.At), k.c.At)
 	k.tally.checked = true
-	before := k.c.State
+
+	stateBefore := k.c.State
+	k.at = calendar.Later(calendar.Truncate(event.At), k.c.At)
 	if err := k.fireTimers(); err != nil {
 		return err
 	}
-	k.tally.chargeTime(k.cal, &k.c, k.at, e.Unit)
+	k.tally.chargeTime(k.cal, &k.c, k.at, event.Unit)
+
 	kind, reason, err := k.judge()
 	if err != nil {
 		return err
 	}
+	// An event has at most one deviation, and a timed move that was missed before it comes first.
 	if len(k.missed) > 0 {
-		kind, reason = DeviationTimedMoveMissed, i18n.Verbatim(k.missed[0])
+		kind = DeviationTimedMoveMissed
+		reason = i18n.Verbatim(k.missed[0])
 	}
+
 	if kind != "" {
 		k.tally.countDeviation(kind, DeviatingEvent{
-			Event: k.index + 1, Activity: e.Activity, At: k.at, State: before, Reason: reason,
+			Event: k.index + 1, Activity: event.Activity, At: k.at, State: stateBefore, Reason: reason,
 		})
 	}
 	return nil
@@ -130,23 +139,38 @@ func (k *checker) fireTimers() error {
 	if !k.c.Started() || k.c.Ended() {
 		return nil
 	}
+
+	// The case must follow the log, so an automatic move that falls due is only recorded as NotTaken.
 	if err := k.decide(nil, waiveAll, &k.buf); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(k.buf.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.NotTaken && k.isTimed(e.Event) }) {
-		// A timed move is used up either way, but it was missed only if its guard was true.
-		if err := k.decide(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
+	timedMoveFellDue := slices.ContainsFunc(k.buf.Entries, func(e casefile.Entry) bool {
+		return e.Kind == casefile.NotTaken && k.isTimed(e.Event)
+	})
+	if timedMoveFellDue {
+		if err := k.listMissedMoves(); err != nil {
 			return err
-		}
-		for i := range k.scratch.Entries {
-			e := &k.scratch.Entries[i]
-			moved := e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended
-			if moved && e.Actor == casefile.Engine && k.isTimed(e.Event) {
-				k.missed = append(k.missed, e.Event)
-			}
 		}
 	}
 	return k.apply(&k.buf)
+}
+
+// listMissedMoves adds to k.missed the timed moves that the engine would have made until the event. A timed move is
+// used up either way, but it was missed only if its guard was true. To find that out, the timers are decided again
+// with timed moves allowed. That decision is never applied.
+func (k *checker) listMissedMoves() error {
+	if err := k.decide(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
+		return err
+	}
+
+	for i := range k.scratch.Entries {
+		entry := &k.scratch.Entries[i]
+		isMove := entry.Kind == casefile.Moved || entry.Kind == casefile.Stayed || entry.Kind == casefile.Suspended
+		if isMove && entry.Actor == casefile.Engine && k.isTimed(entry.Event) {
+			k.missed = append(k.missed, entry.Event)
+		}
+	}
+	return nil
 }
 
 // catchUp reports whether event is a missed timed move, and takes it off that list: the log
@@ -205,19 +229,26 @@ func (k *checker) apply(d *casefile.Decision) error {
 
 // force puts the case in the state where the log has it after event, by an observed entry.
 func (k *checker) force(event string) error {
+	// ForceState needs a case that has been opened.
 	if !k.c.Started() {
-		if opened, err := k.openAnyway(); err != nil || !opened {
+		opened, err := k.openAnyway()
+		if err != nil {
 			return err
 		}
+		if !opened {
+			return nil
+		}
 	}
+
 	to, err := k.destination(event)
 	if err != nil {
 		return err
 	}
-	cmd := k.command(event)
 	if to == "" {
 		to = k.c.State
 	}
+
+	cmd := k.command(event)
 	if to == k.c.State && !k.c.Suspended() {
 		return k.recordStay(cmd)
 	}
@@ -237,19 +268,20 @@ func (k *checker) recordStay(cmd *casefile.Command) error {
 }
 
 // openAnyway opens a case whose log does not begin with a valid opening. It uses the inputs of
-// the current event if they are acceptable.
-func (k *checker) openAnyway() (bool, error) {
-	refused, err := k.try(k.command(procedure.OpenEvent), waiveAll)
-	if err != nil {
-		return false, err
+// the current event if they are acceptable. It reports false if an opening without inputs is refused too.
+func (k *checker) openAnyway() (opened bool, err error) {
+	withInputs := k.command(procedure.OpenEvent)
+	withoutInputs := &casefile.Command{Event: procedure.OpenEvent}
+	for _, cmd := range []*casefile.Command{withInputs, withoutInputs} {
+		refused, err := k.try(cmd, waiveAll)
+		if err != nil {
+			return false, err
+		}
+		if refused == nil {
+			return true, k.apply(&k.scratch)
+		}
 	}
-	if refused != nil {
-		refused, err = k.try(&casefile.Command{Event: procedure.OpenEvent}, waiveAll)
-	}
-	if err != nil || refused != nil {
-		return false, err
-	}
-	return true, k.apply(&k.scratch)
+	return false, nil
 }
 
 // destination returns the state of the case after event according to the log, or "" if that is
@@ -309,16 +341,20 @@ func (k *checker) simulate(event, from string) (string, error) {
 	saved := k.c
 	defer func() { k.c = saved }()
 	k.c = *saved.Clone()
-	cmd := k.command(event)
+
 	if k.c.State != from || k.c.Suspended() {
 		if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
 			return "", err
 		}
 		k.c = *k.scratch.After().Clone()
 	}
-	refused, err := k.try(cmd, waiveAll)
-	if err != nil || refused != nil {
+
+	refused, err := k.try(k.command(event), waiveAll)
+	if err != nil {
 		return "", err
+	}
+	if refused != nil {
+		return "", nil
 	}
 	return k.scratch.After().State, nil
 }

@@ -16,24 +16,32 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	if event == "" {
 		return k.judgeState()
 	}
+
+	// The log may make an automatic move itself: a timed one that has fallen due, or one that
+	// waits for children. The event is then the log's only evidence that the children have ended.
 	if k.catchUp(event) {
-		return "", reason, k.force(event)
+		return "", i18n.Text{}, k.force(event)
 	}
-	if mv := k.move(k.c.State, event); mv != nil && mv.Automatic() && !k.isTimed(event) && k.hasOpenChildren() {
-		// This event is the log's only evidence that the children have ended.
-		return "", reason, k.force(event)
+	move := k.move(k.c.State, event)
+	isUntimedAutomatic := move != nil && move.Automatic() && !k.isTimed(event)
+	if isUntimedAutomatic && k.hasOpenChildren() {
+		return "", i18n.Text{}, k.force(event)
 	}
-	if kind, reason, err = k.attempt(event); err != nil {
+
+	kind, reason, err = k.attempt(event)
+	if err != nil {
 		return "", reason, err
 	}
 	if kind != "" {
 		return kind, reason, k.force(event)
 	}
+
 	if err := k.apply(&k.scratch); err != nil {
 		return "", reason, err
 	}
-	if s := k.event.State; s != "" && k.c.State != s {
-		return DeviationGuard, leadsTo(k.c.State), k.force(event)
+	if logged := k.event.State; logged != "" && k.c.State != logged {
+		reason = leadsTo(k.c.State)
+		return DeviationGuard, reason, k.force(event)
 	}
 	return "", reason, nil
 }
@@ -50,14 +58,18 @@ var notOpened = i18n.T("the case was not opened")
 // the current state has, or else the first plausible one. It returns "" if the log names only
 // a state.
 func (k *checker) resolveEvent() string {
-	for _, e := range k.event.Events {
-		if k.move(k.c.State, e) != nil || e == casefile.EventResume && k.c.Suspended() {
-			return e
+	for _, event := range k.event.Events {
+		endsSuspension := event == casefile.EventResume && k.c.Suspended()
+		if endsSuspension || k.move(k.c.State, event) != nil {
+			return event
 		}
 	}
-	for _, e := range k.event.Events {
-		if e != procedure.OpenEvent || !k.c.Started() || len(k.event.Events) == 1 {
-			return e
+
+	// A case that has been opened is not opened again, unless the activity can mean nothing else.
+	for _, event := range k.event.Events {
+		opensAgain := event == procedure.OpenEvent && k.c.Started()
+		if !opensAgain || len(k.event.Events) == 1 {
+			return event
 		}
 	}
 	return ""
@@ -72,41 +84,54 @@ func (k *checker) hasOpenChildren() bool {
 func (k *checker) judgeState() (kind DeviationKind, reason i18n.Text, err error) {
 	to := k.event.State
 	if k.c.State == to {
-		return "", reason, nil
+		return "", i18n.Text{}, nil
 	}
 	if k.c.Ended() {
-		return DeviationClosed, i18n.Verbatim(k.c.State), k.force("")
+		reason = i18n.Verbatim(k.c.State)
+		return DeviationClosed, reason, k.force("")
 	}
+
 	moves := []*procedure.Move{k.m.Open}
 	if k.c.Started() {
 		moves = k.m.State(k.c.State).Moves
 	}
-	for _, mv := range moves {
-		if !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To == to }) {
+
+	// One move that is accepted and gets there is enough. If there is none, the deviation of the
+	// first that was attempted is reported.
+	for _, move := range moves {
+		canLeadThere := slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool { return b.To == to })
+		if !canLeadThere {
 			continue
 		}
-		if k.catchUp(mv.Event) {
-			return "", reason, k.force(mv.Event)
+		if k.catchUp(move.Event) {
+			return "", reason, k.force(move.Event)
 		}
-		if mv.Automatic() {
+		if move.Automatic() {
 			continue
 		}
-		moveKind, moveReason, err := k.attempt(mv.Event)
+
+		moveKind, moveReason, err := k.attempt(move.Event)
 		if err != nil {
 			return "", reason, err
 		}
-		if moveKind == "" && k.scratch.After().State == to {
-			return "", reason, k.apply(&k.scratch)
-		}
 		if moveKind == "" {
-			moveKind, moveReason = DeviationGuard, leadsTo(k.scratch.After().State)
+			reached := k.scratch.After().State
+			if reached == to {
+				return "", reason, k.apply(&k.scratch)
+			}
+			moveKind = DeviationGuard
+			moveReason = leadsTo(reached)
 		}
+
 		if kind == "" {
-			kind, reason = moveKind, moveReason
+			kind = moveKind
+			reason = moveReason
 		}
 	}
+
 	if kind == "" {
-		kind, reason = DeviationNoSuchMove, i18n.Verbatim(to)
+		kind = DeviationNoSuchMove
+		reason = i18n.Verbatim(to)
 	}
 	return kind, reason, k.force("")
 }
@@ -119,31 +144,39 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 	if event == casefile.EventResume {
 		return k.resume()
 	}
+
+	// The role is checked with a stand-in officer as the actor, and the separation of duties with
+	// the log's own person. A command has one actor, so that takes two decisions.
 	cmd := k.command(event)
 	if k.event.HasRoles {
 		refused, err := k.tryAsAny(k.event.Roles, cmd)
 		if err != nil {
-			return "", reason, err
+			return "", i18n.Text{}, err
 		}
 		if refused != nil && refused.Code == casefile.CodeNotYours {
 			return DeviationNotYours, refused.Reason, nil
 		}
 	}
+
 	waive := waiveAll &^ casefile.WaiveNotBy
 	refused, err := k.try(cmd, waive)
 	if err != nil {
-		return "", reason, err
+		return "", i18n.Text{}, err
 	}
 	if refused == nil && k.tookChildMove() {
 		// No child was opened, so the engine makes the waiting move at once.
 		refused, err = k.try(cmd, waive&^casefile.WaiveTimed)
-	}
-	if err != nil {
-		return "", reason, err
+		if err != nil {
+			return "", i18n.Text{}, err
+		}
 	}
 	if refused != nil {
-		kind, reason = deviationKindOf(refused), refused.Reason
+		kind = deviationKindOf(refused)
+		reason = refused.Reason
 	}
+
+	// Decide was told to waive the needs, because a log records only some. Those are checked here,
+	// and a missing one is reported in preference to a guard or the loop policy.
 	if kind == "" || kind == DeviationGuard || kind == DeviationLoopPolicy {
 		if need := k.missingNeed(event, refused == nil); need != "" {
 			return DeviationNeeds, i18n.Verbatim(need), nil
@@ -159,24 +192,33 @@ func (k *checker) resume() (DeviationKind, i18n.Text, error) {
 	if !k.event.HasRoles {
 		roles = k.resumeRoles()
 	}
+
 	refused, err := k.tryAsAny(roles, k.command(casefile.EventResume))
-	if err != nil || refused == nil {
+	if err != nil {
 		return "", i18n.Text{}, err
 	}
-	return deviationKindOf(refused), refused.Reason, nil
+	if refused != nil {
+		return deviationKindOf(refused), refused.Reason, nil
+	}
+	return "", i18n.Text{}, nil
 }
 
 // tryAsAny tries a command in each role until one is entitled to make it, and returns the last
 // refusal. If there are no roles, it tries as an outsider.
 func (k *checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
-	attempt := *cmd
 	if len(roles) == 0 {
 		roles = []string{outsider}
 	}
-	for _, attempt.Actor = range roles {
-		refused, err = k.try(&attempt, waiveAll&^casefile.WaiveBy)
-		if err != nil || refused == nil || refused.Code != casefile.CodeNotYours {
-			return refused, err
+
+	inRole := *cmd
+	for _, role := range roles {
+		inRole.Actor = role // see standInOrganisation
+		refused, err = k.try(&inRole, waiveAll&^casefile.WaiveBy)
+		if err != nil {
+			return nil, err
+		}
+		if refused == nil || refused.Code != casefile.CodeNotYours {
+			return refused, nil
 		}
 	}
 	return refused, nil
@@ -246,9 +288,12 @@ func branchOf(entries []casefile.Entry, event string) int {
 	return 0
 }
 
+// carries reports whether the current event has the input of that name.
 func (k *checker) carries(name string) bool {
-	e := &k.event
-	return name == procedure.NeedLacks && len(e.Lacks) > 0 ||
-		slices.ContainsFunc(e.Given, func(g casefile.Input) bool { return g.Name == name }) ||
-		slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name })
+	event := &k.event
+	if name == procedure.NeedLacks && len(event.Lacks) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(event.Given, func(input casefile.Input) bool { return input.Name == name }) ||
+		slices.ContainsFunc(event.Documents, func(doc casefile.Document) bool { return doc.Name == name })
 }

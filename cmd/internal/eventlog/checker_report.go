@@ -29,7 +29,17 @@ const (
 )
 
 // deviationKinds lists the kinds in report order.
-var deviationKinds = []DeviationKind{DeviationNoSuchMove, DeviationGuard, DeviationAtMost, DeviationLoopPolicy, DeviationSeparation, DeviationNotYours, DeviationNeeds, DeviationClosed, DeviationTimedMoveMissed}
+var deviationKinds = []DeviationKind{
+	DeviationNoSuchMove,
+	DeviationGuard,
+	DeviationAtMost,
+	DeviationLoopPolicy,
+	DeviationSeparation,
+	DeviationNotYours,
+	DeviationNeeds,
+	DeviationClosed,
+	DeviationTimedMoveMissed,
+}
 
 // deviationKindOf returns the kind of deviation for a refusal.
 func deviationKindOf(r *casefile.Refusal) DeviationKind {
@@ -188,17 +198,26 @@ func (a heldKey) compare(b heldKey) int {
 	return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.waiting, b.waiting))
 }
 
-func newTally(m *procedure.Machine) *tally {
+func newTally(machine *procedure.Machine) *tally {
 	t := &tally{
-		m: m, kinds: map[DeviationKind]*Deviation{}, locations: map[locationKey]int{}, activities: map[string]*UnmappedActivity{},
-		states: map[string]*stateTotal{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
-		clocks: map[string]*clockTotal{}, seenKinds: map[DeviationKind]bool{}, seenStates: map[string]bool{}, seenClocks: map[string]bool{},
+		m:          machine,
+		kinds:      map[DeviationKind]*Deviation{},
+		locations:  map[locationKey]int{},
+		activities: map[string]*UnmappedActivity{},
+		states:     map[string]*stateTotal{},
+		roles:      map[heldKey]time.Duration{},
+		units:      map[string]time.Duration{},
+		clocks:     map[string]*clockTotal{},
+		seenKinds:  map[DeviationKind]bool{},
+		seenStates: map[string]bool{},
+		seenClocks: map[string]bool{},
 	}
-	for _, s := range m.States {
-		t.states[s.Name] = &stateTotal{State: s.Name}
+
+	for _, state := range machine.States {
+		t.states[state.Name] = &stateTotal{State: state.Name}
 	}
-	for _, c := range m.Clocks {
-		t.clocks[c.Name] = &clockTotal{Clock: c.Name}
+	for _, clock := range machine.Clocks {
+		t.clocks[clock.Name] = &clockTotal{Clock: clock.Name}
 	}
 	return t
 }
@@ -283,20 +302,26 @@ func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Ti
 }
 
 // countEntry counts the visit or the overdue that an entry records.
-func (t *tally) countEntry(e *casefile.Entry, state string) {
-	switch {
-	case e.Kind.ChangesState():
-		t.countVisit(e.To)
-	case e.Kind != casefile.Expired || e.Deadline.Class != casefile.Overdue:
-	case e.Deadline.Timer == procedure.VisitClock:
+func (t *tally) countEntry(entry *casefile.Entry, state string) {
+	if entry.Kind.ChangesState() {
+		t.countVisit(entry.To)
+		return
+	}
+	if entry.Kind != casefile.Expired || entry.Deadline.Class != casefile.Overdue {
+		return
+	}
+
+	// A state counts each overdue visit, but a clock counts a case only once.
+	switch timer := entry.Deadline.Timer; {
+	case timer == procedure.VisitClock:
 		t.states[state].Overdue++
-	case !t.seenClocks[e.Deadline.Timer]:
-		t.seenClocks[e.Deadline.Timer] = true
-		o := t.clocks[e.Deadline.Timer]
-		if o.Cases == 0 {
-			o.FirstCase = t.id
+	case !t.seenClocks[timer]:
+		t.seenClocks[timer] = true
+		clock := t.clocks[timer]
+		if clock.Cases == 0 {
+			clock.FirstCase = t.id
 		}
-		o.Cases++
+		clock.Cases++
 	}
 }
 
@@ -311,32 +336,34 @@ func (t *tally) countVisit(state string) {
 
 // Report returns the results so far. They share no memory with the checker.
 func (k *checker) Report() checkReport {
-	t := k.tally
-	r := t.totals
+	tally := k.tally
+	report := tally.totals
 	for _, kind := range deviationKinds {
-		if d := t.kinds[kind]; d != nil {
-			r.Deviations = append(r.Deviations, t.withLocations(*d))
+		if deviation := tally.kinds[kind]; deviation != nil {
+			report.Deviations = append(report.Deviations, tally.withLocations(*deviation))
 		}
 	}
-	for _, activity := range slices.Sorted(maps.Keys(t.activities)) {
-		r.Unmapped = append(r.Unmapped, *t.activities[activity])
+	for _, activity := range slices.Sorted(maps.Keys(tally.activities)) {
+		report.Unmapped = append(report.Unmapped, *tally.activities[activity])
 	}
-	for _, s := range t.m.States {
-		r.States = append(r.States, *t.states[s.Name])
+
+	for _, state := range tally.m.States {
+		report.States = append(report.States, *tally.states[state.Name])
 	}
-	for _, c := range t.m.Clocks {
-		r.OverLimit = append(r.OverLimit, *t.clocks[c.Name])
+	for _, clock := range tally.m.Clocks {
+		report.OverLimit = append(report.OverLimit, *tally.clocks[clock.Name])
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(t.roles), heldKey.compare) {
-		r.Holders = append(r.Holders, heldTotal{key.role, key.waiting, t.roles[key]})
+
+	for _, key := range slices.SortedFunc(maps.Keys(tally.roles), heldKey.compare) {
+		report.Holders = append(report.Holders, heldTotal{key.role, key.waiting, tally.roles[key]})
 	}
-	for _, unit := range slices.Sorted(maps.Keys(t.units)) {
-		r.Units = append(r.Units, unitTotal{unit, t.units[unit]})
+	for _, unit := range slices.Sorted(maps.Keys(tally.units)) {
+		report.Units = append(report.Units, unitTotal{unit, tally.units[unit]})
 	}
-	if len(r.Units) == 1 && r.Units[0].Unit == "" {
-		r.Units = nil
+	if len(report.Units) == 1 && report.Units[0].Unit == "" { // the log names no units, so there is nothing to compare
+		report.Units = nil
 	}
-	return r
+	return report
 }
 
 // withLocations returns d with Where filled in.

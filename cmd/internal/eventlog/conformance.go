@@ -16,14 +16,17 @@ import (
 
 // CheckConformance runs each case of an XES log through a procedure and reports the deviations. The mapping must have
 // passed Check. Times without an offset are local to the calendar. An unreadable log gives an [*Error].
-func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping, cal *calendar.Calendar) (Conformance, error) {
-	checker, err := newChecker(p, cal, m.NeedNames())
+func CheckConformance(
+	in io.Reader, file string, machine *procedure.Machine, mapping Mapping, cal *calendar.Calendar,
+) (Conformance, error) {
+	checker, err := newChecker(machine, cal, mapping.NeedNames())
 	if err != nil {
 		return Conformance{}, err
 	}
-	m.zone = new(cal.Zone())
-	reader := newXESReader(r, Options{Zone: m.zone})
-	translator := newTranslator(&m, p)
+	mapping.zone = new(cal.Zone())
+	reader := newXESReader(in, Options{Zone: mapping.zone})
+	translator := newTranslator(&mapping, machine)
+
 	for trace, err := range reader.Traces() {
 		if err != nil {
 			return Conformance{}, err
@@ -33,12 +36,14 @@ func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping,
 			return Conformance{}, err
 		}
 	}
-	v := newConformance(file, p, cal, checker.Report())
-	v.WithoutCase = reader.Orphans()
-	v.Ignored = translator.Skipped.Ignored
-	v.OtherTransitions = translator.Skipped.Transitions
-	v.Events += v.WithoutCase + v.Ignored + v.OtherTransitions
-	return v, nil
+
+	// The checker never saw the events that the reader and the translator skipped.
+	result := newConformance(file, machine, cal, checker.Report())
+	result.WithoutCase = reader.Orphans()
+	result.Ignored = translator.Skipped.Ignored
+	result.OtherTransitions = translator.Skipped.Transitions
+	result.Events += result.WithoutCase + result.Ignored + result.OtherTransitions
+	return result, nil
 }
 
 // skippedEvents counts the events that a mapping deliberately skips.
@@ -66,23 +71,25 @@ func newTranslator(m *Mapping, p *procedure.Machine) *translator {
 func (t *translator) Translate(trace *Trace) []observedEvent {
 	t.retime(trace)
 	trace.Sort()
+
 	t.events = t.events[:0]
 	for i := range trace.Events {
-		e := &trace.Events[i]
-		if !t.hasWantedTransition(e) {
+		event := &trace.Events[i]
+		if !t.hasWantedTransition(event) {
 			t.Skipped.Transitions++
 			continue
 		}
-		name := t.activity(e)
-		meaning := t.m.Activities[name]
+		activity := t.activity(event)
+		meaning := t.m.Activities[activity]
 		if meaning.Ignore {
 			t.Skipped.Ignored++
 			continue
 		}
-		s := observedEvent{Activity: name, At: e.At, Events: meaning.Events, State: meaning.State}
-		t.setActor(&s, trace, e)
-		t.setInput(&s, trace, e)
-		t.events = append(t.events, s)
+
+		observed := observedEvent{Activity: activity, At: event.At, Events: meaning.Events, State: meaning.State}
+		t.setActor(&observed, trace, event)
+		t.setInput(&observed, trace, event)
+		t.events = append(t.events, observed)
 	}
 	return t.events
 }
@@ -145,40 +152,51 @@ func (t *translator) firstSpelling(name string) string {
 	return cmp.Or(t.names[plain], plain)
 }
 
-func (t *translator) setActor(s *observedEvent, trace *Trace, e *Event) {
-	s.Person = t.firstSpelling(lookupText(trace, e, t.m.Officer))
-	s.Unit = t.firstSpelling(lookupText(trace, e, t.m.Unit))
-	value := lookupText(trace, e, t.m.Role)
-	switch {
-	case value == "":
-	case t.m.Roles != nil:
-		s.HasRoles = true
-		s.Roles, _ = lookupName(t.m.Roles, value)
-	default:
-		s.HasRoles, s.Roles = true, []string{value}
+// setActor adds the person, the unit and the roles that the log shows to an observed event.
+func (t *translator) setActor(observed *observedEvent, trace *Trace, event *Event) {
+	observed.Person = t.firstSpelling(lookupText(trace, event, t.m.Officer))
+	observed.Unit = t.firstSpelling(lookupText(trace, event, t.m.Unit))
+
+	role := lookupText(trace, event, t.m.Role)
+	if role == "" {
+		return
+	}
+	observed.HasRoles = true
+	if t.m.Roles == nil {
+		observed.Roles = []string{role}
+	} else {
+		observed.Roles, _ = lookupName(t.m.Roles, role) // a value that the table lacks has no role
 	}
 }
 
 // setInput adds the documents and fields that the log shows to an observed event.
-func (t *translator) setInput(s *observedEvent, trace *Trace, e *Event) {
+func (t *translator) setInput(observed *observedEvent, trace *Trace, event *Event) {
 	for _, need := range t.m.NeedNames() {
 		source := t.m.Needs[need]
-		a, ok := lookup(trace, e, source.Attribute)
-		if !ok || a.Text == "" {
+		attr, ok := lookup(trace, event, source.Attribute)
+		if !ok || attr.Text == "" {
 			continue
 		}
-		if v, ok := source.Values[a.Text]; ok {
-			a = Attribute{Kind: String, Text: v}
+		if translated, ok := source.Values[attr.Text]; ok {
+			attr = Attribute{Kind: String, Text: translated}
 		}
+
 		switch field := t.p.Field(need); {
 		case field != nil:
-			s.Given = append(s.Given, casefile.Input{Name: need, Text: t.value(field, a), Commitment: fakeCommitment(a.Text, field.Personal)})
+			observed.Given = append(observed.Given, casefile.Input{
+				Name:       need,
+				Text:       t.value(field, attr),
+				Commitment: fakeCommitment(attr.Text, field.Personal),
+			})
 		case need == procedure.NeedReason:
-			s.Given = append(s.Given, casefile.Input{Name: need, Commitment: fakeCommitment(a.Text, true)})
+			reason := casefile.Input{Name: need, Commitment: fakeCommitment(attr.Text, true)}
+			observed.Given = append(observed.Given, reason)
 		case need == procedure.NeedLacks:
-			s.Lacks = append(s.Lacks, strings.FieldsFunc(a.Text, func(r rune) bool { return r == ',' || r == ' ' })...)
-		default:
-			s.Documents = append(s.Documents, casefile.Document{Name: need, Commitment: fakeCommitment(a.Text, true)})
+			names := strings.FieldsFunc(attr.Text, func(r rune) bool { return r == ',' || r == ' ' })
+			observed.Lacks = append(observed.Lacks, names...)
+		default: // Mapping.Check admits nothing else but a document
+			document := casefile.Document{Name: need, Commitment: fakeCommitment(attr.Text, true)}
+			observed.Documents = append(observed.Documents, document)
 		}
 	}
 }

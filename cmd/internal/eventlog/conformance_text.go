@@ -88,28 +88,60 @@ func (r *Conformance) Total() int {
 
 // newConformance returns the document of a checker's report. The caller fills in the counts of
 // events that it skipped itself.
-func newConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r checkReport) Conformance {
+func newConformance(file string, machine *procedure.Machine, cal *calendar.Calendar, report checkReport) Conformance {
+	// The lists are not nil, so that an empty one is [] in JSON and not null.
 	out := Conformance{
-		File: file, Procedure: p.Name, Version: p.Version, RulesHash: p.RulesHash,
-		Calendar: cal.Version(), Offset: cal.Zone().String(),
-		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
-		Deviations: append([]Deviation{}, r.Deviations...), Unmapped: append([]UnmappedActivity{}, r.Unmapped...), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
-		OutsideCalendar: r.OutsideCalendar, WithoutInstant: r.Undated,
-		OverLimit: OverLimit{Cases: r.Late.Count, FirstCase: r.Late.FirstCase, Clocks: []LimitCount{}},
+		File:            file,
+		Procedure:       machine.Name,
+		Version:         machine.Version,
+		RulesHash:       machine.RulesHash,
+		Calendar:        cal.Version(),
+		Offset:          cal.Zone().String(),
+		Cases:           report.Cases,
+		Events:          report.Events,
+		Fitting:         report.Fitting,
+		Unchecked:       report.Unchecked,
+		Deviations:      append([]Deviation{}, report.Deviations...),
+		Unmapped:        append([]UnmappedActivity{}, report.Unmapped...),
+		OutsideCalendar: report.OutsideCalendar,
+		WithoutInstant:  report.Undated,
+		States:          []StateTime{},
+		OverLimit:       OverLimit{Cases: report.Late.Count, FirstCase: report.Late.FirstCase, Clocks: []LimitCount{}},
+		Holders:         []RoleTime{},
+		Units:           []UnitTime{},
 	}
-	for _, s := range r.States {
+
+	for _, total := range report.States {
 		out.States = append(out.States, StateTime{
-			s.State, p.State(s.State).Title, s.Cases, s.Visits, s.Ended, wholeMinutes(s.Elapsed), wholeMinutes(s.Open), s.Overdue,
+			State:   total.State,
+			Title:   machine.State(total.State).Title,
+			Cases:   total.Cases,
+			Visits:  total.Visits,
+			Ended:   total.Ended,
+			Elapsed: wholeMinutes(total.Elapsed),
+			Open:    wholeMinutes(total.Open),
+			Overdue: total.Overdue,
 		})
 	}
-	for _, c := range r.OverLimit {
-		out.OverLimit.Clocks = append(out.OverLimit.Clocks, LimitCount{c.Clock, p.Clock(c.Clock).Title, c.Cases, c.FirstCase})
+	for _, total := range report.OverLimit {
+		out.OverLimit.Clocks = append(out.OverLimit.Clocks, LimitCount{
+			Clock:     total.Clock,
+			Title:     machine.Clock(total.Clock).Title,
+			Cases:     total.Cases,
+			FirstCase: total.FirstCase,
+		})
 	}
-	for _, h := range r.Holders {
-		out.Holders = append(out.Holders, RoleTime{h.Role, p.Role(h.Role).Title, string(h.Waiting), wholeMinutes(h.Open)})
+
+	for _, total := range report.Holders {
+		out.Holders = append(out.Holders, RoleTime{
+			Role:     total.Role,
+			Title:    machine.Role(total.Role).Title,
+			WaitsFor: string(total.Waiting),
+			Open:     wholeMinutes(total.Open),
+		})
 	}
-	for _, u := range r.Units {
-		out.Units = append(out.Units, UnitTime{u.Unit, wholeMinutes(u.Open)})
+	for _, total := range report.Units {
+		out.Units = append(out.Units, UnitTime{Unit: total.Unit, Open: wholeMinutes(total.Open)})
 	}
 	return out
 }
@@ -203,26 +235,29 @@ func (r *Conformance) writeLimits(p *render.Printer) {
 	}
 }
 
-func (r *Conformance) writeHolders(p *render.Printer) {
-	whole := int64(0)
-	for _, h := range r.Holders {
-		whole += h.Open
+// writeHolders prints the working hours by role and, if the log names units, by unit.
+func (r *Conformance) writeHolders(out *render.Printer) {
+	var totalMinutes int64
+	for _, holder := range r.Holders {
+		totalMinutes += holder.Open
 	}
-	p.Line("\n%s", p.Say("Working hours by holder:"))
-	for _, h := range r.Holders {
-		title := h.Title.In(p.Lang)
-		if h.WaitsFor != "" {
-			title += p.Say(", waiting for ") + h.WaitsFor
+
+	out.Line("\n%s", out.Say("Working hours by holder:"))
+	for _, holder := range r.Holders {
+		title := holder.Title.In(out.Lang)
+		if holder.WaitsFor != "" {
+			title += out.Say(", waiting for ") + holder.WaitsFor
 		}
-		p.Line("  %10d %7s  %s (%s)", h.Open/60, p.Percent(h.Open, whole), h.Role, title)
+		out.Line("  %10d %7s  %s (%s)", holder.Open/60, out.Percent(holder.Open, totalMinutes), holder.Role, title)
 	}
+
 	if len(r.Units) == 0 {
 		return
 	}
-	p.Line("%s", p.Say("By the unit whose event ended the visit:"))
-	for _, u := range r.Units {
-		name := cmp.Or(u.Unit, p.Say("(not in the log)"))
-		p.Line("  %10d %7s  %s", u.Open/60, p.Percent(u.Open, whole), name)
+	out.Line("%s", out.Say("By the unit whose event ended the visit:"))
+	for _, unit := range r.Units {
+		name := cmp.Or(unit.Unit, out.Say("(not in the log)"))
+		out.Line("  %10d %7s  %s", unit.Open/60, out.Percent(unit.Open, totalMinutes), name)
 	}
 }
 

@@ -54,17 +54,24 @@ type Mapping struct {
 
 // LoadCalendar returns the named calendar, or else the mapping's, or else plain weekdays,
 // with the mapping's offset. The mapping may be nil.
-func (m *Mapping) LoadCalendar(name string, load func(name string) (*calendar.Calendar, error)) (*calendar.Calendar, error) {
+func (m *Mapping) LoadCalendar(
+	name string, load func(name string) (*calendar.Calendar, error),
+) (*calendar.Calendar, error) {
 	m = cmp.Or(m, &Mapping{})
 	cal, err := load(cmp.Or(name, m.Calendar, "weekdays"))
-	if err != nil || m.Offset == nil || m.Offset.Zone().Equal(cal.Zone()) {
+	if err != nil {
 		return cal, err
 	}
-	d := cal.Data()
-	d.Offset = *m.Offset
-	d.Zone = ""
-	d.Changes = nil
-	return calendar.New(d)
+	if m.Offset == nil || m.Offset.Zone().Equal(cal.Zone()) {
+		return cal, nil
+	}
+
+	// A fixed offset replaces the calendar's zone and all its changes of offset.
+	data := cal.Data()
+	data.Offset = *m.Offset
+	data.Zone = ""
+	data.Changes = nil
+	return calendar.New(data)
 }
 
 // Meaning is what an activity stands for: a move (the first of Events that the current
@@ -88,35 +95,47 @@ type positions map[string][2]int
 
 // Check reports the names in the mapping that the procedure does not have, all in one
 // *MappingError.
-func (m *Mapping) Check(p *procedure.Machine) error {
-	f := &faults{}
-	if m.Procedure != p.Name {
-		f.add(m, "procedure", "this mapping is for procedure %q, not %q", m.Procedure, p.Name)
+func (m *Mapping) Check(machine *procedure.Machine) error {
+	found := &faults{}
+	if m.Procedure != machine.Name {
+		found.add(m, "procedure", "this mapping is for procedure %q, not %q", m.Procedure, machine.Name)
 	}
+
+	// Besides what the procedure declares, a mapping may use the built-in roles, needs and events.
 	for _, value := range sortedKeys(m.Roles) {
 		for _, role := range m.Roles[value] {
-			if p.Role(role) == nil && role != procedure.ByApplicant && role != procedure.ByParent && role != procedure.ByProgram {
-				f.add(m, "roles."+value, "the procedure has no role %q", role)
+			isBuiltin := role == procedure.ByApplicant || role == procedure.ByParent || role == procedure.ByProgram
+			if !isBuiltin && machine.Role(role) == nil {
+				found.add(m, "roles."+value, "the procedure has no role %q", role)
 			}
 		}
 	}
+
 	for _, need := range sortedKeys(m.Needs) {
-		if need != procedure.NeedReason && need != procedure.NeedLacks && p.Field(need) == nil && p.Document(need) == nil {
-			f.add(m, "needs."+need, "the procedure has no document or field %q", need)
+		if !isKnownNeed(machine, need) {
+			found.add(m, "needs."+need, "the procedure has no document or field %q", need)
 		}
 	}
+
 	for _, activity := range sortedKeys(m.Activities) {
 		meaning := m.Activities[activity]
 		for _, event := range meaning.Events {
-			if event != procedure.OpenEvent && event != casefile.EventResume && p.Event(event) == nil {
-				f.add(m, "activities."+activity, "the procedure has no event %q", event)
+			isBuiltin := event == procedure.OpenEvent || event == casefile.EventResume
+			if !isBuiltin && machine.Event(event) == nil {
+				found.add(m, "activities."+activity, "the procedure has no event %q", event)
 			}
 		}
-		if meaning.State != "" && p.State(meaning.State) == nil {
-			f.add(m, "activities."+activity, "the procedure has no state %q", meaning.State)
+		if meaning.State != "" && machine.State(meaning.State) == nil {
+			found.add(m, "activities."+activity, "the procedure has no state %q", meaning.State)
 		}
 	}
-	return f.err(m.file)
+	return found.err(m.file)
+}
+
+// isKnownNeed reports whether name is a field or a document of the procedure, or one of the built-in needs.
+func isKnownNeed(machine *procedure.Machine, name string) bool {
+	isBuiltin := name == procedure.NeedReason || name == procedure.NeedLacks
+	return isBuiltin || machine.Field(name) != nil || machine.Document(name) != nil
 }
 
 // NeedNames returns the sorted names of the needs that the log can show.
@@ -189,15 +208,18 @@ func (u *UnitRule) Applies(transition, activity string) bool {
 }
 
 // Text returns the raw text with which an event names its unit, or "".
-func (u *UnitRule) Text(t *Trace, e *Event) string {
+func (u *UnitRule) Text(trace *Trace, event *Event) string {
 	for _, key := range u.From {
-		attrs := e.Attrs
-		if own, ok := strings.CutPrefix(key, "case:"); ok {
-			if _, ok := lastText(attrs, key); !ok { // a CSV column may have this very name
-				attrs, key = t.Attrs, own
+		attrs := event.Attrs
+		if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase {
+			if _, isColumn := lastText(attrs, key); !isColumn { // a CSV column may have this very name
+				attrs = trace.Attrs
+				key = caseKey
 			}
 		}
-		if text, ok := lastText(attrs, key); ok && (len(u.From) == 1 || !isMissing(text)) {
+
+		text, ok := lastText(attrs, key)
+		if ok && (len(u.From) == 1 || !isMissing(text)) {
 			return text
 		}
 	}
@@ -211,26 +233,37 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	if isMissing(plainName(text)) {
 		return "", false
 	}
-	known := u.Match == nil && u.Values == nil
+
+	// Match rewrites the text, and Values translates the result. The last of them that the rule
+	// has decides whether the text is known, or is left to Else.
+	isKnown := true
 	if u.Match != nil {
-		for _, spelt := range [...]string{text, plainName(text)} {
-			if at := u.Match.FindStringSubmatchIndex(spelt); at != nil {
-				text = string(u.Match.ExpandString(nil, u.As, spelt, at))
-				known = true
-				break
-			}
+		text, isKnown = u.expandMatch(text)
+	}
+	if u.Values != nil {
+		var translated string
+		translated, isKnown = lookupName(u.Values, text)
+		if isKnown {
+			text = translated
 		}
 	}
-	if v, ok := lookupName(u.Values, text); ok {
-		text, known = v, true
-	} else if u.Values != nil {
-		known = false
-	}
-	if !known && u.Else != nil {
+	if !isKnown && u.Else != nil {
 		text = *u.Else
 	}
+
 	text = strings.TrimSpace(text)
 	return text, !isMissing(text)
+}
+
+// expandMatch returns the template As, filled in from the match of the text or else of its plain spelling. If
+// neither matches, it returns the text unchanged.
+func (u *UnitRule) expandMatch(text string) (expanded string, matched bool) {
+	for _, spelling := range [...]string{text, plainName(text)} {
+		if match := u.Match.FindStringSubmatchIndex(spelling); match != nil {
+			return string(u.Match.ExpandString(nil, u.As, spelling, match)), true
+		}
+	}
+	return text, false
 }
 
 // plainName returns what all the spellings of a name have in common if they look the same.
@@ -238,9 +271,11 @@ func plainName(name string) string { return strings.TrimSpace(i18n.Plain(name)) 
 
 // lookupName returns what a table has for a name or, failing that, for one that looks the same.
 func lookupName[V any](table map[string]V, name string) (value V, ok bool) {
-	if value, ok = table[name]; ok || len(table) == 0 {
+	value, ok = table[name]
+	if ok || len(table) == 0 {
 		return value, ok
 	}
+
 	plain := plainName(name)
 	for _, key := range sortedKeys(table) {
 		if plainName(key) == plain {

@@ -84,10 +84,11 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 }
 
 // parseYAML runs the parser and converts its panics on malformed input to an error.
-func parseYAML(b []byte) (f *ast.File, err error) {
+func parseYAML(b []byte) (file *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
-			f, err = nil, errors.New("unreadable")
+			file = nil
+			err = errors.New("unreadable")
 		}
 	}()
 	return parser.ParseBytes(b, 0)
@@ -96,68 +97,36 @@ func parseYAML(b []byte) (f *ast.File, err error) {
 // isTooDeep reports whether brackets nest deeper than any mapping needs. It counts those
 // inside quotes too: no name has that many.
 func isTooDeep(b []byte) bool {
-	open := 0
+	depth := 0
 	for _, c := range b {
 		switch c {
 		case '[', '{':
-			if open++; open > maxMappingDepth {
+			depth++
+			if depth > maxMappingDepth {
 				return true
 			}
 		case ']', '}', '\n':
-			open = max(open-1, 0)
+			depth = max(depth-1, 0)
 		}
 	}
 	return false
 }
 
-func (r *mappingReader) root(n ast.Node) {
-	seenEdition := false
-	r.pairs(n, "", func(key string, v ast.Node) {
-		switch key {
-		case "mapping":
-			if seenEdition = true; r.scalar(v, key) != "1" {
-				r.fault(key, "the version must be 1")
-			}
-		case "procedure":
-			r.m.Procedure = r.scalar(v, key)
-		case "calendar":
-			r.m.Calendar = r.scalar(v, key)
-		case "offset":
-			if o, ok := calendar.ParseOffset(r.scalar(v, key)); ok {
-				r.m.Offset = &o
-			} else {
-				r.fault(key, "write it as \"+01:00\"")
-			}
-		case "dates":
-			if o, ok := ParseDateOrder(r.scalar(v, key)); ok {
-				r.m.Dates = &o
-			} else {
-				r.fault(key, "specify day, month and year, such as dd/mm/yyyy")
-			}
-		case "attributes":
-			r.attributes(v)
-		case "transitions":
-			r.m.Transitions = r.transitions(v, key)
-		case "roles":
-			r.m.Roles = map[string][]string{}
-			r.pairs(v, key, func(value string, v ast.Node) { r.m.Roles[value] = r.scalars(v, key+"."+value) })
-		case "needs":
-			r.m.Needs = map[string]Source{}
-			r.pairs(v, key, func(need string, v ast.Node) { r.m.Needs[need] = r.source(v, key+"."+need) })
-		case "units":
-			r.pairs(v, key, func(name string, v ast.Node) { r.m.Units = append(r.m.Units, r.unit(name, v, key+"."+name)) })
-		case "start_column":
-			r.m.Start = r.scalar(v, key)
-		case "deadline":
-			r.m.Deadline = r.scalar(v, key)
-		case "activities":
-			r.m.Activities = map[string]Meaning{}
-			r.pairs(v, key, func(activity string, v ast.Node) { r.m.Activities[activity] = r.meaning(v, key+"."+activity) })
-		default:
-			r.unknown(key)
+// root reads the top level of the file, and checks that the required keys are there.
+func (r *mappingReader) root(node ast.Node) {
+	hasVersion := false
+	r.pairs(node, "", func(key string, value ast.Node) {
+		if key != "mapping" {
+			r.setting(key, value)
+			return
+		}
+		hasVersion = true
+		if r.scalar(value, key) != "1" {
+			r.fault(key, "the version must be 1")
 		}
 	})
-	if !seenEdition {
+
+	if !hasVersion {
 		r.fault("", "«mapping: 1» is missing")
 	}
 	if r.needsProcedure && r.m.Procedure == "" {
@@ -166,8 +135,60 @@ func (r *mappingReader) root(n ast.Node) {
 	if r.needsProcedure && len(r.m.Activities) == 0 {
 		r.fault("", "activities are missing")
 	}
+	// The keys of roles are values of the role attribute, so without that attribute none could match.
 	if len(r.m.Roles) > 0 && r.m.Role == "" {
 		r.fault("roles", "roles is set, but attributes does not name a role")
+	}
+}
+
+// setting reads a top-level key other than the version.
+func (r *mappingReader) setting(key string, node ast.Node) {
+	switch key {
+	case "procedure":
+		r.m.Procedure = r.scalar(node, key)
+	case "calendar":
+		r.m.Calendar = r.scalar(node, key)
+	case "offset":
+		if offset, ok := calendar.ParseOffset(r.scalar(node, key)); ok {
+			r.m.Offset = &offset
+		} else {
+			r.fault(key, "write it as \"+01:00\"")
+		}
+	case "dates":
+		if order, ok := ParseDateOrder(r.scalar(node, key)); ok {
+			r.m.Dates = &order
+		} else {
+			r.fault(key, "specify day, month and year, such as dd/mm/yyyy")
+		}
+	case "attributes":
+		r.attributes(node)
+	case "transitions":
+		r.m.Transitions = r.transitions(node, key)
+	case "roles":
+		r.m.Roles = map[string][]string{} // an empty table grants no role, whereas nil makes each value a role
+		r.pairs(node, key, func(value string, roles ast.Node) {
+			r.m.Roles[value] = r.scalars(roles, key+"."+value)
+		})
+	case "needs":
+		r.m.Needs = map[string]Source{}
+		r.pairs(node, key, func(need string, source ast.Node) {
+			r.m.Needs[need] = r.source(source, key+"."+need)
+		})
+	case "units":
+		r.pairs(node, key, func(name string, rule ast.Node) {
+			r.m.Units = append(r.m.Units, r.unit(name, rule, key+"."+name))
+		})
+	case "start_column":
+		r.m.Start = r.scalar(node, key)
+	case "deadline":
+		r.m.Deadline = r.scalar(node, key)
+	case "activities":
+		r.m.Activities = map[string]Meaning{}
+		r.pairs(node, key, func(activity string, meaning ast.Node) {
+			r.m.Activities[activity] = r.meaning(meaning, key+"."+activity)
+		})
+	default:
+		r.unknown(key)
 	}
 }
 
@@ -255,32 +276,34 @@ func isMap(n ast.Node) bool {
 
 // pairs calls each for the pairs of a map, records their positions and reports duplicate
 // keys.
-func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v ast.Node)) {
-	var values []*ast.MappingValueNode
-	switch n := n.(type) {
+func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, value ast.Node)) {
+	var pairs []*ast.MappingValueNode
+	switch node := node.(type) {
 	case *ast.MappingNode:
-		values = n.Values
+		pairs = node.Values
 	case *ast.MappingValueNode:
-		values = []*ast.MappingValueNode{n}
+		pairs = []*ast.MappingValueNode{node}
 	default:
 		r.fault(path, "expected «key: value» pairs")
 		return
 	}
+
 	seen := map[string]bool{}
-	for _, v := range values {
-		t := v.Key.GetToken()
-		key := t.Value
-		at := key
+	for _, pair := range pairs {
+		keyToken := pair.Key.GetToken()
+		key := keyToken.Value
+		keyPath := key
 		if path != "" {
-			at = path + "." + key
+			keyPath = path + "." + key
 		}
-		r.m.positions[at] = [2]int{t.Position.Line, t.Position.Column}
+		r.m.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
+
 		if seen[key] {
-			r.fault(at, "the key appears twice")
+			r.fault(keyPath, "the key appears twice")
 			continue
 		}
 		seen[key] = true
-		each(key, v.Value)
+		each(key, pair.Value)
 	}
 }
 
@@ -335,48 +358,52 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 }
 
 // unit reads one or more attributes, or a map with the fields of a UnitRule.
-func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
-	u := UnitRule{Name: name}
-	if !isMap(n) {
-		u.From = r.scalars(n, path)
-		return u
+func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
+	rule := UnitRule{Name: name}
+	if !isMap(node) {
+		rule.From = r.scalars(node, path)
+		return rule
 	}
-	r.pairs(n, path, func(key string, v ast.Node) {
-		at := path + "." + key
+
+	r.pairs(node, path, func(key string, value ast.Node) {
+		keyPath := path + "." + key
 		switch key {
 		case "from":
-			u.From = r.scalars(v, at)
+			rule.From = r.scalars(value, keyPath)
 		case "match":
-			re, err := regexp.Compile(r.scalar(v, at))
+			pattern, err := regexp.Compile(r.scalar(value, keyPath))
 			if err != nil {
-				r.fault(at, "not a regular expression: %s", err)
+				r.fault(keyPath, "not a regular expression: %s", err)
 			}
-			u.Match = re
+			rule.Match = pattern
 		case "as":
-			u.As = r.scalar(v, at)
+			rule.As = r.scalar(value, keyPath)
 		case "values":
-			u.Values = r.scalarMap(v, at)
+			rule.Values = r.scalarMap(value, keyPath)
 		case "else":
-			u.Else = new(r.scalar(v, at))
+			rule.Else = new(r.scalar(value, keyPath))
 		case "transitions":
-			u.Transitions = r.transitions(v, at)
+			rule.Transitions = r.transitions(value, keyPath)
 		case "activities":
-			u.Activities = r.scalars(v, at)
+			rule.Activities = r.scalars(value, keyPath)
 		default:
-			r.unknown(at)
+			r.unknown(keyPath)
 		}
 	})
-	if len(u.From) == 0 {
+
+	if len(rule.From) == 0 {
 		r.fault(path, "from is missing")
 	}
-	if u.As != "" && u.Match == nil {
+	if rule.As != "" && rule.Match == nil {
 		r.fault(path, "«as» requires «match»")
 	}
-	if u.As == "" && u.Match != nil {
-		u.As = "$0"
-		if u.Match.NumSubexp() > 0 {
-			u.As = "$1"
+
+	// By default the unit is the pattern's first group or, if it has none, the whole match.
+	if rule.As == "" && rule.Match != nil {
+		rule.As = "$0"
+		if rule.Match.NumSubexp() > 0 {
+			rule.As = "$1"
 		}
 	}
-	return u
+	return rule
 }
