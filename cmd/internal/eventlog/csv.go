@@ -44,8 +44,14 @@ const (
 	csvInstant = "time:timestamp"
 )
 
-func newCSV(r io.Reader, o Options) *csvReader {
-	return &csvReader{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}, timeKey: cmp.Or(o.Instant, csvInstant)}
+func newCSV(in io.Reader, opts Options) *csvReader {
+	return &csvReader{
+		in:      in,
+		o:       opts,
+		names:   interner{},
+		table:   table{byID: map[string]int32{}},
+		timeKey: cmp.Or(opts.Instant, csvInstant),
+	}
 }
 
 // Orphans returns 0: every line belongs to a case, if only the unnamed one.
@@ -76,29 +82,18 @@ func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
+// read buffers the wanted cells of the whole file in s.table.
 func (s *csvReader) read() error {
-	br := bufio.NewReaderSize(s.in, 64<<10)
-	head, _ := br.Peek(4) // an error recurs on the next read
-	if e := checkMagic(head); e != nil {
-		return e.at(1, 1)
+	if err := s.start(); err != nil {
+		return err
 	}
-	skipByteOrderMark(br)
-	s.limiter = &recordLimiter{r: br, limit: s.o.Limits.Token}
-	head, _ = br.Peek(br.Size()) // an error recurs on the next read
-	comma, declared := declaredSeparator(head)
-	if declared > 0 {
-		_, _ = br.Discard(declared) // cannot fail after Peek
-		s.skipped, head = 1, head[declared:]
-	}
-	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
-	if s.csv.Comma = comma; declared == 0 {
-		s.csv.Comma = guessSeparator(string(head))
-	}
-	s.csv.ReuseRecord = true
 	if err := s.readHeader(); err != nil {
 		return err
 	}
-	var held int64
+
+	// What a cell and a row take in memory besides their text, in bytes.
+	const cellOverhead, rowOverhead = 16, 8
+	var buffered int64
 	for {
 		record, err := s.readRecord()
 		if err == io.EOF {
@@ -109,60 +104,101 @@ func (s *csvReader) read() error {
 			return err
 		}
 		s.inspectUnused(record)
-		row := s.table.add(s.names.fromString(record[s.caseColumn]), s.line)
+
+		caseID := record[s.caseColumn]
+		row := s.table.add(s.names.fromString(caseID), s.line)
 		for i, column := range s.keyColumns {
 			row[i] = s.names.fromString(record[column])
-			held += int64(len(row[i]) + 16)
+			buffered += int64(len(row[i]) + cellOverhead)
 		}
-		if held += int64(len(record[s.caseColumn]) + 8); held > s.o.Limits.Buffered {
+
+		buffered += int64(len(caseID) + rowOverhead)
+		if buffered > s.o.Limits.Buffered {
 			return errLogTooLarge(s.o.Limits.Buffered).at(s.line, 1)
 		}
 	}
 }
 
-// readRecord reads one record and checks that it is UTF-8.
+// start sets up s.csv with the separator and the line ending that the beginning of the file shows.
+func (s *csvReader) start() error {
+	in := bufio.NewReaderSize(s.in, 64<<10)
+	magic, _ := in.Peek(4) // an error recurs on the next read
+	if problem := checkMagic(magic); problem != nil {
+		return problem.at(1, 1)
+	}
+	skipByteOrderMark(in)
+
+	head, _ := in.Peek(in.Size()) // an error recurs on the next read
+	separator, declarationLength := declaredSeparator(head)
+	if declarationLength > 0 {
+		_, _ = in.Discard(declarationLength) // cannot fail after Peek
+		s.skipped = 1
+		head = head[declarationLength:]
+	} else {
+		separator = guessSeparator(string(head))
+	}
+
+	s.limiter = &recordLimiter{r: in, limit: s.o.Limits.Token}
+	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
+	s.csv.Comma = separator
+	s.csv.ReuseRecord = true
+	return nil
+}
+
+// readRecord reads one record and checks that it is UTF-8. It returns io.EOF after the last.
 func (s *csvReader) readRecord() ([]string, error) {
 	s.limiter.left = s.limiter.limit
 	record, err := s.csv.Read()
-	var parseErr *csv.ParseError
-	var logErr *Error
-	switch {
-	case err == nil:
-		s.line, _ = s.csv.FieldPos(0)
-		s.line += s.skipped
-	case err == io.EOF:
-	case errors.As(err, &logErr):
-		if logErr.Line == 0 {
-			logErr.Line, logErr.Col = s.line+1, 1
-		}
-		return nil, logErr
-	case errors.As(err, &parseErr):
-		return nil, csvError(parseErr.Err).at(parseErr.Line+s.skipped, parseErr.Column)
-	default:
-		return nil, errRead(err)
+	if err == io.EOF {
+		return nil, err
 	}
+	if err != nil {
+		return nil, s.recordError(err)
+	}
+	s.line, _ = s.csv.FieldPos(0)
+	s.line += s.skipped
+
 	for i, cell := range record {
-		if !utf8.ValidString(cell) {
-			record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
+		if utf8.ValidString(cell) {
+			continue
 		}
+		// The invalid bytes may be only those that crEscaper put in.
+		record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
 			return nil, errNotUTF8().at(line+s.skipped, col)
 		}
 	}
-	return record, err
+	return record, nil
+}
+
+// recordError converts an error of the CSV decoder, or of the readers beneath it, to an *Error.
+func (s *csvReader) recordError(err error) *Error {
+	if logErr, ok := errors.AsType[*Error](err); ok {
+		if logErr.Line == 0 { // the readers that enforce the limits do not count lines
+			return logErr.at(s.line+1, 1)
+		}
+		return logErr
+	}
+	if parseErr, ok := errors.AsType[*csv.ParseError](err); ok {
+		return csvError(parseErr.Err).at(parseErr.Line+s.skipped, parseErr.Column)
+	}
+	return errRead(err)
 }
 
 // declaredSeparator parses a first line such as "sep=;", which tells spreadsheets the
 // separator. length is that line's length, or 0 if there is none.
 func declaredSeparator(head []byte) (comma rune, length int) {
-	line, _, found := bytes.Cut(head, []byte("\n"))
-	if !found {
-		line, _, found = bytes.Cut(head, []byte("\r"))
+	line, _, isWholeLine := bytes.Cut(head, []byte("\n"))
+	if !isWholeLine {
+		line, _, isWholeLine = bytes.Cut(head, []byte("\r"))
 	}
+
 	text := strings.Trim(strings.ToLower(string(line)), "\"\r")
-	if char, declared := strings.CutPrefix(text, "sep="); found && declared && len(char) == 1 && strings.Contains(",;\t|", char) {
-		return rune(char[0]), len(line) + 1
+	separator, isDeclaration := strings.CutPrefix(text, "sep=")
+	isSupported := len(separator) == 1 && strings.Contains(",;\t|", separator)
+	if isWholeLine && isDeclaration && isSupported {
+		return rune(separator[0]), len(line) + 1
 	}
 	return 0, 0
 }
@@ -260,9 +296,12 @@ func (s *csvReader) readHeader() error {
 	for _, name := range record {
 		s.columns = append(s.columns, s.names.fromString(name))
 	}
-	name := cmp.Or(s.o.Case, csvCase)
-	if s.caseColumn = s.column(name); s.caseColumn < 0 {
-		return s.errNoColumn(name, "--case-column").at(1, 1)
+
+	// The case column must exist. A column of times must exist only if the caller named it.
+	caseKey := cmp.Or(s.o.Case, csvCase)
+	s.caseColumn = s.column(caseKey)
+	if s.caseColumn < 0 {
+		return s.errNoColumn(caseKey, "--case-column").at(1, 1)
 	}
 	if s.o.Instant != "" && s.column(s.timeKey) < 0 {
 		return s.errNoColumn(s.timeKey, "--time-column").at(1, 1)
@@ -270,9 +309,10 @@ func (s *csvReader) readHeader() error {
 	if s.o.Start != "" && s.column(s.o.Start) < 0 {
 		return s.errNoColumn(s.o.Start, "--start-column").at(1, 1)
 	}
+
 	for i, name := range s.columns {
-		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
-		if wanted && s.column(name) == i {
+		isWanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
+		if isWanted && s.column(name) == i {
 			s.keys = append(s.keys, name)
 			s.keyColumns = append(s.keyColumns, i)
 		} else if i != s.caseColumn {
@@ -296,32 +336,41 @@ func (s *csvReader) errNoColumn(name, flag string) *Error {
 	return newError("there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
-// assemble builds the trace of case c.
-func (s *csvReader) assemble(c int) error {
-	t := &s.trace
-	*t = Trace{Index: c, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: s.table.ids[c]})}
+// assemble builds, in s.trace, the trace of the case with that index in the table.
+func (s *csvReader) assemble(index int) error {
+	trace := &s.trace
+	id := Attribute{Key: "concept:name", Text: s.table.ids[index]}
+	*trace = Trace{Index: index, Events: trace.Events[:0], Attrs: append(trace.Attrs[:0], id)}
 	s.attrs = s.attrs[:0]
+
 	size := 0
-	for line, row := range s.table.rows(c) {
-		e := Event{Seq: len(t.Events), Line: line}
+	for line, row := range s.table.rows(index) {
+		event := Event{Seq: len(trace.Events), Line: line}
 		for i, key := range s.keys {
 			s.attrs = append(s.attrs, Attribute{Key: key, Text: row[i]})
-			size += len(key) + len(row[i]) + 64
-			if own, ok := strings.CutPrefix(key, "case:"); ok && e.Seq == 0 && key != csvCase {
-				t.Attrs = append(t.Attrs, Attribute{Key: own, Text: row[i]})
+			size += len(key) + len(row[i]) + traceItemOverhead
+
+			// A flattened log repeats the attributes of the case in every row. The first row counts.
+			if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase && event.Seq == 0 && key != csvCase {
+				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
 			}
 			if !s.o.SkipTimes && key == s.timeKey {
-				e.At, _ = parseTime(row[i], s.o.Zone)
+				event.At, _ = parseTime(row[i], s.o.Zone)
 			}
 		}
-		t.Events = append(t.Events, e)
-		if size += 64; size > s.o.Limits.Trace {
+		trace.Events = append(trace.Events, event)
+
+		size += traceItemOverhead
+		if size > s.o.Limits.Trace {
 			return errTraceTooLong(s.o.Limits.Trace)
 		}
 	}
-	n := len(s.keys)
-	for i := range t.Events {
-		t.Events[i].Attrs = s.attrs[i*n : (i+1)*n : (i+1)*n]
+
+	// The events get their parts of s.attrs only now, because appending may have moved it.
+	width := len(s.keys)
+	for i := range trace.Events {
+		from, to := i*width, (i+1)*width
+		trace.Events[i].Attrs = s.attrs[from:to:to]
 	}
 	return nil
 }
@@ -373,16 +422,16 @@ const slabRows = 4096
 // add appends a row to a case and returns its cells for the caller to fill.
 func (t *table) add(id string, line int) []string {
 	row := int32(len(t.next))
-	c, ok := t.byID[id]
-	if ok {
-		t.next[t.last[c]] = row
-		t.last[c] = row
+	if index, known := t.byID[id]; known {
+		t.next[t.last[index]] = row
+		t.last[index] = row
 	} else {
 		t.byID[id] = int32(len(t.ids))
 		t.ids = append(t.ids, id)
 		t.first = append(t.first, row)
 		t.last = append(t.last, row)
 	}
+
 	t.next = append(t.next, -1)
 	t.lines = append(t.lines, int32(line))
 	if row%slabRows == 0 {

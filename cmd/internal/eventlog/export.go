@@ -62,39 +62,46 @@ func readError(err error) error {
 // eachTrace calls do with every case and its related cases. The trace is valid only
 // during the call.
 func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) error) error {
-	all, err := j.Store.Districts(ctx)
+	districts, err := j.Store.Districts(ctx)
 	if err != nil {
 		return readError(err)
 	}
-	size := 0
-	chosen := slices.DeleteFunc(all, func(d store.District) bool { return len(j.Districts) > 0 && !slices.Contains(j.Districts, d.Name) })
-	for _, d := range chosen {
-		size += int(d.Log)
+	districts = slices.DeleteFunc(districts, func(d store.District) bool { return !j.includesDistrict(d.Name) })
+	totalEntries := 0
+	for _, district := range districts {
+		totalEntries += int(district.Log)
 	}
+
 	j.titles = map[string]map[string]i18n.Text{}
 	trace := &Trace{}
-	for _, d := range chosen {
-		for row, err := range j.rows(ctx, d.Name) {
+	for _, district := range districts {
+		for row, err := range j.rows(ctx, district.Name) {
 			if err != nil {
 				return readError(err)
 			}
-			relatives, err := j.readTrace(ctx, &row, d.Log, trace)
+			relatives, err := j.readTrace(ctx, &row, district.Log, trace)
 			if err != nil {
 				return err
 			}
 			if len(trace.Events) == 0 {
 				continue // opened after the export began
 			}
+
 			if err := do(trace, relatives); err != nil {
 				return err
 			}
 			trace.Index++
 			if j.Progress != nil {
-				j.Progress(j.Entries, size)
+				j.Progress(j.Entries, totalEntries)
 			}
 		}
 	}
 	return nil
+}
+
+// includesDistrict reports whether the export covers a district.
+func (j *Export) includesDistrict(name string) bool {
+	return len(j.Districts) == 0 || slices.Contains(j.Districts, name)
 }
 
 // rows yields the rows of a district's cases, or only that of j.Case.
@@ -105,13 +112,15 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 	return func(yield func(store.Row, error) bool) { yield(store.Case(ctx, j.Store, district, j.Case)) }
 }
 
-// readTrace fills t with a case's entries up to a position in the district's log, and
+// readTrace fills trace with a case's entries up to a position in the district's log, and
 // returns the case's relatives.
-func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *Trace) ([]relation, error) {
-	c := &casefile.Case{ID: row.Case.String(), District: row.District}
+func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, trace *Trace) ([]relation, error) {
+	trace.Attrs = trace.Attrs[:0]
+	trace.Events = trace.Events[:0]
+
+	current := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
-	t.Attrs, t.Events = t.Attrs[:0], t.Events[:0]
-	var held casefile.Holder
+	var holder casefile.Holder
 	for rec, err := range j.Store.Journal(ctx, row.District, row.Case, 0) {
 		if err != nil {
 			return nil, readError(err)
@@ -119,30 +128,36 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 		if rec.Position > until {
 			break
 		}
+
 		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
 			why := i18n.T("it cannot be read: %v", err)
 			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
 		}
-		if err := casefile.Apply(c, &entry); err != nil {
+		if err := casefile.Apply(current, &entry); err != nil {
 			return nil, readError(err)
 		}
+
+		// The first entry pins the case to a version of its procedure, and a migration to another.
 		if titles == nil || entry.Migration != nil {
-			if titles, err = j.titlesOf(ctx, c); err != nil {
+			titles, err = j.titlesOf(ctx, current)
+			if err != nil {
 				return nil, err
 			}
 		}
 		if !entry.Holder.IsZero() {
-			held = entry.Holder // an ended case stays with its last holder
+			holder = entry.Holder // an ended case stays with its last holder
 		}
-		t.Events = append(t.Events, Event{Seq: len(t.Events), Attrs: j.eventAttributes(&entry, c, held, titles)})
+		attrs := j.eventAttributes(&entry, current, holder, titles)
+		trace.Events = append(trace.Events, Event{Seq: len(trace.Events), Attrs: attrs})
 	}
-	if len(t.Events) > 0 {
-		t.Attrs = traceAttributes(t.Attrs, c)
+
+	if len(trace.Events) > 0 {
+		trace.Attrs = traceAttributes(trace.Attrs, current)
 		j.Cases++
-		j.Entries += len(t.Events)
+		j.Entries += len(trace.Events)
 	}
-	return j.relatives(c), nil
+	return j.relatives(current), nil
 }
 
 // titlesOf returns the titles of the events of a case, the built-in ones included.
@@ -150,18 +165,20 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 	if titles, known := j.titles[c.RulesHash]; known {
 		return titles, nil
 	}
-	m, err := j.Machine(ctx, c.Procedure, c.Version)
+	machine, err := j.Machine(ctx, c.Procedure, c.Version)
 	if err != nil {
 		return nil, readError(err)
 	}
+
 	titles := map[string]i18n.Text{}
 	for _, event := range casefile.BuiltinEvents() {
 		titles[event] = casefile.BuiltinTitle(event)
 	}
-	for _, e := range m.Events {
-		titles[e.Name] = e.Title
+	for _, event := range machine.Events {
+		titles[event.Name] = event.Title
 	}
-	titles[procedure.OpenEvent] = m.Open.Title
+	titles[procedure.OpenEvent] = machine.Open.Title
+
 	j.titles[c.RulesHash] = titles
 	return titles, nil
 }
@@ -171,7 +188,7 @@ func (j *Export) relatives(c *casefile.Case) (relatives []relation) {
 	if j.Case != uuid.Nil {
 		return nil
 	}
-	if c.Parent.Case != "" && (len(j.Districts) == 0 || slices.Contains(j.Districts, c.Parent.District)) {
+	if c.Parent.Case != "" && j.includesDistrict(c.Parent.District) {
 		relatives = append(relatives, relation{Object: c.Parent.Case, Qualifier: "child of"})
 	}
 	if c.Follows != "" {
@@ -229,51 +246,64 @@ func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	return appendString(attrs, "motcua:follows", c.Follows)
 }
 
-// eventAttributes returns the attributes of an entry. c is the case after the entry, and
-// held its holder.
-func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []Attribute {
+// eventAttributes returns the attributes of an entry, given the case after the entry and its holder.
+func (j *Export) eventAttributes(
+	entry *casefile.Entry, after *casefile.Case, holder casefile.Holder, titles map[string]i18n.Text,
+) []Attribute {
+	district := after.District
 	attrs := make([]Attribute, 0, 14)
-	attrs = appendString(attrs, "concept:name", j.activity(e, titles))
-	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[e.Kind])
-	attrs = appendDate(attrs, "time:timestamp", e.At)
-	attrs = appendString(attrs, "org:group", qualify(c.District, held.Unit))
-	attrs = appendString(attrs, "org:role", held.Role)
+	attrs = appendString(attrs, "concept:name", j.activity(entry, titles))
+	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[entry.Kind])
+	attrs = appendDate(attrs, "time:timestamp", entry.At)
+
+	attrs = appendString(attrs, "org:group", qualify(district, holder.Unit))
+	attrs = appendString(attrs, "org:role", holder.Role)
+	attrs = appendActorAttributes(attrs, entry, district)
+	attrs = appendString(attrs, "motcua:holder", qualify(district, holder.Officer))
+
+	attrs = appendString(attrs, "motcua:kind", string(entry.Kind))
+	attrs = appendString(attrs, "motcua:event", entry.Event)
+	attrs = appendString(attrs, "motcua:state", after.State)
+	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(entry.Seq, 10)})
+
+	if entry.Correction != nil {
+		attrs = appendDate(attrs, "motcua:stated", entry.Correction.Stated)
+	}
+	if suppliedAt := entry.StatedSupply(); !suppliedAt.IsZero() {
+		attrs = appendDate(attrs, "motcua:stated", suppliedAt)
+	}
+	if after.Visit.Active {
+		attrs = appendDate(attrs, "motcua:due", after.Visit.Due)
+	}
+	return attrs
+}
+
+// appendActorAttributes appends who made an entry in a case of the district, through which channel, and for whom.
+// Only an officer is an org:resource.
+func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district string) []Attribute {
 	by := "officer"
-	switch e.Actor {
+	switch entry.Actor {
 	case casefile.Engine:
 		by = "engine"
 	case casefile.Applicant, casefile.Parent, casefile.Program:
-		by = e.Actor
+		by = entry.Actor
 	default:
-		resource := qualify(c.District, e.Actor)
-		if district, officer, isElsewhere := strings.Cut(e.Actor, ":"); isElsewhere {
-			resource = qualify(district, officer)
+		resource := qualify(district, entry.Actor)
+		if otherDistrict, officer, isElsewhere := strings.Cut(entry.Actor, ":"); isElsewhere {
+			resource = qualify(otherDistrict, officer)
 		}
 		attrs = appendString(attrs, "org:resource", resource)
 	}
+
 	attrs = appendString(attrs, "motcua:by", by)
-	attrs = appendString(attrs, "motcua:channel", string(e.Channel))
-	attrs = appendString(attrs, "motcua:service", e.Service)
-	whom := e.For
-	if whom != casefile.Applicant {
-		whom = qualify(c.District, whom)
+	attrs = appendString(attrs, "motcua:channel", string(entry.Channel))
+	attrs = appendString(attrs, "motcua:service", entry.Service)
+
+	onBehalfOf := entry.For
+	if onBehalfOf != casefile.Applicant {
+		onBehalfOf = qualify(district, onBehalfOf)
 	}
-	attrs = appendString(attrs, "motcua:for", whom)
-	attrs = appendString(attrs, "motcua:holder", qualify(c.District, held.Officer))
-	attrs = appendString(attrs, "motcua:kind", string(e.Kind))
-	attrs = appendString(attrs, "motcua:event", e.Event)
-	attrs = appendString(attrs, "motcua:state", c.State)
-	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(e.Seq, 10)})
-	if e.Correction != nil {
-		attrs = appendDate(attrs, "motcua:stated", e.Correction.Stated)
-	}
-	if came := e.StatedSupply(); !came.IsZero() {
-		attrs = appendDate(attrs, "motcua:stated", came)
-	}
-	if c.Visit.Active {
-		attrs = appendDate(attrs, "motcua:due", c.Visit.Due)
-	}
-	return attrs
+	return appendString(attrs, "motcua:for", onBehalfOf)
 }
 
 // qualify prefixes the id of a unit or an officer with its district, because ids are

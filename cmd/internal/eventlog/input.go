@@ -173,8 +173,10 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	if int64(len(p)) > l.left+1 { // one extra byte shows whether the limit is exceeded
 		p = p[:l.left+1]
 	}
+
 	n, err := l.r.Read(p)
-	if l.left -= int64(n); l.left < 0 {
+	l.left -= int64(n)
+	if l.left < 0 {
 		return 0, newError("the file is longer than %d bytes", l.total)
 	}
 	return n, err

@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,19 +40,26 @@ func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:
 // +01:00 or +0100. Without an offset the time is local. Anything finer than a microsecond is
 // truncated.
 func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
-	const whole = len("2026-03-02T08:30:00")
-	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {
+	// calendar.ParseMicros would accept a time without seconds, and a t or z in lower case.
+	const secondsEnd = len("2026-03-02T08:30:00")
+	if len(s) < secondsEnd || s[16] != ':' {
 		return 0, false
 	}
-	end := len(s)
-	if i := strings.IndexAny(s[whole:], "Z+-"); i >= 0 {
-		end = whole + i
-	}
-	if end > whole+len(".123456789") {
+	if s[10] == 't' || s[len(s)-1] == 'z' {
 		return 0, false
 	}
-	if len(s) == end+len("+0100") {
-		s = s[:end+3] + ":" + s[end+3:]
+
+	offsetStart := len(s)
+	if i := strings.IndexAny(s[secondsEnd:], "Z+-"); i >= 0 {
+		offsetStart = secondsEnd + i
+	}
+	if offsetStart > secondsEnd+len(".123456789") {
+		return 0, false
+	}
+
+	if len(s) == offsetStart+len("+0100") {
+		colon := offsetStart + len("+01")
+		s = s[:colon] + ":" + s[colon:]
 	}
 	return calendar.ParseMicros(s, local)
 }
@@ -68,40 +76,77 @@ var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd", "yyyy/d
 // ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy
 // hh:mm. The time of day is ignored.
 func ParseDateOrder(s string) (DateOrder, bool) {
-	s, _, _ = strings.Cut(strings.ToLower(s), "h")
-	var order []byte
-	for _, c := range []byte(s) {
-		if strings.IndexByte("dmy", c) >= 0 && strings.IndexByte(string(order), c) < 0 {
-			order = append(order, c)
+	date, _, _ := strings.Cut(strings.ToLower(s), "h")
+	var initials []byte // d, m and y, in the order in which they first occur
+	for _, c := range []byte(date) {
+		isDatePart := c == 'd' || c == 'm' || c == 'y'
+		if isDatePart && !slices.Contains(initials, c) {
+			initials = append(initials, c)
 		}
 	}
-	found, ok := map[string]DateOrder{"ymd": "", "dmy": "dd/mm/yyyy", "mdy": "mm/dd/yyyy", "ydm": "yyyy/dd/mm"}[string(order)]
-	if ok && found == "" && strings.Count(s, "y") == 2 {
-		found = "yy/mm/dd"
+
+	switch string(initials) {
+	case "ymd":
+		if strings.Count(date, "y") == 2 {
+			return "yy/mm/dd", true
+		}
+		return "", true
+	case "dmy":
+		return "dd/mm/yyyy", true
+	case "mdy":
+		return "mm/dd/yyyy", true
+	case "ydm":
+		return "yyyy/dd/mm", true
 	}
-	return found, ok
+	return "", false
 }
 
 // reformat rewrites a time in the form that parseInstant accepts: 2/3/2026 8:05 becomes
 // 2026-03-02T08:05:00, and a date alone becomes its midnight. It returns false if s is
 // not a time in this order.
 func (o DateOrder) reformat(s string) (string, bool) {
-	date, rest := strings.TrimSpace(s), ""
-	i := strings.IndexAny(date, " Tt")
-	if i >= 0 && strings.HasSuffix(strings.ToLower(date[:i]), "oc") { // the t of Oct
-		i = strings.IndexByte(date, ' ')
+	date, clock := splitDateAndClock(s)
+	date, ok := o.reformatDate(date)
+	if !ok {
+		return "", false
 	}
-	if i >= 0 {
-		date, rest = strings.TrimSuffix(date[:i], ","), strings.TrimSpace(date[i+1:])
+	clock, ok = reformatClock(clock)
+	if !ok {
+		return "", false
+	}
+
+	// So far only the lengths of the parts have been checked.
+	text := date + "T" + clock
+	_, ok = parseInstant(text, calendar.Zone{})
+	return text, ok
+}
+
+// splitDateAndClock separates the date from the time of day, which may come first or be absent.
+func splitDateAndClock(s string) (date, clock string) {
+	s = strings.TrimSpace(s)
+	separator := strings.IndexAny(s, " Tt")
+	if separator >= 0 && strings.HasSuffix(strings.ToLower(s[:separator]), "oc") { // the t of Oct
+		separator = strings.IndexByte(s, ' ')
+	}
+
+	date = s
+	if separator >= 0 {
+		date = strings.TrimSuffix(s[:separator], ",")
+		clock = strings.TrimSpace(s[separator+1:])
 	}
 	if strings.ContainsAny(date, ":h") { // 08:05 2/3/2026, the Vietnamese order
-		date, rest = rest, date
+		return clock, date
 	}
-	rest = to24Hour(strings.Replace(rest, "h", ":", 1))
+	return date, clock
+}
+
+// reformatDate rewrites a date in this order as yyyy-mm-dd. It does not check that the date exists.
+func (o DateOrder) reformatDate(date string) (string, bool) {
 	parts := strings.FieldsFunc(date, func(r rune) bool { return r == '-' || r == '/' || r == '.' })
 	if len(parts) != 3 {
 		return "", false
 	}
+
 	var year, month, day string
 	switch o {
 	case "dd/mm/yyyy":
@@ -121,37 +166,48 @@ func (o DateOrder) reformat(s string) (string, bool) {
 		month = parts[1]
 		day = parts[2]
 	}
-	if n, err := strconv.ParseUint(year, 10, 8); err == nil && len(year) == 2 && o != "" {
-		year = strconv.Itoa(calendar.FullYear(int(n)))
+
+	if len(year) == 2 && o != "" { // the standard order takes no year of two digits
+		if n, err := strconv.ParseUint(year, 10, 8); err == nil {
+			year = strconv.Itoa(calendar.FullYear(int(n)))
+		}
 	}
 	if named, err := time.Parse("Jan", month); err == nil { // 09-Mar-26, as spreadsheets and databases write
 		month = strconv.Itoa(int(named.Month()))
 	}
-	clock, zone := rest, ""
-	if i := strings.IndexAny(rest, "Zz+-"); i >= 0 {
-		clock = strings.TrimSpace(rest[:i])
-		zone = strings.ToUpper(rest[i:])
-	}
-	hour, clock, _ := strings.Cut(clock, ":")
-	minute, second, _ := strings.Cut(clock, ":")
-	if rest == "" {
-		hour, minute = "0", "0"
-	}
-	if second == "" {
-		second = "0"
-	}
-	whole, part, fraction := strings.Cut(strings.Replace(second, ",", ".", 1), ".")
-	if fraction {
-		part = "." + part
-	}
-	if len(year) != 4 || len(month) > 2 || len(day) > 2 || len(hour) > 2 || len(minute) > 2 || len(whole) > 2 {
+
+	if len(year) != 4 || len(month) > 2 || len(day) > 2 {
 		return "", false
 	}
-	two := func(s string) string { return "00"[min(len(s), 2):] + s }
-	text := year + "-" + two(month) + "-" + two(day) + "T" + two(hour) + ":" + two(minute) + ":" + two(whole) + part + zone
-	_, ok := parseInstant(text, calendar.Zone{})
-	return text, ok
+	return year + "-" + padToTwoDigits(month) + "-" + padToTwoDigits(day), true
 }
+
+// reformatClock rewrites a time of day, such as 8h05 or 8:05 PM, as hh:mm:ss with its fraction and offset, if it has
+// them. An empty text is midnight. It does not check that the time exists.
+func reformatClock(clock string) (string, bool) {
+	clock = to24Hour(strings.Replace(clock, "h", ":", 1))
+	offset := ""
+	if i := strings.IndexAny(clock, "Zz+-"); i >= 0 {
+		offset = strings.ToUpper(clock[i:])
+		clock = strings.TrimSpace(clock[:i])
+	}
+
+	// A part that is absent stays empty, and is padded to 00.
+	hour, rest, _ := strings.Cut(clock, ":")
+	minute, rest, _ := strings.Cut(rest, ":")
+	seconds, fraction, hasFraction := strings.Cut(strings.Replace(rest, ",", ".", 1), ".")
+	if hasFraction {
+		fraction = "." + fraction
+	}
+
+	if len(hour) > 2 || len(minute) > 2 || len(seconds) > 2 {
+		return "", false
+	}
+	return padToTwoDigits(hour) + ":" + padToTwoDigits(minute) + ":" + padToTwoDigits(seconds) + fraction + offset, true
+}
+
+// padToTwoDigits puts zeros before a text of fewer than two bytes.
+func padToTwoDigits(s string) string { return "00"[min(len(s), 2):] + s }
 
 // meridiems maps the English and Vietnamese marks of a 12-hour clock to the hour at
 // which they begin.
@@ -160,42 +216,63 @@ var meridiems = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
 // to24Hour rewrites 8:05 PM as 20:05 and returns any other text unchanged.
 func to24Hour(clock string) string {
 	mark := max(0, len(clock)-len("PM"))
-	from, marked := meridiems[strings.ToUpper(clock[mark:])]
-	hour, rest, _ := strings.Cut(clock[:mark], ":")
-	n, err := strconv.Atoi(hour)
-	if !marked || err != nil || n < 1 || n > 12 {
+	firstHour, isMarked := meridiems[strings.ToUpper(clock[mark:])]
+	if !isMarked {
 		return clock
 	}
-	return strconv.Itoa(from+n%12) + ":" + strings.TrimSpace(rest)
+
+	hourText, rest, _ := strings.Cut(clock[:mark], ":")
+	hour, err := strconv.Atoi(hourText)
+	if err != nil {
+		return clock
+	}
+	if hour < 1 || hour > 12 {
+		return clock
+	}
+	return strconv.Itoa(firstHour+hour%12) + ":" + strings.TrimSpace(rest)
 }
 
 // normaliseDates rewrites columns in the standard form and returns their date order: the
 // given one, or else the one that fits most cells. Cells that do not fit are unchanged.
 func (t *table) normaliseDates(columns []int, given *DateOrder) DateOrder {
-	unread := func(o DateOrder) (n int) {
+	var order DateOrder
+	if given != nil {
+		order = *given
+	} else {
+		order = t.detectDateOrder(columns)
+	}
+
+	for cell := range t.filledCells(columns) {
+		if text, ok := order.normalise(*cell); ok {
+			*cell = text
+		}
+	}
+	return order
+}
+
+// detectDateOrder returns the first of dateOrders that leaves the fewest cells of the columns unreadable.
+func (t *table) detectDateOrder(columns []int) DateOrder {
+	countUnreadable := func(order DateOrder) (n int) {
 		for cell := range t.filledCells(columns) {
-			if _, ok := o.normalise(*cell); !ok {
+			if _, ok := order.normalise(*cell); !ok {
 				n++
 			}
 		}
 		return n
 	}
-	found, least := dateOrders[0], 0
-	if given != nil {
-		found = *given
-	} else if least = unread(found); least > 0 {
-		for _, o := range dateOrders[1:] {
-			if n := unread(o); n < least {
-				found, least = o, n
-			}
+
+	best := dateOrders[0]
+	fewest := countUnreadable(best)
+	if fewest == 0 {
+		return best
+	}
+	for _, order := range dateOrders[1:] {
+		if n := countUnreadable(order); n < fewest {
+			best = order
+			fewest = n
 		}
 	}
-	for cell := range t.filledCells(columns) {
-		if text, ok := found.normalise(*cell); ok {
-			*cell = text
-		}
-	}
-	return found
+	return best
 }
 
 // normalise is reformat with a fast path for text that is already in the standard form.

@@ -143,6 +143,10 @@ type Limits struct {
 // a few megabytes and compress to a hundredth.
 var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 1 << 30, Ratio: 500}
 
+// traceItemOverhead is what each event and each attribute counts towards Limits.Trace besides its text, in bytes.
+// Without it, a trace could have any number of empty ones.
+const traceItemOverhead = 64
+
 // withDefaults replaces the limits that are 0 by the defaults.
 func (l Limits) withDefaults() Limits {
 	d := DefaultLimits
@@ -175,7 +179,8 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // at sets the position of the error and returns it.
 func (e *Error) at(line, col int) *Error {
-	e.Line, e.Col = line, col
+	e.Line = line
+	e.Col = col
 	return e
 }
 

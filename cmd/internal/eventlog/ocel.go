@@ -59,12 +59,20 @@ type ocelObject struct {
 	Type string `json:"type"`
 }
 
-func newOCEL(r io.Reader, o Options) *ocelReader {
-	s := &ocelReader{o: o, names: interner{}, keys: newKeySet(o.Only), types: map[string]string{}, cases: map[string][]int32{}}
-	s.limiter = &recordLimiter{r: r, limit: o.Limits.Token}
-	s.json = json.NewDecoder(s.limiter)
-	s.json.UseNumber()
-	return s
+func newOCEL(in io.Reader, opts Options) *ocelReader {
+	limiter := &recordLimiter{r: in, limit: opts.Limits.Token}
+	decoder := json.NewDecoder(limiter)
+	decoder.UseNumber()
+
+	return &ocelReader{
+		o:       opts,
+		limiter: limiter,
+		json:    decoder,
+		names:   interner{},
+		keys:    newKeySet(opts.Only),
+		types:   map[string]string{},
+		cases:   map[string][]int32{},
+	}
 }
 
 // Orphans returns the number of events that relate to no case.
@@ -82,13 +90,14 @@ func (s *ocelReader) Dates() DateOrder { return "" }
 // Traces reads the whole file, then yields its cases.
 func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
-		kind, err := s.read()
+		typeOfCases, err := s.read()
 		if err != nil {
 			yield(nil, err)
 			return
 		}
+
 		for _, id := range s.order {
-			if s.types[id] != kind {
+			if s.types[id] != typeOfCases {
 				continue
 			}
 			if err := s.assemble(id); err != nil {
@@ -137,55 +146,64 @@ func (s *ocelReader) read() (kind string, err error) {
 // groupByCase assigns the events to cases and returns the cases' object type: the
 // requested one, the only one, or caseType.
 func (s *ocelReader) groupByCase() (string, error) {
-	kinds := slices.Compact(slices.Sorted(maps.Values(s.types)))
-	kind := cmp.Or(s.o.Case, caseType)
-	if s.o.Case == "" && len(kinds) == 1 {
-		kind = kinds[0]
+	allTypes := slices.Compact(slices.Sorted(maps.Values(s.types)))
+	typeOfCases := cmp.Or(s.o.Case, caseType)
+	if s.o.Case == "" && len(allTypes) == 1 {
+		typeOfCases = allTypes[0]
 	}
-	if !slices.Contains(kinds, kind) {
-		return "", newError("use --case-column TYPE to say which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
+	if !slices.Contains(allTypes, typeOfCases) {
+		return "", newError("use --case-column TYPE to say which objects are the cases; the log has: %s", strings.Join(allTypes, ", "))
 	}
-	for i, e := range s.events {
-		orphan := true
-		for _, r := range e.Relationships {
-			t, ok := s.types[r.Object]
-			if !ok {
-				return "", newError("event %d refers to an unknown object: %q", i+1, r.Object)
+
+	for i, event := range s.events {
+		isOrphan := true
+		for _, related := range event.Relationships {
+			objectType, known := s.types[related.Object]
+			if !known {
+				return "", newError("event %d refers to an unknown object: %q", i+1, related.Object)
 			}
-			of := s.cases[r.Object]
-			if t == kind && (len(of) == 0 || of[len(of)-1] != int32(i)) {
-				s.cases[r.Object] = append(of, int32(i))
-				orphan = false
+
+			// An event may relate to one case under several qualifiers, and still appears in it once.
+			listed := s.cases[related.Object]
+			isListed := len(listed) > 0 && listed[len(listed)-1] == int32(i)
+			if objectType == typeOfCases && !isListed {
+				s.cases[related.Object] = append(listed, int32(i))
+				isOrphan = false
 			}
 		}
-		if orphan {
+		if isOrphan {
 			s.orphans++
 		}
 	}
-	return kind, nil
+	return typeOfCases, nil
 }
 
+// readEvent buffers the next event, and adds an estimate of its memory to s.buffered.
 func (s *ocelReader) readEvent() error {
-	var e ocelEvent
-	if err := s.decode(&e); err != nil {
+	var event ocelEvent
+	if err := s.decode(&event); err != nil {
 		return err
 	}
-	s.buffered += int64(len(e.Time) + 256)
-	e.Type = s.names.fromString(e.Type)
-	for i, v := range e.Attributes {
-		e.Attributes[i].Name = s.names.fromString(v.Name)
-		s.keys.note([]byte(e.Attributes[i].Name))
-		if text, ok := v.Value.(string); ok {
-			e.Attributes[i].Value = s.names.fromString(text)
+	event.Type = s.names.fromString(event.Type)
+	s.buffered += int64(len(event.Time) + 256)
+
+	for i := range event.Attributes {
+		attr := &event.Attributes[i]
+		attr.Name = s.names.fromString(attr.Name)
+		s.keys.note([]byte(attr.Name))
+		if text, ok := attr.Value.(string); ok {
+			attr.Value = s.names.fromString(text)
 			s.buffered += int64(len(text))
 		}
 		s.buffered += 64
 	}
-	for i, r := range e.Relationships {
-		e.Relationships[i] = relation{s.names.fromString(r.Object), s.names.fromString(r.Qualifier)}
-		s.buffered += int64(len(r.Object) + 64)
+
+	for i, related := range event.Relationships {
+		event.Relationships[i] = relation{s.names.fromString(related.Object), s.names.fromString(related.Qualifier)}
+		s.buffered += int64(len(related.Object) + 64)
 	}
-	s.events = append(s.events, e)
+
+	s.events = append(s.events, event)
 	return s.checkBuffered()
 }
 
@@ -235,12 +253,16 @@ func (s *ocelReader) token() (json.Token, error) {
 	return t, s.decodeError(err)
 }
 
+// expect reads the next token, which must be the given bracket or brace.
 func (s *ocelReader) expect(want json.Delim) error {
-	t, err := s.token()
-	if err == nil && t != want {
+	got, err := s.token()
+	if err != nil {
+		return err
+	}
+	if got != want {
 		return newError("not OCEL 2.0: at byte %d, expected %s", s.json.InputOffset(), want)
 	}
-	return err
+	return nil
 }
 
 // decodeError converts an error of the JSON decoder to an *Error.
@@ -259,54 +281,62 @@ func (s *ocelReader) decodeError(err error) error {
 
 // assemble builds the trace of one object.
 func (s *ocelReader) assemble(id string) error {
-	t := &s.trace
-	*t = Trace{Index: t.Index, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: id})}
+	trace := &s.trace
+	name := Attribute{Key: "concept:name", Text: id}
+	*trace = Trace{Index: trace.Index, Events: trace.Events[:0], Attrs: append(trace.Attrs[:0], name)}
+
 	size := 0
-	for i, index := range s.cases[id] {
-		e := Event{Seq: i, Attrs: s.attributes(&s.events[index])}
+	for seq, index := range s.cases[id] {
+		source := &s.events[index]
+		event := Event{Seq: seq, Attrs: s.attributes(source)}
 		if !s.o.SkipTimes {
-			e.At, _ = parseTime(s.events[index].Time, s.o.Zone)
+			event.At, _ = parseTime(source.Time, s.o.Zone)
 		}
-		for _, a := range e.Attrs {
-			size += len(a.Key) + len(a.Text) + 64
+
+		size += traceItemOverhead
+		for _, attr := range event.Attrs {
+			size += len(attr.Key) + len(attr.Text) + traceItemOverhead
 		}
-		if size += 64; size > s.o.Limits.Trace {
+		if size > s.o.Limits.Trace {
 			return errTraceTooLong(s.o.Limits.Trace)
 		}
-		t.Events = append(t.Events, e)
+		trace.Events = append(trace.Events, event)
 	}
 	return nil
 }
 
 // attributes flattens an event to its wanted attributes.
-func (s *ocelReader) attributes(e *ocelEvent) []Attribute {
+func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	var attrs []Attribute
-	add := func(a Attribute) {
-		s.keys.note([]byte(a.Key))
-		if s.o.Only == nil || slices.Contains(s.o.Only, a.Key) {
-			attrs = append(attrs, a)
+	add := func(attr Attribute) {
+		s.keys.note([]byte(attr.Key))
+		if s.o.Only == nil || slices.Contains(s.o.Only, attr.Key) {
+			attrs = append(attrs, attr)
 		}
 	}
-	for _, v := range e.Attributes {
-		a := Attribute{Key: v.Name}
-		switch value := v.Value.(type) {
+
+	for _, given := range event.Attributes {
+		attr := Attribute{Key: given.Name}
+		switch value := given.Value.(type) {
 		case nil:
-			a.NoValue = true
+			attr.NoValue = true
 		case string:
-			a.Text = value
+			attr.Text = value
 		default:
-			a.Text = fmt.Sprint(value)
+			attr.Text = fmt.Sprint(value)
 		}
-		add(a)
+		add(attr)
 	}
-	for _, r := range e.Relationships {
-		kind := s.types[r.Object]
-		add(Attribute{Key: kind, Text: r.Object})
-		if r.Qualifier != "" {
-			add(Attribute{Key: kind + ":" + r.Qualifier, Text: r.Object})
+
+	for _, related := range event.Relationships {
+		objectType := s.types[related.Object]
+		add(Attribute{Key: objectType, Text: related.Object})
+		if related.Qualifier != "" {
+			add(Attribute{Key: objectType + ":" + related.Qualifier, Text: related.Object})
 		}
 	}
-	add(Attribute{Key: "concept:name", Text: e.Type})
-	add(Attribute{Key: "time:timestamp", Kind: Date, Text: e.Time})
+
+	add(Attribute{Key: "concept:name", Text: event.Type})
+	add(Attribute{Key: "time:timestamp", Kind: Date, Text: event.Time})
 	return attrs
 }

@@ -44,14 +44,15 @@ type (
 // them, that ids are unique, and that every referenced object exists.
 func ValidateOCEL(b []byte) error {
 	var log ocelLog
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&log); err != nil {
+	decoder := json.NewDecoder(bytes.NewReader(b))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&log); err != nil {
 		return err
 	}
 	if log.EventTypes == nil || log.ObjectTypes == nil || log.Events == nil || log.Objects == nil {
 		return fmt.Errorf("one of the four parts is missing")
 	}
+
 	eventTypes, err := typesOf(*log.EventTypes)
 	if err != nil {
 		return err
@@ -61,9 +62,10 @@ func ValidateOCEL(b []byte) error {
 		return err
 	}
 	objects := map[string]bool{}
-	for _, o := range *log.Objects {
-		objects[o.ID] = true
+	for _, object := range *log.Objects {
+		objects[object.ID] = true
 	}
+
 	if err := checkItems(*log.Events, eventTypes, objects, true); err != nil {
 		return fmt.Errorf("event %w", err)
 	}
@@ -91,41 +93,61 @@ func typesOf(list []ocelType) (map[string]map[string]string, error) {
 	return types, nil
 }
 
+// values has a check for the value of each OCEL attribute type.
 var values = map[string]func(string) error{
-	"string": kinds["string"], "time": kinds["date"], "integer": kinds["int"], "float": kinds["float"], "boolean": kinds["boolean"],
+	"string":  kinds["string"],
+	"time":    kinds["date"],
+	"integer": kinds["int"],
+	"float":   kinds["float"],
+	"boolean": kinds["boolean"],
 }
 
-// checkItems checks events (timed), which have a time, or objects, whose values have
-// one.
-func checkItems(list []ocelItem, types map[string]map[string]string, objects map[string]bool, timed bool) error {
-	ids := map[string]bool{}
-	for _, x := range list {
-		if x.ID == "" || ids[x.ID] || types[x.Type] == nil || (x.Time != nil) != timed {
-			return fmt.Errorf("%q of type %s: missing or repeated id, unknown type, or no time", x.ID, strconv.Quote(x.Type))
+// checkItems checks a list of events or of objects against the declared types. objects has the ids of all objects.
+func checkItems(items []ocelItem, types map[string]map[string]string, objects map[string]bool, areEvents bool) error {
+	seen := map[string]bool{}
+	for _, item := range items {
+		// An event has a time of its own. An object has none, but each of its values has one.
+		hasNewID := item.ID != "" && !seen[item.ID]
+		hasTime := item.Time != nil
+		if !hasNewID || types[item.Type] == nil || hasTime != areEvents {
+			return fmt.Errorf("%q of type %s: missing or repeated id, unknown type, or no time", item.ID, strconv.Quote(item.Type))
 		}
-		ids[x.ID] = true
-		if err := checkInstant(x.Time); err != nil {
+		seen[item.ID] = true
+		if err := checkInstant(item.Time); err != nil {
 			return err
 		}
-		for _, a := range x.Attributes {
-			if a.Name == nil || a.Value == nil || (a.Time == nil) != timed {
-				return fmt.Errorf("%q has an attribute without a name, a value or a time", x.ID)
-			}
-			kind := types[x.Type][*a.Name]
-			if kind == "" {
-				return fmt.Errorf("%q has an attribute %q, which is not declared", x.ID, *a.Name)
-			}
-			if err := values[kind](*a.Value); err != nil {
-				return fmt.Errorf("%q, %q: %w", x.ID, *a.Name, err)
-			}
-			if err := checkInstant(a.Time); err != nil {
-				return err
+
+		if err := item.checkAttributes(types[item.Type], !areEvents); err != nil {
+			return err
+		}
+		for _, related := range item.Relationships {
+			if !objects[related.Object] || related.Qualifier == nil {
+				return fmt.Errorf("%q refers to %q, which is unknown or has no qualifier", item.ID, related.Object)
 			}
 		}
-		for _, r := range x.Relationships {
-			if !objects[r.Object] || r.Qualifier == nil {
-				return fmt.Errorf("%q refers to %q, which is unknown or has no qualifier", x.ID, r.Object)
-			}
+	}
+	return nil
+}
+
+// checkAttributes checks that each attribute is declared, has a value of the declared type, and has a time if and
+// only if needsTime is set.
+func (item *ocelItem) checkAttributes(declared map[string]string, needsTime bool) error {
+	for _, attr := range item.Attributes {
+		hasTime := attr.Time != nil
+		if attr.Name == nil || attr.Value == nil || hasTime != needsTime {
+			return fmt.Errorf("%q has an attribute without a name, a value or a time", item.ID)
+		}
+		kind := declared[*attr.Name]
+		if kind == "" {
+			return fmt.Errorf("%q has an attribute %q, which is not declared", item.ID, *attr.Name)
+		}
+
+		checkValue := values[kind]
+		if err := checkValue(*attr.Value); err != nil {
+			return fmt.Errorf("%q, %q: %w", item.ID, *attr.Name, err)
+		}
+		if err := checkInstant(attr.Time); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -67,24 +67,31 @@ const unixEpoch = "1970-01-01T00:00:00Z"
 
 // Write adds a case. Case ids must be unique, and relatives must be written to this log
 // too. OCEL cannot hold lists or nested attributes.
-func (o *ocelWriter) Write(t *Trace, relatives ...relation) error {
-	if err := checkComplete(t); err != nil {
+func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
+	if err := checkComplete(trace); err != nil {
 		return err
 	}
-	id := t.ID()
-	c := ocelWholeObject{ocelObject: ocelObject{id, caseType}, Attributes: []ocelTimed{}, Relationships: append([]relation{}, relatives...)}
-	values, err := o.objectTypes.values(caseType, t.Attrs, "concept:name")
+	values, err := o.objectTypes.values(caseType, trace.Attrs, "concept:name")
 	if err != nil {
 		return err
 	}
-	for _, v := range values {
-		c.Attributes = append(c.Attributes, ocelTimed{v, unixEpoch})
+
+	// The lists are not nil, so that an empty one is written as [] and not as null.
+	id := trace.ID()
+	object := ocelWholeObject{
+		ocelObject:    ocelObject{ID: id, Type: caseType},
+		Attributes:    []ocelTimed{},
+		Relationships: append([]relation{}, relatives...),
 	}
-	if err := o.objects.add(c); err != nil {
+	for _, value := range values {
+		object.Attributes = append(object.Attributes, ocelTimed{value, unixEpoch})
+	}
+	if err := o.objects.add(object); err != nil {
 		return err
 	}
-	for i := range t.Events {
-		if err := o.event(id, i, t.Events[i].Attrs); err != nil {
+
+	for i := range trace.Events {
+		if err := o.event(id, i, trace.Events[i].Attrs); err != nil {
 			return err
 		}
 	}
@@ -113,32 +120,37 @@ func (o *ocelWriter) event(id string, index int, attrs []Attribute) (err error) 
 // Close writes the objects and type declarations and ends the log. It does not close the
 // underlying files.
 func (o *ocelWriter) Close() error {
-	for _, object := range slices.SortedFunc(maps.Keys(o.named), func(a, b ocelObject) int { return cmp.Compare(a.ID, b.ID) }) {
-		o.objectTypes.of(object.Type)
+	byID := func(a, b ocelObject) int { return cmp.Compare(a.ID, b.ID) }
+	for _, object := range slices.SortedFunc(maps.Keys(o.named), byID) {
+		o.objectTypes.of(object.Type) // declares the type
 		if err := o.objects.add(ocelWholeObject{object, []ocelTimed{}, []relation{}}); err != nil {
 			return err
 		}
 	}
+
+	// The events went straight to the log. The objects follow them, from the spool.
+	out := &o.events
 	if err := o.objects.b.Flush(); err != nil {
 		return err
 	}
 	if _, err := o.spool.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
-	o.events.raw("],\n\"objects\": [\n")
-	if _, err := io.Copy(o.events.b, o.spool); err != nil {
+	out.raw("],\n\"objects\": [\n")
+	if _, err := io.Copy(out.b, o.spool); err != nil {
 		return err
 	}
-	o.events.raw("],\n\"eventTypes\": ")
-	if err := o.events.json.Encode(o.eventTypes.declared()); err != nil {
+
+	out.raw("],\n\"eventTypes\": ")
+	if err := out.json.Encode(o.eventTypes.declared()); err != nil {
 		return err
 	}
-	o.events.raw(",\"objectTypes\": ")
-	if err := o.events.json.Encode(o.objectTypes.declared()); err != nil {
+	out.raw(",\"objectTypes\": ")
+	if err := out.json.Encode(o.objectTypes.declared()); err != nil {
 		return err
 	}
-	o.events.raw("}\n")
-	return o.events.b.Flush()
+	out.raw("}\n")
+	return out.b.Flush()
 }
 
 // ocelTypes maps each event or object type seen so far to the OCEL kinds of its
@@ -146,8 +158,16 @@ func (o *ocelWriter) Close() error {
 type ocelTypes map[string]map[string]string
 
 // ocelKinds has the OCEL name of each kind that OCEL can hold.
-var ocelKinds = map[Kind]string{String: "string", ID: "string", Date: "time", Int: "integer", Float: "float", Boolean: "boolean"}
+var ocelKinds = map[Kind]string{
+	String:  "string",
+	ID:      "string",
+	Date:    "time",
+	Int:     "integer",
+	Float:   "float",
+	Boolean: "boolean",
+}
 
+// of returns the attribute kinds of a type, and records the type if it is new.
 func (t ocelTypes) of(name string) map[string]string {
 	if t[name] == nil {
 		t[name] = map[string]string{}
@@ -160,22 +180,24 @@ func (t ocelTypes) of(name string) map[string]string {
 // standard's schema requires, so an attribute that occurs with two kinds can be declared
 // a string.
 func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
-	known, values := t.of(name), []ocelValue{}
+	declared := t.of(name)
+	values := []ocelValue{}
 	for i := range attrs {
-		a := &attrs[i]
-		if a.NoValue || slices.Contains(except, a.Key) {
+		attr := &attrs[i]
+		if attr.NoValue || slices.Contains(except, attr.Key) {
 			continue
 		}
-		kind := ocelKinds[a.Kind]
-		if kind == "" || len(a.Children) > 0 {
-			return nil, newError("OCEL cannot hold %q, which is a list", a.Key)
+		kind := ocelKinds[attr.Kind]
+		if kind == "" || len(attr.Children) > 0 {
+			return nil, newError("OCEL cannot hold %q, which is a list", attr.Key)
 		}
-		key := toValidUTF8(a.Key)
-		if before := known[key]; before != "" && before != kind {
+
+		key := toValidUTF8(attr.Key)
+		if before := declared[key]; before != "" && before != kind {
 			kind = "string"
 		}
-		known[key] = kind
-		values = append(values, ocelValue{key, a.Text})
+		declared[key] = kind
+		values = append(values, ocelValue{key, attr.Text})
 	}
 	return values, nil
 }

@@ -36,19 +36,20 @@ func (t *Trace) Sort() {
 	}
 	order := make([]keyed, len(t.Events))
 	var last time.Time
-	for i, e := range t.Events {
-		if !e.At.IsZero() {
-			last = e.At
+	for i, event := range t.Events {
+		if !event.At.IsZero() {
+			last = event.At
 		}
-		order[i] = keyed{last, e}
+		order[i] = keyed{last, event}
 	}
+
 	byInstant := func(a, b keyed) int { return a.at.Compare(b.at) }
 	if slices.IsSortedFunc(order, byInstant) {
 		return
 	}
 	slices.SortStableFunc(order, byInstant)
-	for i, p := range order {
-		t.Events[i] = p.event
+	for i, sorted := range order {
+		t.Events[i] = sorted.event
 	}
 }
 
@@ -111,15 +112,21 @@ type Attribute struct {
 
 // Int parses the value as an integer. 12.0 and 1.2E1 count as 12.
 func (a Attribute) Int() (int64, bool) {
-	s := strings.TrimSpace(a.Text)
-	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+	text := strings.TrimSpace(a.Text)
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n, true
 	}
-	f, err := strconv.ParseFloat(s, 64)
-	if n := int64(f); err == nil && f >= -1<<53 && f <= 1<<53 && float64(n) == f {
-		return n, true
+
+	f, err := strconv.ParseFloat(text, 64)
+	if err != nil {
+		return 0, false
 	}
-	return 0, false
+	const maxExact = 1 << 53 // beyond it, a float64 cannot hold every integer
+	n := int64(f)
+	if f < -maxExact || f > maxExact || float64(n) != f {
+		return 0, false
+	}
+	return n, true
 }
 
 // Bool parses the value as true or false, ignoring case, or as 1 or 0.
@@ -136,8 +143,11 @@ func (a Attribute) Bool() (value, ok bool) {
 // Time parses the value as a time in UTC. A value without an offset is local time, or invalid if
 // local is nil.
 func (a Attribute) Time(local *calendar.Zone) (time.Time, bool) {
-	t, err := parseTime(strings.TrimSpace(a.Text), local)
-	return t, err == nil
+	at, err := parseTime(strings.TrimSpace(a.Text), local)
+	if err != nil {
+		return time.Time{}, false
+	}
+	return at, true
 }
 
 func find(attrs []Attribute, key string) (Attribute, bool) {

@@ -117,68 +117,93 @@ func (r *xesReader) readTrace() error {
 	r.eventAttrs = r.eventAttrs[:0]
 	r.spans = r.spans[:0]
 	r.size = 0
-	own := r.traceAttrs[:0]
+
+	attrs := r.traceAttrs[:0]
 	for {
-		kind, err := r.s.next()
+		token, err := r.s.next()
 		if err != nil {
 			return err
 		}
-		if kind == tokenClose {
+		if token == tokenClose {
 			break
 		}
+
 		if string(r.s.name) == "event" {
-			if err := r.readEvent(); err != nil {
-				return err
-			}
-			continue
+			err = r.readEvent()
+		} else {
+			attrs, err = r.readAttribute(attrs, false)
 		}
-		if own, err = r.readAttribute(own, false); err != nil {
+		if err != nil {
 			return err
 		}
 	}
-	r.traceAttrs, r.trace.Attrs = own, own
-	for i, s := range r.spans {
-		r.trace.Events[i].Attrs = r.eventAttrs[s.from:s.to:s.to]
+	r.traceAttrs = attrs
+	r.trace.Attrs = attrs
+
+	// The events get their parts of r.eventAttrs only now, because appending may have moved it.
+	for i, part := range r.spans {
+		r.trace.Events[i].Attrs = r.eventAttrs[part.from:part.to:part.to]
 	}
 	return nil
 }
 
+// readEvent appends the event whose start tag was just read to the trace.
 func (r *xesReader) readEvent() error {
-	e := Event{Seq: len(r.trace.Events), Line: r.s.tagLine}
+	event := Event{Seq: len(r.trace.Events), Line: r.s.tagLine}
 	from := len(r.eventAttrs)
 	for {
-		kind, err := r.s.next()
+		token, err := r.s.next()
 		if err != nil {
 			return err
 		}
-		if kind == tokenClose {
+		if token == tokenClose {
 			break
 		}
-		if !r.isWanted() {
-			if err := r.skip(); err != nil {
-				return err
-			}
-			continue
+
+		if r.isWanted() {
+			err = r.readEventAttribute(&event)
+		} else {
+			err = r.skip()
 		}
-		before := len(r.eventAttrs)
-		line, col := r.s.tagLine, r.s.tagCol
-		if r.eventAttrs, err = r.readAttribute(r.eventAttrs, false); err != nil {
+		if err != nil {
 			return err
 		}
-		if !r.o.SkipTimes && len(r.eventAttrs) > before && r.eventAttrs[before].Key == "time:timestamp" && e.At.IsZero() {
-			a := r.eventAttrs[before]
-			t, err := parseTime(a.Text, r.o.Zone)
-			if err != nil && a.Kind == Date && a.Text != "" {
-				return &Error{Line: line, Col: col, text: badTime(a.Text, err).text, cause: err}
-			}
-			e.At = t
-		}
 	}
-	if err := r.charge(64); err != nil {
+
+	if err := r.charge(traceItemOverhead); err != nil {
 		return err
 	}
-	r.trace.Events = append(r.trace.Events, e)
+	r.trace.Events = append(r.trace.Events, event)
 	r.spans = append(r.spans, span{from, len(r.eventAttrs)})
+	return nil
+}
+
+// readEventAttribute appends the attribute whose start tag was just read to r.eventAttrs. If it is a time:timestamp
+// and the event has no time yet, it sets event.At.
+func (r *xesReader) readEventAttribute(event *Event) (err error) {
+	index := len(r.eventAttrs)
+	line, col := r.s.tagLine, r.s.tagCol // reading moves them on to the end tag
+	r.eventAttrs, err = r.readAttribute(r.eventAttrs, false)
+	if err != nil {
+		return err
+	}
+	if len(r.eventAttrs) == index { // the element was not an attribute
+		return nil
+	}
+
+	attr := &r.eventAttrs[index]
+	if r.o.SkipTimes || attr.Key != "time:timestamp" || !event.At.IsZero() {
+		return nil
+	}
+	at, err := parseTime(attr.Text, r.o.Zone)
+	if err != nil {
+		// Only a value that is declared as a date must be one. Any other leaves the event without a time.
+		if attr.Kind != Date || attr.Text == "" {
+			return nil
+		}
+		return &Error{Line: line, Col: col, text: badTime(attr.Text, err).text, cause: err}
+	}
+	event.At = at
 	return nil
 }
 
@@ -202,37 +227,42 @@ func (r *xesReader) isWanted() bool {
 
 // readAttribute appends the attribute whose start tag was just read, and skips any other
 // element. Keys are optional inside a list.
-func (r *xesReader) readAttribute(to []Attribute, listed bool) ([]Attribute, error) {
-	kind, ok := kindOf(r.s.name)
-	if !ok {
+func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, error) {
+	kind, isAttribute := kindOf(r.s.name)
+	if !isAttribute {
 		return to, r.skip()
 	}
-	key, ok := r.s.attr("key")
-	if !ok && !listed {
+	key, hasKey := r.s.attr("key")
+	if !hasKey && !inList {
 		return to, r.s.locate(newError("<%s> has no key", kind))
 	}
-	value, valued := r.s.attr("value")
-	if err := r.charge(len(key) + len(value) + 64); err != nil {
+	value, hasValue := r.s.attr("value")
+	if err := r.charge(len(key) + len(value) + traceItemOverhead); err != nil {
 		return to, err
 	}
-	a := Attribute{Key: r.names.fromBytes(key), Kind: kind, NoValue: !valued && kind != List && kind != Container}
+
+	isCollection := kind == List || kind == Container
+	attr := Attribute{Key: r.names.fromBytes(key), Kind: kind, NoValue: !hasValue && !isCollection}
 	if kind == Date || kind == Int || kind == Float {
-		a.Text = string(value)
+		attr.Text = string(value) // these seldom recur, and would fill the interner
 	} else {
-		a.Text = r.names.fromBytes(value)
+		attr.Text = r.names.fromBytes(value)
 	}
+
 	for {
 		token, err := r.s.next()
 		if err != nil {
 			return to, err
 		}
 		if token == tokenClose {
-			return append(to, a), nil
+			return append(to, attr), nil
 		}
+
+		// The elements of a list may be wrapped in <values> or not.
 		if kind == List && string(r.s.name) == "values" {
-			a.Children, err = r.readValues(a.Children)
+			attr.Children, err = r.readValues(attr.Children)
 		} else {
-			a.Children, err = r.readAttribute(a.Children, kind == List)
+			attr.Children, err = r.readAttribute(attr.Children, kind == List)
 		}
 		if err != nil {
 			return to, err
@@ -244,10 +274,15 @@ func (r *xesReader) readAttribute(to []Attribute, listed bool) ([]Attribute, err
 func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
-		if err != nil || token == tokenClose {
+		if err != nil {
 			return to, err
 		}
-		if to, err = r.readAttribute(to, true); err != nil {
+		if token == tokenClose {
+			return to, nil
+		}
+
+		to, err = r.readAttribute(to, true)
+		if err != nil {
 			return to, err
 		}
 	}
@@ -271,7 +306,8 @@ func (r *xesReader) skip() error {
 
 // charge adds n bytes to the size of the current trace and enforces its limit.
 func (r *xesReader) charge(n int) error {
-	if r.size += n; r.size > r.o.Limits.Trace {
+	r.size += n
+	if r.size > r.o.Limits.Trace {
 		return r.s.locate(errTraceTooLong(r.o.Limits.Trace))
 	}
 	return nil

@@ -37,24 +37,30 @@ func ValidateXES(b []byte) error {
 	if err := xml.Unmarshal(b, &log); err != nil {
 		return err
 	}
-	if log.XMLName.Local != "log" || log.XMLName.Space != "http://www.xes-standard.org/" || log.get("xes.version") == "" || log.get("xes.features") == "" {
+	isLog := log.XMLName.Local == "log" && log.XMLName.Space == "http://www.xes-standard.org/"
+	if !isLog || log.get("xes.version") == "" || log.get("xes.features") == "" {
 		return fmt.Errorf("the root is %v with %v", log.XMLName, log.Attrs)
 	}
-	j := xesChecker{globals: map[string][]string{}}
-	last := 0
+
+	checker := xesChecker{globals: map[string][]string{}}
+	lastPlace := 0
 	for i := range log.Children {
-		e := &log.Children[i]
-		place := max(slices.Index(order, e.XMLName.Local), 0)
-		if kinds[e.XMLName.Local] != nil {
-			place = 3
-		} else if e.XMLName.Local != order[place] {
-			return fmt.Errorf("a log has no <%s>", e.XMLName.Local)
+		child := &log.Children[i]
+		name := child.XMLName.Local
+		place := slices.Index(order, name)
+		if isAttribute := kinds[name] != nil; isAttribute {
+			place = slices.Index(order, "")
 		}
-		if place < last {
-			return fmt.Errorf("<%s> is out of order", e.XMLName.Local)
+
+		if place < 0 {
+			return fmt.Errorf("a log has no <%s>", name)
 		}
-		last = place
-		if err := j.logChild(e); err != nil {
+		if place < lastPlace {
+			return fmt.Errorf("<%s> is out of order", name)
+		}
+		lastPlace = place
+
+		if err := checker.logChild(child); err != nil {
 			return err
 		}
 	}
@@ -93,29 +99,33 @@ func (j *xesChecker) logChild(e *element) error {
 }
 
 // traceOrEvent checks a trace or an event.
-func (j *xesChecker) traceOrEvent(e *element) error {
-	var own []element
+func (j *xesChecker) traceOrEvent(parent *element) error {
+	scope := parent.XMLName.Local
+	var attrs []element
 	keys := map[string]bool{}
-	for i := range e.Children {
-		c := &e.Children[i]
-		if c.XMLName.Local == "event" && e.XMLName.Local == "trace" {
-			if err := j.traceOrEvent(c); err != nil {
+	for i := range parent.Children {
+		child := &parent.Children[i]
+		if scope == "trace" && child.XMLName.Local == "event" {
+			if err := j.traceOrEvent(child); err != nil {
 				return err
 			}
 			continue
 		}
-		if keys[c.get("key")] {
-			return fmt.Errorf("the key %q appears twice", c.get("key"))
+
+		key := child.get("key")
+		if keys[key] {
+			return fmt.Errorf("the key %q appears twice", key)
 		}
-		keys[c.get("key")] = true
-		own = append(own, *c)
+		keys[key] = true
+		attrs = append(attrs, *child)
 	}
-	for _, key := range j.globals[e.XMLName.Local] {
+
+	for _, key := range j.globals[scope] {
 		if !keys[key] {
-			return fmt.Errorf("a %s lacks %q, which is declared global", e.XMLName.Local, key)
+			return fmt.Errorf("a %s lacks %q, which is declared global", scope, key)
 		}
 	}
-	return j.attributes(own)
+	return j.attributes(attrs)
 }
 
 func (j *xesChecker) attributes(list []element) error {
@@ -154,23 +164,25 @@ func oneOf(s string, allowed ...string) error {
 	return nil
 }
 
-func (j *xesChecker) attribute(e *element) error {
-	kind, key := e.XMLName.Local, e.get("key")
-	check := kinds[kind]
-	if check == nil || key == "" {
+// attribute checks an attribute and those nested in it.
+func (j *xesChecker) attribute(attr *element) error {
+	kind, key := attr.XMLName.Local, attr.get("key")
+	checkValue := kinds[kind]
+	if checkValue == nil || key == "" {
 		return fmt.Errorf("<%s key=%q> is not an attribute", kind, key)
 	}
-	if err := check(e.get("value")); err != nil {
+	if err := checkValue(attr.get("value")); err != nil {
 		return fmt.Errorf("%s %q: %w", kind, key, err)
 	}
-	if prefix, _, ok := strings.Cut(key, ":"); ok && !slices.Contains(j.prefixes, prefix) {
+	if prefix, _, hasPrefix := strings.Cut(key, ":"); hasPrefix && !slices.Contains(j.prefixes, prefix) {
 		return fmt.Errorf("no extension declares %q", key)
 	}
-	if kind == "list" {
-		if len(e.Children) != 1 || e.Children[0].XMLName.Local != "values" {
-			return fmt.Errorf("the list %q has no values", key)
-		}
-		return j.attributes(e.Children[0].Children)
+
+	if kind != "list" {
+		return j.attributes(attr.Children)
 	}
-	return j.attributes(e.Children)
+	if len(attr.Children) != 1 || attr.Children[0].XMLName.Local != "values" {
+		return fmt.Errorf("the list %q has no values", key)
+	}
+	return j.attributes(attr.Children[0].Children)
 }

@@ -87,31 +87,35 @@ func checkComplete(t *Trace) error {
 }
 
 // attribute writes an attribute and its children.
-func (x *xesWriter) attribute(indent string, a *Attribute) {
-	if a.NoValue {
+func (x *xesWriter) attribute(indent string, attr *Attribute) {
+	if attr.NoValue {
 		return
 	}
-	kind := a.Kind.String()
+	kind := attr.Kind.String()
+	isList := attr.Kind == List
+
 	x.raw(indent, "<", kind, " key=\"")
-	x.text(a.Key)
-	if a.Kind != List && a.Kind != Container {
+	x.text(attr.Key)
+	if !isList && attr.Kind != Container {
 		x.raw("\" value=\"")
-		x.text(a.Text)
+		x.text(attr.Text)
 	}
-	if len(a.Children) == 0 && a.Kind != List {
+	if len(attr.Children) == 0 && !isList { // even an empty list has its <values>
 		x.raw("\"/>\n")
 		return
 	}
+
 	x.raw("\">")
-	if a.Kind == List {
+	if isList {
 		x.raw("<values>")
 	}
 	x.raw("\n")
-	for i := range a.Children {
-		x.attribute(indent+"\t", &a.Children[i])
+	for i := range attr.Children {
+		x.attribute(indent+"\t", &attr.Children[i])
 	}
+
 	x.raw(indent)
-	if a.Kind == List {
+	if isList {
 		x.raw("</values>")
 	}
 	x.raw("</", kind, ">\n")

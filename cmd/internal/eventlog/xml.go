@@ -56,25 +56,27 @@ func (s *scanner) next() (tokenKind, error) {
 		s.pop()
 		return tokenClose, nil
 	}
+
 	for {
-		over, err := s.skipText()
+		atEnd, err := s.skipText()
 		if err != nil {
 			return 0, err
 		}
-		if over {
+		if atEnd {
 			return tokenEnd, s.finish()
 		}
 		if err := s.readTag(); err != nil {
 			return 0, err
 		}
-		switch {
-		case s.raw[0] == '?':
+
+		switch s.raw[0] {
+		case '?':
 			if err := s.parseDeclaration(); err != nil {
 				return 0, s.locate(err)
 			}
-		case s.raw[0] == '!':
+		case '!':
 			// A comment or a CDATA section: readTag refuses anything else.
-		case s.raw[0] == '/':
+		case '/':
 			return tokenClose, s.parseEndTag()
 		default:
 			return tokenOpen, s.parseStartTag()
@@ -93,14 +95,22 @@ func (s *scanner) locate(err error) error {
 	if err == nil {
 		return nil
 	}
-	if e, ok := errors.AsType[*Error](err); ok && e.Line == 0 {
-		e.Line, e.Col = s.tagLine, s.tagCol
+	if logErr, ok := errors.AsType[*Error](err); ok && logErr.Line == 0 {
+		logErr.Line = s.tagLine
+		logErr.Col = s.tagCol
 	}
 	return err
 }
 
+// mark sets the position of the current tag, which is the one that errors report.
+func (s *scanner) mark(line, col int) {
+	s.tagLine = line
+	s.tagCol = col
+}
+
+// finish checks, at the end of the file, that there was a root element and that it was closed.
 func (s *scanner) finish() error {
-	s.tagLine, s.tagCol = s.line, s.col
+	s.mark(s.line, s.col)
 	switch {
 	case len(s.starts) > 0:
 		name := s.open[s.starts[len(s.starts)-1]:]
@@ -111,32 +121,38 @@ func (s *scanner) finish() error {
 	return nil
 }
 
-// skipText skips the text before the next tag. over is true at the end of the file.
-func (s *scanner) skipText() (over bool, err error) {
-	s.tagLine, s.tagCol = s.line, s.col
+// skipText skips the text before the next tag, and the < of that tag. atEnd is true at the end of the file.
+func (s *scanner) skipText() (atEnd bool, err error) {
+	s.mark(s.line, s.col)
 	size := 0
 	for {
+		// ReadSlice returns what it has read even with an error. That text is checked first.
 		chunk, err := s.r.ReadSlice('<')
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true
-			if chunk, err = s.checkStart(chunk, err); err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
+			chunk, err = s.checkStart(chunk, err)
+			if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
 				return false, err
 			}
 		}
 		s.advance(chunk)
 		size += len(chunk)
-		body := bytes.TrimSuffix(chunk, []byte("<"))
-		if len(s.starts) == 0 && len(bytes.Trim(body, " \t\r\n")) > 0 {
-			s.tagLine, s.tagCol = s.line, s.col
+
+		text := bytes.TrimSuffix(chunk, []byte("<"))
+		isOutsideRoot := len(s.starts) == 0
+		if isOutsideRoot && len(bytes.Trim(text, " \t\r\n")) > 0 {
+			s.mark(s.line, s.col)
 			return false, s.locate(newError("this is not XML: there is text outside the root element"))
 		}
 		if size > s.max {
 			return false, s.tooLong()
 		}
+
 		switch {
 		case err == nil:
 			return false, nil
 		case errors.Is(err, bufio.ErrBufferFull):
+			// The text goes on in the next chunk.
 		case errors.Is(err, io.EOF):
 			return true, nil
 		default:
@@ -146,22 +162,24 @@ func (s *scanner) skipText() (over bool, err error) {
 }
 
 // checkStart strips a byte order mark from the first chunk and recognises the commonest
-// files that are not XML.
-func (s *scanner) checkStart(chunk []byte, err error) ([]byte, error) {
+// files that are not XML. If the file is none of those, it passes on readErr, which came with the chunk.
+func (s *scanner) checkStart(chunk []byte, readErr error) ([]byte, error) {
 	chunk = bytes.TrimPrefix(chunk, []byte(byteOrderMark))
-	s.tagLine, s.tagCol = 1, 1
-	if e := checkMagic(chunk); e != nil {
-		return nil, s.locate(e)
+	s.mark(1, 1)
+	if problem := checkMagic(chunk); problem != nil {
+		return nil, s.locate(problem)
 	}
-	return chunk, err
+	return chunk, readErr
 }
 
 // readTag reads up to the > that ends the tag, comment or instruction whose < was just
 // read.
 func (s *scanner) readTag() error {
-	s.tagLine, s.tagCol = s.line, s.col-1
+	s.mark(s.line, s.col-1)
 	s.raw = s.raw[:0]
-	quote, scanned := byte(0), 0
+
+	// A > does not end the tag inside a quoted value or a comment, so a tag may take several chunks.
+	var quote byte // the quotation mark that is open at the end of s.raw, or 0
 	for {
 		chunk, err := s.r.ReadSlice('>')
 		s.raw = append(s.raw, chunk...)
@@ -175,35 +193,44 @@ func (s *scanner) readTag() error {
 			}
 			return s.readError(err)
 		}
+		reachedBracket := err == nil // and did not just fill the buffer
+
+		var mayEnd bool
 		if bytes.HasPrefix(s.raw, []byte("!")) || bytes.HasPrefix(s.raw, []byte("?")) {
-			done, problem := isSpecialComplete(s.raw)
-			if problem != nil {
-				return s.locate(problem)
-			}
-			if err == nil && done {
-				break
-			}
-			continue
+			mayEnd, err = isSpecialComplete(s.raw)
+		} else {
+			quote, err = trackQuotes(chunk, quote)
+			mayEnd = quote == 0
 		}
-		for ; scanned < len(s.raw); scanned++ {
-			switch c := s.raw[scanned]; {
-			case quote == 0 && (c == '"' || c == '\''):
-				quote = c
-			case c == quote:
-				quote = 0
-			case c == '<':
-				return s.locate(newError("unexpected < inside an unclosed tag"))
-			}
+		if err != nil {
+			return s.locate(err)
 		}
-		if err == nil && quote == 0 {
+		if reachedBracket && mayEnd {
 			break
 		}
 	}
-	s.raw = s.raw[:len(s.raw)-1]
+
+	s.raw = s.raw[:len(s.raw)-len(">")]
 	if len(s.raw) == 0 {
 		return s.locate(newError("empty tag <>"))
 	}
 	return nil
+}
+
+// trackQuotes returns the quotation mark that is open after a chunk of a tag, given the one that was open before it.
+// 0 means none. A < is an error, whether quoted or not.
+func trackQuotes(chunk []byte, quote byte) (byte, error) {
+	for _, c := range chunk {
+		switch {
+		case quote == 0 && (c == '"' || c == '\''):
+			quote = c
+		case c == quote:
+			quote = 0
+		case c == '<':
+			return 0, newError("unexpected < inside an unclosed tag")
+		}
+	}
+	return quote, nil
 }
 
 // isSpecialComplete reports whether raw, which begins with ! or ?, is a complete
@@ -235,7 +262,7 @@ func (s *scanner) readError(err error) error {
 	if _, ok := errors.AsType[*Error](err); !ok {
 		err = errRead(err)
 	}
-	s.tagLine, s.tagCol = s.line, s.col
+	s.mark(s.line, s.col)
 	return s.locate(err)
 }
 
@@ -256,6 +283,7 @@ func (s *scanner) parseStartTag() error {
 	if s.empty {
 		raw = raw[:len(raw)-1]
 	}
+
 	name, rest := cutName(raw)
 	if !validName(name) {
 		return s.locate(newError("%q is not a valid element name", clip(name)))
@@ -266,6 +294,7 @@ func (s *scanner) parseStartTag() error {
 	if len(s.starts) >= s.maxDepth {
 		return s.locate(newError("elements are nested more than %d deep", s.maxDepth))
 	}
+
 	s.seen = true
 	s.starts = append(s.starts, len(s.open))
 	s.open = append(s.open, name...)
@@ -286,8 +315,10 @@ func (s *scanner) parseEndTag() error {
 	return nil
 }
 
+// parseAttributes parses what follows the name of a tag into s.attrs.
 func (s *scanner) parseAttributes(rest []byte) error {
-	s.attrs, s.text = s.attrs[:0], s.text[:0]
+	s.attrs = s.attrs[:0]
+	s.text = s.text[:0]
 	for {
 		trimmed := trimLeft(rest)
 		if len(trimmed) == 0 {
@@ -296,30 +327,35 @@ func (s *scanner) parseAttributes(rest []byte) error {
 		if len(trimmed) == len(rest) {
 			return newError("a space is missing before %q", clip(rest))
 		}
-		name, after := cutName(trimmed)
-		after = trimLeft(after)
-		if !validName(name) || len(after) == 0 || after[0] != '=' {
+
+		// XML allows white space on both sides of the =.
+		name, afterName := cutName(trimmed)
+		afterName = trimLeft(afterName)
+		if !validName(name) || len(afterName) == 0 || afterName[0] != '=' {
 			return newError("%q is not a valid XML attribute", clip(trimmed))
 		}
-		after = trimLeft(after[1:])
-		if len(after) == 0 || (after[0] != '"' && after[0] != '\'') {
+		quoted := trimLeft(afterName[1:])
+		if len(quoted) == 0 || (quoted[0] != '"' && quoted[0] != '\'') {
 			return newError("the value of %q is not quoted", clip(name))
 		}
-		end := bytes.IndexByte(after[1:], after[0])
+
+		quote, content := quoted[0], quoted[1:]
+		end := bytes.IndexByte(content, quote)
 		if end < 0 {
 			return newError("the value of %q has no closing quote", clip(name))
 		}
-		value, err := s.decodeValue(after[1 : 1+end])
+		value, err := s.decodeValue(content[:end])
 		if err != nil {
 			return err
 		}
-		for _, a := range s.attrs {
-			if bytes.Equal(a.name, name) {
+
+		for _, earlier := range s.attrs {
+			if bytes.Equal(earlier.name, name) {
 				return newError("the XML attribute %q appears twice", clip(name))
 			}
 		}
 		s.attrs = append(s.attrs, xmlAttr{name: name, value: value})
-		rest = after[end+2:]
+		rest = content[end+1:]
 	}
 }
 
@@ -334,41 +370,44 @@ func (s *scanner) attr(name string) ([]byte, bool) {
 }
 
 // decodeValue decodes references and rejects characters that XML forbids. Literal tabs
-// and line ends become spaces (XML 1.0 section 3.3.3). If nothing changes, it returns
-// raw itself.
+// and line ends become spaces (XML 1.0 section 3.3.3). If raw is printable ASCII without
+// references, it returns raw itself.
 func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
-	plain := true
+	isPlain := true
 	for _, c := range raw {
-		if c < 0x20 && c != '\t' && c != '\n' && c != '\r' {
+		isControl := c < ' '
+		if isControl && !isXMLSpace(c) {
 			return nil, newError("the control character %#02x is not allowed in XML", c)
 		}
-		if c == '&' || c < 0x20 || c >= 0x80 {
-			plain = false
+		if c == '&' || isControl || c >= utf8.RuneSelf {
+			isPlain = false
 		}
 	}
-	if plain {
+	if isPlain {
 		return raw, nil
 	}
+
 	if !utf8.Valid(raw) {
 		return nil, errNotUTF8()
 	}
 	if bytes.Contains(raw, []byte("\uFFFE")) || bytes.Contains(raw, []byte("\uFFFF")) {
 		return nil, newError("a character is not allowed in XML")
 	}
+
 	from := len(s.text)
 	for i := 0; i < len(raw); {
 		switch c := raw[i]; {
 		case c == '&':
-			r, n, err := decodeReference(raw[i:])
+			char, length, err := decodeReference(raw[i:])
 			if err != nil {
 				return nil, err
 			}
-			s.text = utf8.AppendRune(s.text, r)
-			i += n
-		case c < 0x20:
+			s.text = utf8.AppendRune(s.text, char)
+			i += length
+		case c < ' ':
 			s.text = append(s.text, ' ')
 			i++
-			if c == '\r' && i < len(raw) && raw[i] == '\n' {
+			if c == '\r' && i < len(raw) && raw[i] == '\n' { // CR LF is one line end
 				i++
 			}
 		default:
@@ -381,41 +420,67 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 
 // decodeReference decodes a reference such as &lt; or &#10; at the start of raw and
 // returns its length.
-func decodeReference(raw []byte) (rune, int, error) {
-	end := bytes.IndexByte(raw[:min(len(raw), 16)], ';')
+func decodeReference(raw []byte) (char rune, length int, err error) {
+	const maxLength = 16
+	end := bytes.IndexByte(raw[:min(len(raw), maxLength)], ';')
 	if end < 0 {
 		return 0, 0, newError("& must be written as &amp;")
 	}
-	switch string(raw[1:end]) {
+	name := raw[1:end]
+	length = end + 1
+
+	switch string(name) {
 	case "lt":
-		return '<', end + 1, nil
+		return '<', length, nil
 	case "gt":
-		return '>', end + 1, nil
+		return '>', length, nil
 	case "amp":
-		return '&', end + 1, nil
+		return '&', length, nil
 	case "quot":
-		return '"', end + 1, nil
+		return '"', length, nil
 	case "apos":
-		return '\'', end + 1, nil
+		return '\'', length, nil
 	}
-	name := string(raw[1:end])
-	if digits, ok := strings.CutPrefix(name, "#"); ok {
-		base := 10
-		if hex, ok := strings.CutPrefix(digits, "x"); ok {
-			digits, base = hex, 16
-		}
-		n, err := strconv.ParseUint(digits, base, 32)
-		if err == nil && isXMLChar(rune(n)) && n <= utf8.MaxRune {
-			return rune(n), end + 1, nil
-		}
+
+	char, ok := parseCharacterNumber(string(name))
+	if !ok {
+		return 0, 0, newError("the entity &%s; is not allowed", string(name))
 	}
-	return 0, 0, newError("the entity &%s; is not allowed", name)
+	return char, length, nil
+}
+
+// parseCharacterNumber parses the name of a numeric reference, such as #10 or #xA. It returns false for any other
+// name, and for a character that XML forbids.
+func parseCharacterNumber(name string) (rune, bool) {
+	digits, isNumeric := strings.CutPrefix(name, "#")
+	if !isNumeric {
+		return 0, false
+	}
+	base := 10
+	if hex, isHex := strings.CutPrefix(digits, "x"); isHex {
+		digits = hex
+		base = 16
+	}
+
+	code, err := strconv.ParseUint(digits, base, 32)
+	if err != nil {
+		return 0, false
+	}
+	return rune(code), code <= utf8.MaxRune && isXMLChar(rune(code))
 }
 
 // isXMLChar reports whether XML 1.0 allows the character.
 func isXMLChar(r rune) bool {
-	return r == '\t' || r == '\n' || r == '\r' || r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD || r >= 0x10000 && r <= utf8.MaxRune
+	if r < ' ' {
+		return r == '\t' || r == '\n' || r == '\r'
+	}
+	isSurrogate := r >= 0xD800 && r <= 0xDFFF
+	isNonCharacter := r == 0xFFFE || r == 0xFFFF
+	return !isSurrogate && !isNonCharacter && r <= utf8.MaxRune
 }
+
+// isXMLSpace reports whether XML counts the byte as white space.
+func isXMLSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
 
 // parseDeclaration checks the encoding in <?xml …?> and ignores other instructions.
 func (s *scanner) parseDeclaration() error {
@@ -426,9 +491,11 @@ func (s *scanner) parseDeclaration() error {
 	if err := s.parseAttributes(bytes.TrimSuffix(rest, []byte("?"))); err != nil {
 		return err
 	}
-	for _, a := range s.attrs {
-		if string(a.name) == "encoding" && !bytes.EqualFold(a.value, []byte("utf-8")) && !bytes.EqualFold(a.value, []byte("us-ascii")) {
-			return newError("the encoding %q is not supported: convert the file to UTF-8", clip(a.value))
+
+	for _, attr := range s.attrs {
+		isSupported := bytes.EqualFold(attr.value, []byte("utf-8")) || bytes.EqualFold(attr.value, []byte("us-ascii"))
+		if string(attr.name) == "encoding" && !isSupported {
+			return newError("the encoding %q is not supported: convert the file to UTF-8", clip(attr.value))
 		}
 	}
 	return nil
@@ -448,20 +515,28 @@ func cutName(raw []byte) (name, rest []byte) {
 
 // trimLeft removes leading white space.
 func trimLeft(b []byte) []byte {
-	for len(b) > 0 && (b[0] == ' ' || b[0] == '\t' || b[0] == '\r' || b[0] == '\n') {
+	for len(b) > 0 && isXMLSpace(b[0]) {
 		b = b[1:]
 	}
 	return b
 }
 
+// validName reports whether name can be that of an element or an attribute. It is more lenient than XML, and takes
+// every character beyond ASCII for a letter.
 func validName(name []byte) bool {
 	if len(name) == 0 || !utf8.Valid(name) {
 		return false
 	}
+
 	for i, c := range name {
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == ':' || c >= 0x80
-		digit := c >= '0' && c <= '9' || c == '-' || c == '.'
-		if !letter && (!digit || i == 0) {
+		switch {
+		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c == '_', c == ':', c >= utf8.RuneSelf:
+			// These may stand anywhere in a name.
+		case c >= '0' && c <= '9', c == '-', c == '.':
+			if i == 0 {
+				return false
+			}
+		default:
 			return false
 		}
 	}
