@@ -47,64 +47,73 @@ type stretch struct {
 func (s *stretch) isFolded() bool { return s.shown < s.actual }
 
 // newTimeAxis lays out a timeline, which must have a segment.
-func newTimeAxis(t *view.Timeline, cal *calendar.Calendar, room span) *timeAxis {
-	a := &timeAxis{cal: cal, day: t.Workday(cal), span: room}
-	var work time.Duration
-	for _, s := range t.Segments {
-		if s.Kind != view.SegmentPaused {
-			work += cal.Between(s.From, s.To)
+func newTimeAxis(timeline *view.Timeline, cal *calendar.Calendar, room span) *timeAxis {
+	var work time.Duration // the working time of all segments but pauses
+	for _, segment := range timeline.Segments {
+		if segment.Kind != view.SegmentPaused {
+			work += cal.Between(segment.From, segment.To)
 		}
 	}
-	end := t.Segments[0].From
+
+	// The axis grows from end, one stretch at a time. A list may first show a case after its due date.
+	axis := &timeAxis{cal: cal, day: timeline.Workday(cal), span: room}
+	end := timeline.Segments[0].From
+	if timeline.IsOverdue {
+		end = calendar.Sooner(end, timeline.Due)
+	}
 	extend := func(to time.Time) *stretch {
-		s := &stretch{from: end, to: to, actual: cal.Between(end, to)}
-		s.shown = s.actual
-		a.stretches = append(a.stretches, s)
+		length := cal.Between(end, to)
+		s := &stretch{from: end, to: to, actual: length, shown: length}
+		axis.stretches = append(axis.stretches, s)
 		end = to
 		return s
 	}
+
 	// Time without a bar stays to scale as long as it leaves the bars half of the room.
 	skipTo := func(to time.Time) {
 		if !to.After(end) {
 			return
 		}
-		if s := extend(to); s.actual > work {
-			s.shown = work / 4
+		gap := extend(to)
+		if gap.actual > work {
+			gap.shown = work / 4
 		}
 	}
-	if t.IsOverdue { // a list may first show a case after its due date
-		end = calendar.Sooner(end, t.Due)
-	}
-	for _, segment := range t.Segments {
+
+	for _, segment := range timeline.Segments {
 		skipTo(segment.From)
 		s := extend(segment.To)
 		if segment.Kind == view.SegmentPaused {
-			s.shown = min(s.actual, maxPauseDays*a.day, work/3)
+			s.shown = min(s.actual, maxPauseDays*axis.day, work/3)
 		}
-		a.segments = append(a.segments, s)
+		axis.segments = append(axis.segments, s)
 	}
-	skipTo(t.Now)
-	skipTo(t.Due)
-	a.distribute()
-	return a
+	skipTo(timeline.Now)
+	skipTo(timeline.Due)
+	axis.distribute()
+	return axis
 }
 
 // distribute gives the stretches their pixels, at the largest scale at which they fit.
 func (a *timeAxis) distribute() {
 	weight := func(s *stretch) int64 { return int64(s.shown/time.Second) + 1 }
-	var total int64
+	var totalWeight int64
 	for _, s := range a.stretches {
-		total += weight(s)
+		totalWeight += weight(s)
 	}
-	least := min(minStretch, a.length()*3/4/len(a.stretches))
+
+	// layOut shares out scale pixels by weight. It widens brief stretches, so they may take more than scale in all.
+	minLength := min(minStretch, a.length()*3/4/len(a.stretches))
 	layOut := func(scale int) (end int) {
 		end = a.start
 		for _, s := range a.stretches {
-			s.span = span{end, end + max(least, int(weight(s)*int64(scale)/total))}
+			length := max(minLength, int(weight(s)*int64(scale)/totalWeight))
+			s.span = span{end, end + length}
 			end = s.end
 		}
 		return end
 	}
+
 	scale := sort.Search(2*a.length(), func(scale int) bool { return layOut(scale+1) > a.end })
 	a.end = layOut(scale)
 }
@@ -120,9 +129,11 @@ func (a *timeAxis) position(at time.Time) int {
 }
 
 func (a *timeAxis) positionIn(s *stretch, at time.Time) int {
-	part, whole := a.cal.Between(s.from, at), s.actual
-	if whole == 0 { // outside working hours
-		part, whole = max(0, at.Sub(s.from)), s.to.Sub(s.from)
+	part := a.cal.Between(s.from, at)
+	whole := s.actual
+	if whole == 0 { // the stretch lies outside working hours, so use the time on the clock
+		part = max(0, at.Sub(s.from))
+		whole = s.to.Sub(s.from)
 	}
 	return s.start + int(int64(s.length())*part.Milliseconds()/max(1, whole.Milliseconds()))
 }
@@ -181,26 +192,28 @@ func (a *timeAxis) weekTicks(days []calendar.Date) (ticks []tick) {
 
 // clockTicks marks the start and about ten round times of day. The first mark of a later day shows its date instead.
 func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick {
-	step := 60
+	stepMinutes := 60
 	for _, minutes := range []int{30, 15, 10, 5, 2, 1} {
 		if total <= 10*time.Duration(minutes)*time.Minute {
-			step = minutes
+			stepMinutes = minutes
 		}
 	}
+
 	clock := func(at time.Time) i18n.Text { return i18n.Verbatim(a.cal.Local(at).Format("15:04")) }
 	start := a.stretches[0].from
 	ticks := []tick{{around(a.start, 0), []i18n.Text{clock(start)}}}
-	named := a.cal.DateOf(start)
-	for _, d := range days {
-		for minute := 0; minute < 24*60; minute += step {
-			at := a.cal.Zone().At(d, minute)
+	lastNamedDay := a.cal.DateOf(start)
+	for _, day := range days {
+		for minute := 0; minute < 24*60; minute += stepMinutes {
+			at := a.cal.Zone().At(day, minute)
 			if !at.After(start) || !a.isToScale(at) {
 				continue
 			}
+
 			label := clock(at)
-			if d != named {
-				label = view.ShortDate(d)
-				named = d
+			if day != lastNamedDay {
+				label = view.ShortDate(day)
+				lastNamedDay = day
 			}
 			ticks = append(ticks, a.tickAt(at, label))
 		}
@@ -210,8 +223,10 @@ func (a *timeAxis) clockTicks(days []calendar.Date, total time.Duration) []tick 
 
 // isToScale reports whether a working minute begins at a time, in a stretch that is not folded.
 func (a *timeAxis) isToScale(at time.Time) bool {
-	isShown := slices.ContainsFunc(a.stretches, func(s *stretch) bool { return !s.isFolded() && !at.Before(s.from) && at.Before(s.to) })
-	return isShown && a.cal.Between(at, at.Add(time.Minute)) > 0
+	isUnfolded := slices.ContainsFunc(a.stretches, func(s *stretch) bool {
+		return !s.isFolded() && !at.Before(s.from) && at.Before(s.to)
+	})
+	return isUnfolded && a.cal.Between(at, at.Add(time.Minute)) > 0
 }
 
 func (a *timeAxis) tickAt(at time.Time, label i18n.Text) tick {

@@ -35,17 +35,20 @@ const (
 // Timeline draws the picture of a case as an svg element, or returns "" if it has no segment. All text is escaped, so
 // the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
 // finds no room is left to its bar's tooltip and to [TimelineFacts].
-func Timeline(t *view.Timeline, cal *calendar.Calendar, size TimelineSize, l i18n.Lang) string {
-	if len(t.Segments) == 0 {
+func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
+	if len(timeline.Segments) == 0 {
 		return ""
 	}
-	d := drawing{TimelineSize: size, narrator: newNarrator(t, cal, l)}
+
+	d := drawing{TimelineSize: size, narrator: newNarrator(timeline, cal, lang)}
 	d.chooseLanes()
 	if d.isUpright {
 		d.layOutColumns()
 	} else {
 		d.layOutRows()
 	}
+
+	// The order matters: a later shape covers an earlier one, and an earlier label gets the room.
 	d.drawBackground()
 	d.drawHandovers()
 	d.drawRequests()
@@ -53,11 +56,9 @@ func Timeline(t *view.Timeline, cal *calendar.Calendar, size TimelineSize, l i18
 	d.drawMoments()
 	d.labelLoops()
 	d.labelBars()
-	class := "timeline"
-	if t.IsOverdue {
-		class += " is-overdue"
-	}
-	return d.svg(class, t.Heading)
+
+	class := "timeline" + textIf(timeline.IsOverdue, " is-overdue")
+	return d.svg(class, timeline.Heading)
 }
 
 // drawing holds the state of one call of [Timeline]. Positions are given along the time axis and across the lanes, so
@@ -87,21 +88,25 @@ type bar struct {
 // always keep their own.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
-	holder := d.t.Segments[len(d.t.Segments)-1].Lane
+	lastHolder := d.t.Segments[len(d.t.Segments)-1].Lane
 	rank := func(i int) int {
-		if all[i].IsResponsible || i == holder {
+		if all[i].IsResponsible || i == lastHolder {
 			return 0
 		}
 		return 1
 	}
+
 	kept := make([]int, len(all))
 	for i := range kept {
 		kept[i] = i
 	}
 	if len(all) > d.maxLanes {
-		slices.SortStableFunc(kept, func(i, j int) int { return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Used, all[i].Used)) })
-		kept = kept[:d.maxLanes-1]
+		slices.SortStableFunc(kept, func(i, j int) int {
+			return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Used, all[i].Used))
+		})
+		kept = kept[:d.maxLanes-1] // the last lane is for the others
 	}
+
 	others := view.TimelineLane{Title: d.say("Others (%d)", len(all)-len(kept))}
 	for i, lane := range all {
 		if slices.Contains(kept, i) {
@@ -140,6 +145,7 @@ func (d *drawing) drawBackground() {
 			d.rect("t-fold", d.box(s.span, d.across), 0)
 		}
 	}
+
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -147,6 +153,7 @@ func (d *drawing) drawBackground() {
 		}
 		d.rect("t-overdue", d.box(between(d.axis.position(d.t.Due), end), d.across), 0)
 	}
+
 	for i := range d.lanes {
 		d.line("t-track", d.box(d.axis.span, around(d.bands[i].middle(), 0)))
 	}
@@ -185,15 +192,18 @@ func (d *drawing) drawHandovers() {
 	}
 }
 
+// drawArrow draws a return at a position on the axis, from the centre of one lane to the edge of the bar in another.
 func (d *drawing) drawArrow(at, from, to int) {
-	if from == to {
+	if from == to { // within one lane, the arrow starts beside the bar
 		from += 2*d.barRadius + 1
 	}
-	backwards := cmp.Compare(from, to)
+	backwards := cmp.Compare(from, to) // 1 or -1, from the tip towards the tail
 	tip := to + backwards*d.barRadius
 	base := tip + backwards*9
+
 	d.drawCrossing("t-return", at, between(from, base))
-	fmt.Fprintf(&d.shapes, `<path class="t-arrow" d="M%sL%sL%sz"/>`+"\n", d.point(at, tip), d.point(at-5, base), d.point(at+5, base))
+	fmt.Fprintf(&d.shapes, `<path class="t-arrow" d="M%sL%sL%sz"/>`+"\n",
+		d.point(at, tip), d.point(at-5, base), d.point(at+5, base))
 	d.obstacles = append(d.obstacles, d.box(around(at, 5), between(tip, base)))
 }
 
@@ -205,13 +215,17 @@ func (d *drawing) drawCrossing(class string, at int, across span) {
 
 // drawRequests draws each request with a line from the unit that asked. Those that overlap in a lane share its room.
 func (d *drawing) drawRequests() {
-	trackEnds := make([][]int, len(d.lanes))
+	// A lane is divided into parallel tracks. Each request takes the first track that is free when it starts.
+	trackEnds := make([][]int, len(d.lanes)) // by lane and track, where the latest request ends
 	var bars []bar
-	var tracks []int
-	for _, r := range d.t.Requests {
-		start := min(d.axis.position(r.From), d.axis.end-minStretch)
-		along := span{start, max(start+minStretch, d.axis.position(r.To))}
-		lane := d.shown[r.Lane]
+	var tracks []int // the track of each of bars
+	for _, request := range d.t.Requests {
+		start := min(d.axis.position(request.From), d.axis.end-minStretch)
+		along := span{start, max(start+minStretch, d.axis.position(request.To))}
+		bars = append(bars, bar{TimelineSegment: request, along: along, isRequest: true})
+		d.drawAskingLine(request, start)
+
+		lane := d.shown[request.Lane]
 		track := slices.IndexFunc(trackEnds[lane], func(end int) bool { return end <= start })
 		if track < 0 {
 			track = len(trackEnds[lane])
@@ -219,20 +233,25 @@ func (d *drawing) drawRequests() {
 		}
 		trackEnds[lane][track] = along.end
 		tracks = append(tracks, track)
-		bars = append(bars, bar{TimelineSegment: r, along: along, isRequest: true})
-		for _, s := range slices.Backward(d.t.Segments) {
-			if !s.From.After(r.From) {
-				d.drawCrossing("t-ask", start, between(d.centre(s.Lane), d.centre(r.Lane)))
-				break
-			}
-		}
 	}
+
+	// The thickness of a bar is known only now, because it depends on the number of tracks in its lane.
 	for i, b := range bars {
-		n := len(trackEnds[d.shown[b.Lane]])
-		pitch := min(2*d.barRadius, 4*d.barRadius/n)
-		start := d.centre(b.Lane) - n*pitch/2 + tracks[i]*pitch
+		trackCount := len(trackEnds[d.shown[b.Lane]])
+		pitch := min(2*d.barRadius, 4*d.barRadius/trackCount)
+		start := d.centre(b.Lane) - trackCount*pitch/2 + tracks[i]*pitch
 		b.across = span{start + 1, start + max(2, pitch-1)}
 		d.drawBar("t-request", b)
+	}
+}
+
+// drawAskingLine joins a request to the lane of the unit that held the case when the request was made.
+func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
+	for _, segment := range slices.Backward(d.t.Segments) {
+		if !segment.From.After(request.From) {
+			d.drawCrossing("t-ask", at, between(d.centre(segment.Lane), d.centre(request.Lane)))
+			return
+		}
 	}
 }
 
@@ -260,12 +279,15 @@ func (d *drawing) drawSegments() {
 
 // drawBar draws a bar with its excess, its tooltip and its link.
 func (d *drawing) drawBar(class string, b bar) {
-	element, attributes := "g", ""
+	element := "g"
+	attributes := ""
 	if d.t.EntryURL != "" && b.Entry > 0 {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
 	}
-	fmt.Fprintf(&d.shapes, "<%s%s><title>%s</title>\n", element, attributes, escape(d.describeSegment(b.TimelineSegment)))
+	tooltip := escape(d.describeSegment(b.TimelineSegment))
+	fmt.Fprintf(&d.shapes, "<%s%s><title>%s</title>\n", element, attributes, tooltip)
+
 	const corner = 4
 	d.rect(class, d.box(b.along, b.across), corner)
 	b.overFrom = b.along.end
@@ -277,29 +299,35 @@ func (d *drawing) drawBar(class string, b bar) {
 		}
 	}
 	fmt.Fprintf(&d.shapes, "</%s>\n", element)
+
 	d.obstacles = append(d.obstacles, d.box(b.along, b.across))
 	d.bars = append(d.bars, b)
 }
 
 // drawMoments draws a labelled line for the due date, the result, the time that is viewed and the present.
 func (d *drawing) drawMoments() {
-	if !d.t.ViewedAt.IsZero() {
+	if !d.t.ViewedAt.IsZero() { // fade what came later
 		later := span{d.axis.position(d.t.ViewedAt), d.axis.end}
 		d.rect("t-later", d.box(later, d.across), 0)
 	}
+
 	moments := d.moments()
 	across := d.across
 	if !d.isUpright {
-		across.end += 6
+		across.end += 6 // down to the row of labels
 	}
 	for _, m := range moments {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
+
+	// A dot shows where the case is now.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)
 		d.obstacles = append(d.obstacles, dot)
 	}
+
+	// The labels come last, so that they avoid all the lines and the dot.
 	for _, m := range moments {
 		d.labelMoment(m)
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every unit, the loops, the due date,
-// and then each period in order.
+// TimelineFacts says in words what [Timeline] draws, for screen readers: the time of every unit, the loops, the due
+// date, and then each period in order.
 func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []string {
 	n := newNarrator(t, cal, l)
 	var facts []string
@@ -23,6 +23,7 @@ func TimelineFacts(t *view.Timeline, cal *calendar.Calendar, l i18n.Lang) []stri
 	for _, m := range n.outcome() {
 		facts = append(facts, m.text)
 	}
+
 	periods := slices.Concat(t.Segments, t.Requests)
 	slices.SortStableFunc(periods, func(a, b view.TimelineSegment) int { return a.From.Compare(b.From) })
 	return append(facts, mapSlice(periods, n.describeSegment)...)

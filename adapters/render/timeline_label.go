@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,58 +16,75 @@ func (d *drawing) layOutRows() {
 		names[i] = d.laneName(lane, lane.Title, maxNameWidth, 2)
 		nameWidth = max(nameWidth, names[i].width())
 	}
+
 	d.divide(span{datesHeight, datesHeight + len(d.lanes)*laneHeight}, slices.Repeat([]int{laneHeight}, len(d.lanes)))
 	d.axis = newTimeAxis(d.t, d.cal, span{nameWidth + 28, d.width - totalsWidth - 12})
 	d.page = box{span{0, d.width}, span{0, d.across.end + lineHeight + 10}}
+
 	totals := span{d.width - totalsWidth, d.width - 2}
 	heading := d.say("timeline::Used")
 	for i, lane := range d.lanes {
 		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
-		total := d.duration(lane.Used)
+		d.write(d.rowTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
 		if lane.Allowed > 0 {
-			total += " / " + d.duration(lane.Allowed)
 			heading = d.say("Used / allowed")
 		}
-		lines := wrap("t-strong", total, totals.length(), 1)
-		class := "t-note"
-		if lane.IsResponsible {
-			class = "t-late"
-		}
-		lines = append(lines, wrap(class, d.describeExcess(lane), totals.length(), 2)...)
-		d.write(lines, box{totals, d.bands[i]}, alignEnd)
 	}
 	d.write(wrap("t-note", heading, totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
+}
+
+// rowTotal returns the time that a lane used and was allowed, with its excess below, for a wide drawing.
+func (d *drawing) rowTotal(lane view.TimelineLane, room int) label {
+	total := d.duration(lane.Used)
+	if lane.Allowed > 0 {
+		total += " / " + d.duration(lane.Allowed)
+	}
+
+	excessClass := "t-note"
+	if lane.IsResponsible {
+		excessClass = "t-late"
+	}
+	return append(wrap("t-strong", total, room, 1), wrap(excessClass, d.describeExcess(lane), room, 2)...)
 }
 
 // layOutColumns sizes an upright drawing, and writes the name and the time of each lane above it.
 func (d *drawing) layOutColumns() {
 	d.divide(span{datesWidth, d.width}, mapSlice(d.lanes, columnWidth))
-	var names, totals []label
+
+	names := make([]label, len(d.lanes))
+	totals := make([]label, len(d.lanes))
 	var nameHeight, totalHeight int
 	for i, lane := range d.lanes {
 		room := d.bands[i].length() - 2
-		name := d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
-		class := "t-note"
-		if lane.IsResponsible {
-			class = "t-late t-small"
-		}
-		total := wrap(class, d.duration(lane.Used), room, 2)
-		if lane.Allowed > 0 {
-			total = append(total, wrap("t-note", "/ "+d.duration(lane.Allowed), room, 2)...)
-		}
-		names = append(names, name)
-		totals = append(totals, total)
-		nameHeight = max(nameHeight, name.height()+2)
-		totalHeight = max(totalHeight, total.height())
+		names[i] = d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
+		totals[i] = d.columnTotal(lane, room)
+		nameHeight = max(nameHeight, names[i].height()+2)
+		totalHeight = max(totalHeight, totals[i].height())
 	}
+
 	top := nameHeight + totalHeight + 22
 	length := min(220+20*len(d.t.Segments), 900)
 	d.axis = newTimeAxis(d.t, d.cal, span{top, top + length})
 	d.page = box{span{0, d.width}, span{0, d.axis.end + lineHeight + 12}}
+
 	for i := range d.lanes {
 		d.write(names[i], box{d.bands[i], span{nameHeight - names[i].height(), nameHeight}}, alignMiddle)
 		d.write(totals[i], box{d.bands[i], span{nameHeight, nameHeight + totals[i].height()}}, alignMiddle)
 	}
+}
+
+// columnTotal returns the time that a lane used, with the time allowed below, for an upright drawing.
+func (d *drawing) columnTotal(lane view.TimelineLane, room int) label {
+	class := "t-note"
+	if lane.IsResponsible {
+		class = "t-late t-small"
+	}
+
+	total := wrap(class, d.duration(lane.Used), room, 2)
+	if lane.Allowed > 0 {
+		total = append(total, wrap("t-note", "/ "+d.duration(lane.Allowed), room, 2)...)
+	}
+	return total
 }
 
 // columnWidth returns the room that a lane needs in an upright drawing, so that no word of its name is cut.
@@ -120,22 +136,33 @@ func (d *drawing) drawAxis() {
 		corner = box{span{1, datesWidth}, span{d.axis.start - 22 - lineHeight, d.axis.start - 22}}
 	}
 	d.write(wrap("t-note", caption.In(d.lang), corner.x.length(), 1), corner, alignStart)
+
 	for _, s := range d.axis.stretches {
 		if s.isFolded() {
 			d.labelFold(s)
 		}
 	}
+
 	for _, t := range ticks {
-		isLabelled := slices.ContainsFunc(t.labels, func(text i18n.Text) bool {
-			return d.labelAxis(label{{"t-note", text.In(d.lang)}}, t.span)
-		})
+		isLabelled := d.labelTick(t)
 		if !isLabelled && t.length() >= minStretch { // a narrow day borrows room from its neighbours
-			d.labelAxis(label{{"t-note", t.labels[len(t.labels)-1].In(d.lang)}}, around(t.middle(), 0))
+			shortest := t.labels[len(t.labels)-1]
+			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}
 	}
+}
+
+// labelTick writes the first label of a tick that has room, and reports whether there was one.
+func (d *drawing) labelTick(t tick) bool {
+	for _, text := range t.labels {
+		if d.labelAxis(label{{"t-note", text.In(d.lang)}}, t.span) {
+			return true
+		}
+	}
+	return false
 }
 
 func (d *drawing) labelFold(s *stretch) {
@@ -148,15 +175,23 @@ func (d *drawing) labelFold(s *stretch) {
 
 // labelAxis writes a label beside a part of the axis or a point on it, and reports whether there was room.
 func (d *drawing) labelAxis(l label, along span) bool {
-	size, across, align := l.width(), span{2, 2 + lineHeight}, alignMiddle
+	size := l.width() // along the axis
+	across := span{2, 2 + lineHeight}
+	align := alignMiddle
 	if d.isUpright {
-		size, across, align = l.height(), span{1, datesWidth}, alignStart
+		size = l.height()
+		across = span{1, datesWidth}
+		align = alignStart
 	}
-	if along.length() == 0 {
+	if along.length() == 0 { // a point gets the room that its label needs
 		along = along.grow(size/2 + 1)
 	}
+
 	isCrowded := d.box(around(along.middle(), size/2+3), across).overlapsAny(d.labels)
-	return !isCrowded && d.write(l, d.box(along, across), align)
+	if isCrowded {
+		return false
+	}
+	return d.write(l, d.box(along, across), align)
 }
 
 // labelMoment writes the label of a line below a wide drawing, or beside the line in an upright one.
@@ -169,16 +204,20 @@ func (d *drawing) labelMoment(m moment) {
 		d.writeNear(region, d.width, at+1, "t-plate", long, short)
 		return
 	}
-	row := span{d.across.end + 7, d.across.end + 7 + lineHeight}
+
 	// Next to another line, the label keeps to its own side.
 	x := at
 	for _, other := range d.moments() {
 		distance := d.axis.position(other.at) - at
-		if around(0, (long.width()+textWidth(other.class, other.text))/2+8).contains(around(distance, 0)) {
+		needed := (long.width()+textWidth(other.class, other.text))/2 + 8
+		if -needed <= distance && distance <= needed {
 			x += m.at.Compare(other.at) * long.width()
 		}
 	}
-	d.writeNear(box{around(at, long.width()+2*labelPadding+2), row}, x, row.middle(), "", long, short)
+
+	row := span{d.across.end + 7, d.across.end + 7 + lineHeight}
+	region := box{around(at, long.width()+2*labelPadding+2), row}
+	d.writeNear(region, x, row.middle(), "", long, short)
 }
 
 // labelLoops puts the number of returns on the upper edge of each frame, or as near to it as there is room.
@@ -280,14 +319,20 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 		region.x = span{max(region.x.start, d.axis.start), min(region.x.end, d.axis.end+minStretch)}
 		return d.writeNear(region, along.middle(), b.across.start-lineHeight/2, "", l)
 	}
+
 	if b.Kind == view.SegmentPaused {
 		along = along.grow(lineHeight / 2)
 	}
+
+	// Wrap the text ever narrower, until it fits between the shapes.
 	for _, room := range []int{150, 100, 64, 44} {
 		l := wrap(class, text, room, 3)
+		if l.isTruncated() {
+			continue
+		}
 		across := b.across.grow(l.width() + 2*labelPadding + d.barRadius + 4)
 		across.start = max(across.start, datesWidth)
-		if !l.isTruncated() && d.writeNear(box{across, along}, b.across.end, along.middle(), "", l) {
+		if d.writeNear(box{across, along}, b.across.end, along.middle(), "", l) {
 			return true
 		}
 	}
