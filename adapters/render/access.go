@@ -15,17 +15,20 @@ func tokensText(v view.Tokens, lang i18n.Lang) string {
 		p.Line("%s", p.Say("There are no tokens."))
 		return p.String()
 	}
+
 	rows := Table{{
 		p.Say("ID"), p.Say("Officer"), p.Say("District"), p.Say("Issued"), p.Say("Valid until"),
 	}}
-	for _, t := range v.Tokens {
-		until := view.FormatTime(t.Until, t.Zone) + textIf(t.IsSuspended, p.Say(" (suspended)"))
-		rows.Row(t.ID, textIf(t.Service != nil, p.Say("service "))+t.Name, t.DistrictTitle, view.FormatTime(t.Made, t.Zone), until)
+	for _, token := range v.Tokens {
+		name := textIf(token.Service != nil, p.Say("service ")) + token.Name
+		until := view.FormatTime(token.Until, token.Zone) + textIf(token.IsSuspended, p.Say(" (suspended)"))
+		rows.Row(token.ID, name, token.DistrictTitle, view.FormatTime(token.Made, token.Zone), until)
 	}
 	p.Table("", len(rows[0]), rows...)
-	for _, t := range v.Tokens {
-		if t.Service != nil {
-			p.Line("%s (%s): %s", t.Name, t.ID, t.Service.Describe(lang))
+
+	for _, token := range v.Tokens {
+		if token.Service != nil {
+			p.Line("%s (%s): %s", token.Name, token.ID, token.Service.Describe(lang))
 		}
 	}
 	return p.String()

@@ -13,21 +13,24 @@ type UploadedAttachment struct {
 }
 
 // answerText confirms the command and summarises the case.
-func answerText(a view.Answer, lang i18n.Lang) string {
+func answerText(answer view.Answer, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	head := p.Say("Recorded")
-	if a.Replayed {
-		head = p.Say("Already recorded")
+	status := p.Say("Recorded")
+	if answer.Replayed {
+		status = p.Say("Already recorded")
 	}
-	if a.External != nil { // it has no journal
-		p.Line("%s: %s %s. %s.", head, p.Say("case"), a.Number, deref(a.Warning))
+
+	// An external case has no journal, so there is no entry to name.
+	if answer.External != nil {
+		p.Line("%s: %s %s. %s.", status, p.Say("case"), answer.Number, deref(answer.Warning))
 		return p.String()
 	}
-	p.Line("%s: %s %s, %s %d", head, p.Say("case"), a.Number, p.Say("entry"), a.Entry.Seq)
-	p.Table("", 2, p.summaryRows(&a.Case)...)
-	p.writeDoubt("", a.Doubt)
-	if a.Warning != nil {
-		p.Line("%s.", *a.Warning)
+
+	p.Line("%s: %s %s, %s %d", status, p.Say("case"), answer.Number, p.Say("entry"), answer.Entry.Seq)
+	p.Table("", 2, p.summaryRows(&answer.Case)...)
+	p.writeDoubt("", answer.Doubt)
+	if answer.Warning != nil {
+		p.Line("%s.", *answer.Warning)
 	}
 	return p.String()
 }

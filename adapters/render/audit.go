@@ -17,47 +17,53 @@ type Export struct {
 }
 
 // auditText returns the verdict, the totals, the fingerprint and the findings, or the first discrepancy.
-func auditText(v view.Audit, lang i18n.Lang) string {
+func auditText(audit view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", v.Verdict.In(lang))
-	if b := v.FirstDiscrepancy; b != nil && !v.IsLost() {
-		if b.Number != "" {
-			p.Line("  %s", p.Say("internal id: %s", b.Case))
+	p.Line("%s", audit.Verdict.In(lang))
+	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && !audit.IsLost() {
+		if discrepancy.Number != "" {
+			p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
 		}
 		return p.String()
 	}
-	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(v), ", "))
-	p.auditFigures(v.Figures)
-	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(v.Fingerprint))
-	if m := v.FirstMissingAttachment; m != nil {
+
+	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
+	p.auditFigures(audit.Figures)
+	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
+
+	if missing := audit.FirstMissingAttachment; missing != nil {
 		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
-			m.Number, m.Seq, m.Message.In(lang)))
+			missing.Number, missing.Seq, missing.Message.In(lang)))
 	}
-	for i, f := range v.Findings {
-		p.Line("%s  %s: %s", textIf(i == 0, p.Say("To be explained:\n")), f.District, f.Message.In(lang))
+	for i, found := range audit.Findings {
+		heading := textIf(i == 0, p.Say("To be explained:\n"))
+		p.Line("%s  %s: %s", heading, found.District, found.Message.In(lang))
 	}
 	return p.String()
 }
 
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
-func (p *Printer) auditFigures(all []view.AuditFigures) {
-	all = slices.DeleteFunc(slices.Clone(all), func(f view.AuditFigures) bool { return f == view.AuditFigures{District: f.District} })
-	if len(all) > 1 {
+func (p *Printer) auditFigures(districts []view.AuditFigures) {
+	isAllZero := func(f view.AuditFigures) bool { return f == view.AuditFigures{District: f.District} }
+	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
+
+	if len(shown) > 1 {
 		sum := view.AuditFigures{District: p.Say("in all")}
-		for _, f := range all {
-			sum.Cases = sum.Cases + f.Cases
-			sum.Open = sum.Open + f.Open
-			sum.Overdue = sum.Overdue + f.Overdue
-			sum.InLoop = sum.InLoop + f.InLoop
-			sum.Settled = sum.Settled + f.Settled
-			sum.OnTime = sum.OnTime + f.OnTime
+		for _, f := range shown {
+			sum.Cases += f.Cases
+			sum.Open += f.Open
+			sum.Overdue += f.Overdue
+			sum.InLoop += f.InLoop
+			sum.Settled += f.Settled
+			sum.OnTime += f.OnTime
 		}
-		all = append(all, sum)
+		shown = append(shown, sum)
 	}
-	for i, f := range all {
+
+	for i, f := range shown {
+		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
 		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d settled on time; with child cases, %d overdue or step late and %d in a loop",
-			textIf(i == 0, p.Say("Figures recomputed from the journals:\n")),
-			f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
+			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Settled, f.Overdue, f.InLoop))
 	}
 }
 

@@ -28,32 +28,39 @@ type WorkingTime struct {
 }
 
 // NewWorkingTime counts the working time between two times typed by a user.
-func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err error) {
-	if b.From, err = view.ParseInstant(from, c.Zone()); err != nil {
-		return b, err
+func NewWorkingTime(cal *calendar.Calendar, from, to string) (result WorkingTime, err error) {
+	if result.From, err = view.ParseInstant(from, cal.Zone()); err != nil {
+		return result, err
 	}
-	if b.To, err = view.ParseInstant(to, c.Zone()); err != nil {
-		return b, err
+	if result.To, err = view.ParseInstant(to, cal.Zone()); err != nil {
+		return result, err
 	}
-	if b.To.Before(b.From) {
-		return b, i18n.NewError("TO must not be before FROM")
+	if result.To.Before(result.From) {
+		return result, i18n.NewError("TO must not be before FROM")
 	}
-	first, last := c.DateOf(b.From), c.DateOf(b.To)
-	if !c.Covers(first) || !c.Covers(last) {
-		return b, &calendar.RangeError{Calendar: c.Name(), From: c.Data().From, To: c.Data().To}
+
+	first := cal.DateOf(result.From)
+	last := cal.DateOf(result.To)
+	if !cal.Covers(first) || !cal.Covers(last) {
+		return result, &calendar.RangeError{Calendar: cal.Name(), From: cal.Data().From, To: cal.Data().To}
 	}
-	if b.OpenDays, err = c.OpenDays(b.From, b.To); err != nil {
-		return b, err
+
+	if result.OpenDays, err = cal.OpenDays(result.From, result.To); err != nil {
+		return result, err
 	}
-	open := c.Between(b.From, b.To)
-	b.OpenMinutes = int64(open / time.Minute)
-	b.OpenTime = open.String()
-	b.Calendar = c.Version()
-	for y := first.Year(); y <= last.Year(); y++ {
-		d := max(first, calendar.DateOf(y, time.January, 1))
-		b.Provisional = b.Provisional || c.Provisional(d)
+	open := cal.Between(result.From, result.To)
+	result.OpenMinutes = int64(open / time.Minute)
+	result.OpenTime = open.String()
+	result.Calendar = cal.Version()
+
+	for year := first.Year(); year <= last.Year(); year++ {
+		firstOfYear := max(first, calendar.DateOf(year, time.January, 1))
+		if cal.Provisional(firstOfYear) {
+			result.Provisional = true
+			break
+		}
 	}
-	return b, nil
+	return result, nil
 }
 
 // Year is one year of a calendar.
@@ -84,18 +91,30 @@ type Month struct {
 	OpenMinutes int `json:"open_minutes"` // the opening hours of those days, added up, in minutes
 }
 
-// NewYear returns the response for year y of calendar c.
-func NewYear(c *calendar.Calendar, y calendar.Year) Year {
-	d := c.Data()
+// NewYear returns the response for one year of a calendar.
+func NewYear(cal *calendar.Calendar, year calendar.Year) Year {
 	withHours := func(s calendar.Sessions) calendar.Sessions {
 		s.Hours = nonNil(s.Hours)
 		return s
 	}
+	totalsOf := func(m calendar.YearMonth) Month {
+		return Month{Month: int(m.Month), WorkingDays: m.WorkingDays, OpenMinutes: m.OpenMinutes}
+	}
+
+	data := cal.Data()
 	return Year{
-		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
-		Months:   mapSlice(y.Months[:], func(m calendar.YearMonth) Month { return Month{int(m.Month), m.WorkingDays, m.OpenMinutes} }),
-		Sessions: mapSlice(d.Sessions, withHours), Counter: mapSlice(d.Counter, withHours),
-		Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), Grid: y,
+		Year:        year.Year,
+		Calendar:    cal.Version(),
+		Title:       data.Title,
+		Provisional: year.Provisional,
+		WorkingDays: year.WorkingDays,
+		Months:      mapSlice(year.Months[:], totalsOf),
+		Sessions:    mapSlice(data.Sessions, withHours),
+		Counter:     mapSlice(data.Counter, withHours),
+		Closures:    nonNil(year.Closures),
+		Worked:      nonNil(year.Worked),
+		Source:      nonNil(slices.Clone(data.Source)),
+		Grid:        year,
 	}
 }
 
@@ -118,35 +137,42 @@ const monthWidth = 28
 
 // yearText returns a wall calendar with three months per row, followed by the closures, the
 // swapped days and the opening hours.
-func yearText(y Year, lang i18n.Lang) string {
+func yearText(year Year, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", p.Say("%d: %d working days", y.Year, y.WorkingDays))
-	p.Line("%s", y.Title.In(lang))
-	if y.Provisional {
+	p.Line("%s", p.Say("%d: %d working days", year.Year, year.WorkingDays))
+	p.Line("%s", year.Title.In(lang))
+	if year.Provisional {
 		p.Line("%s", p.Say("PROVISIONAL: this year's days off are not yet decided"))
 	}
-	for quarter := range slices.Chunk(y.Grid.Months[:], 3) {
+
+	p.writeMonthGrid(year.Grid.Months[:])
+	p.writeClosures(year.Closures)
+	for _, day := range year.Worked {
+		p.Line("%s", p.Say("+ %s  makes up for %s%s",
+			p.weekdayDate(day.Date), p.weekdayDate(day.For), inParentheses(day.Basis, "; ")))
+	}
+
+	for _, s := range year.Sessions {
+		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), p.sessionHours(s)))
+	}
+	for _, s := range year.Counter {
+		p.Line("%s", p.Say("Counter hours %s%s: %s (not counted towards time limits)", s.Days, seasonNote(s), p.sessionHours(s)))
+	}
+	p.Line("%s", p.Say("Calendar: %s", year.Calendar))
+	return p.String()
+}
+
+// writeMonthGrid writes the months three to a row, and below them what their marks mean.
+func (p *Printer) writeMonthGrid(months []calendar.YearMonth) {
+	for quarter := range slices.Chunk(months, 3) {
 		p.Line("")
-		months := mapSlice(quarter, p.monthLines)
-		for row := range months[0] {
-			line := joinMapped(months, "  ", func(lines []string) string { return text.Pad(lines[row], monthWidth, ' ') })
-			p.Line("%s", strings.TrimRight(line, " "))
+		blocks := mapSlice(quarter, p.monthLines)
+		for row := range blocks[0] {
+			padded := func(block []string) string { return text.Pad(block[row], monthWidth, ' ') }
+			p.Line("%s", strings.TrimRight(joinMapped(blocks, "  ", padded), " "))
 		}
 	}
 	p.Line("\n%s", p.Say("* closed   + make-up working day"))
-	p.writeClosures(y.Closures)
-	for _, w := range y.Worked {
-		p.Line("%s", p.Say("+ %s  makes up for %s%s", p.weekdayDate(w.Date),
-			p.weekdayDate(w.For), inParentheses(w.Basis, "; ")))
-	}
-	for _, s := range y.Sessions {
-		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), p.sessionHours(s)))
-	}
-	for _, s := range y.Counter {
-		p.Line("%s", p.Say("Counter hours %s%s: %s (not counted towards time limits)", s.Days, seasonNote(s), p.sessionHours(s)))
-	}
-	p.Line("%s", p.Say("Calendar: %s", y.Calendar))
-	return p.String()
 }
 
 // sessionHours lists the hours of s, or says that its days are closed.
@@ -161,26 +187,32 @@ func seasonNote(s calendar.Sessions) string {
 }
 
 // monthLines returns the eight lines of one month: title, weekdays and six weeks.
-func (p *Printer) monthLines(m calendar.YearMonth) []string {
-	month := i18n.Text{VI: strconv.Itoa(int(m.Month)), EN: m.Month.String()}
-	title := p.Say("month::%s (%d days)", month, m.WorkingDays)
+func (p *Printer) monthLines(month calendar.YearMonth) []string {
+	name := i18n.Text{VI: strconv.Itoa(int(month.Month)), EN: month.Month.String()}
+	title := p.Say("month::%s (%d days)", name, month.WorkingDays)
 	lines := []string{title, p.Say(" Mo  Tu  We  Th  Fr  Sa  Su")}
-	week := strings.Repeat("    ", (int(m.Days[0].Date.Weekday())+6)%7)
-	for _, d := range m.Days {
-		_, _, n := d.Date.Civil()
+
+	daysSinceMonday := (int(month.Days[0].Date.Weekday()) + 6) % 7
+	week := strings.Repeat("    ", daysSinceMonday)
+	for _, day := range month.Days {
 		mark := " "
 		switch {
-		case d.Worked:
+		case day.Worked:
 			mark = "+"
-		case d.Closed:
+		case day.Closed:
 			mark = "*"
 		}
-		week += fmt.Sprintf("%3d%s", n, mark)
-		if d.Date.Weekday() == time.Sunday {
-			lines, week = append(lines, week), ""
+
+		_, _, dayOfMonth := day.Date.Civil()
+		week += fmt.Sprintf("%3d%s", dayOfMonth, mark)
+		if day.Date.Weekday() == time.Sunday {
+			lines = append(lines, week)
+			week = ""
 		}
 	}
 	lines = append(lines, week)
+
+	// Months stand side by side, so a short one is filled up to the height of the others.
 	for len(lines) < 8 {
 		lines = append(lines, "")
 	}
@@ -190,11 +222,17 @@ func (p *Printer) monthLines(m calendar.YearMonth) []string {
 // writeClosures lists closures, merging equal ones on consecutive dates into a range.
 func (p *Printer) writeClosures(closures []calendar.Closure) {
 	for len(closures) > 0 {
-		first, n := closures[0], 1
+		first := closures[0]
+		n := 1
 		for n < len(closures) && closures[n].Date == closures[n-1].Date+1 && sameClosure(closures[n], first) {
 			n++
 		}
-		when := p.weekdayDate(first.Date) + textIf(n > 1, " - "+p.weekdayDate(closures[n-1].Date)) + view.FormatSpans(first.Hours)
+
+		when := p.weekdayDate(first.Date)
+		if n > 1 {
+			when += " - " + p.weekdayDate(closures[n-1].Date)
+		}
+		when += view.FormatSpans(first.Hours)
 		p.Line("* %s  %s%s", text.Pad(when, 23, ' '), first.Title.In(p.Lang), inParentheses(first.Basis, "; "))
 		closures = closures[n:]
 	}

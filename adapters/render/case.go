@@ -71,29 +71,39 @@ func (p *Printer) dueCell(c *view.Case) string {
 func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	row := func(msg i18n.Msg, text string) { rows = append(rows, []string{p.Say(msg) + ":", text}) }
 	if c.Outcome != nil {
-		row("Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+view.FormatTime(*c.Ended, c.Zone))
+		row("Ended", c.StateTitle+" ("+p.keyword(*c.Outcome)+"), "+view.FormatTime(*c.Ended, c.Zone))
 		return rows
 	}
+
 	if c.StateTitle != deref(c.Duty) {
 		row("Step", c.StateTitle)
 	}
 	if c.External != nil {
 		row("Holder", holderCell(c))
 	} else {
-		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
-		if c.Holder.Officer == nil {
-			holder += textIf(!c.Holder.IsUnnamed, p.Say(", not claimed"))
-		} else {
-			holder = c.Holder.OfficerLabel() + ", " + holder
-		}
-		if c.Holder.Returned {
-			holder += p.Say("; returned, not locked")
-		}
-		row("Holder", holder+p.absenceNote(c))
+		row("Holder", p.describeHolder(c))
 		row("Duty", deref(c.Duty))
 	}
-	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))+textIf(c.Overdue, p.dueSuffix(c, " — ")))
+
+	due := cmp.Or(c.DueText, deref(c.Wait), p.Say("unlimited::no due date"))
+	row("Due", due+textIf(c.Overdue, p.dueSuffix(c, " — ")))
 	return rows
+}
+
+// describeHolder names the officer, unit and role that hold c, which must be open and not external.
+func (p *Printer) describeHolder(c *view.Case) string {
+	text := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
+	switch {
+	case c.Holder.Officer != nil:
+		text = c.Holder.OfficerLabel() + ", " + text
+	case !c.Holder.IsUnnamed:
+		text += p.Say(", not claimed")
+	}
+
+	if c.Holder.Returned {
+		text += p.Say("; returned, not locked")
+	}
+	return text + p.absenceNote(c)
 }
 
 // writeDoubt writes a case's doubt, if it has one. number is "" unless several cases are shown.

@@ -22,56 +22,80 @@ func personalValuesText(v view.PersonalValues, lang i18n.Lang) string {
 func valueRow(v view.Value) []string { return []string{v.Title + ":", v.Value} }
 
 // caseDetailText starts with the holder, duty and deadline, and ends with the journal.
-func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
+func caseDetailText(detail view.CaseDetail, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if v.External != nil {
-		p.writeExternal(&v)
-		return p.String()
+	if detail.External != nil {
+		p.writeExternal(&detail)
+	} else {
+		p.writeOwnCase(&detail)
 	}
-	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
-	rows := p.summaryRows(&v.Case)
+	return p.String()
+}
+
+// writeOwnCase describes a case that this engine runs, as opposed to an external case.
+func (p *Printer) writeOwnCase(detail *view.CaseDetail) {
+	p.Line("%s — %s (%s)", detail.Number, detail.Title, detail.DistrictTitle)
+	p.Table("", 2, slices.Concat(
+		p.summaryRows(&detail.Case),
+		p.particularRows(detail),
+		p.clockRows(detail),
+		p.documentRows(detail),
+		p.relativeRows(detail),
+	)...)
+
+	p.writeDoubt("", detail.Doubt)
+	if detail.EarlierObjection != "" {
+		p.Line("%s", detail.EarlierObjection)
+	}
+	if delivery := detail.DeliveryText(); !delivery.IsZero() {
+		p.Line("%s.", delivery.In(p.Lang))
+	}
+
+	p.writeFields(detail)
+	p.writePending(detail)
+	p.writeNext(detail)
+	p.writeFindings(detail)
+	for _, cycle := range detail.Cycles {
+		p.Line("%s %s: %s", p.Say("The applicant cannot get"), cycle.DocumentTitle, cycle.Message)
+	}
+
+	p.writeHolderTimes(detail)
+	p.Line("%s", p.Say("Journal:"))
+	p.writeJournal(detail.Journal, detail.Zone)
+}
+
+// particularRows returns a row for each particular that the case has, such as its key or its applicant, and last the
+// time of its receipt.
+func (p *Printer) particularRows(v *view.CaseDetail) (rows Table) {
 	if v.TakenInBy != "" {
-		rows = append(rows, []string{p.Say("Received at:"), v.TakenInByTitle})
+		rows.Row(p.Say("Received at:"), v.TakenInByTitle)
 	}
 	if v.Key != "" {
-		rows = append(rows, []string{p.Say("Key:"), v.Key})
+		rows.Row(p.Say("Key:"), v.Key)
 	}
 	if v.Progress != nil && v.Progress.Why != "" {
-		rows = append(rows, []string{p.Say("Reason:"), v.Progress.Why})
+		rows.Row(p.Say("Reason:"), v.Progress.Why)
 	}
 	if v.Applicant != "" {
-		rows = append(rows, []string{p.Say("Applicant:"), v.Applicant})
+		rows.Row(p.Say("Applicant:"), v.Applicant)
 	}
 	if len(v.Readers) > 0 {
-		rows = append(rows, []string{p.Say("Readers:"), joinMapped(v.Readers, ", ", func(r view.Person) string { return r.Name })})
+		rows.Row(p.Say("Readers:"), joinPersonNames(v.Readers))
 	}
-	rows = append(rows, []string{
-		p.Say("Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Say("%d {day|days}", v.AgeDays) + ")",
-	})
-	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.relativeRows(&v))...)
-	p.writeDoubt("", v.Doubt)
-	if v.EarlierObjection != "" {
-		p.Line("%s", v.EarlierObjection)
-	}
-	if text := v.DeliveryText(); !text.IsZero() {
-		p.Line("%s.", text.In(lang))
-	}
-	p.writeFields(&v)
-	p.writePending(&v)
-	p.writeNext(&v)
-	p.writeFindings(&v)
-	for _, x := range v.Cycles {
-		p.Line("%s %s: %s", p.Say("The applicant cannot get"), x.DocumentTitle, x.Message)
-	}
-	p.writeHolderTimes(&v)
-	p.Line("%s", p.Say("Journal:"))
-	p.writeJournal(v.Journal, v.Zone)
-	return p.String()
+
+	age := p.Say("%d {day|days}", v.AgeDays)
+	rows.Row(p.Say("Received:"), view.FormatTime(*v.Received, v.Zone)+" ("+age+")")
+	return rows
+}
+
+func joinPersonNames(people []view.Person) string {
+	return joinMapped(people, ", ", func(person view.Person) string { return person.Name })
 }
 
 // writeFields lists the values, except the applicant's name, which stands above.
 func (p *Printer) writeFields(v *view.CaseDetail) {
-	fields := slices.DeleteFunc(slices.Clone(v.Fields), func(f view.Value) bool { return f.IsPersonal && f.Value == v.Applicant })
+	isApplicantName := func(field view.Value) bool { return field.IsPersonal && field.Value == v.Applicant }
+	fields := slices.DeleteFunc(slices.Clone(v.Fields), isApplicantName)
 	if len(fields) > 0 {
 		p.Line("%s", p.Say("Values:"))
 	}
@@ -80,30 +104,39 @@ func (p *Printer) writeFields(v *view.CaseDetail) {
 
 // writePending says which correction waits for whom.
 func (p *Printer) writePending(v *view.CaseDetail) {
-	if x := v.Pending; x != nil {
-		heads := strings.Join(mapSlice(x.Confirmers, func(head view.Person) string { return head.Name }), ", ")
-		p.Line("%s", p.Say("Waiting for %s to confirm:", cmp.Or(heads, p.Say("a head"))))
-		p.Line("  %s%s", x.Message, textIf(x.Reason != "", " — "+x.Reason))
+	if correction := v.Pending; correction != nil {
+		confirmers := cmp.Or(joinPersonNames(correction.Confirmers), p.Say("a head"))
+		p.Line("%s", p.Say("Waiting for %s to confirm:", confirmers))
+		p.Line("  %s%s", correction.Message, textIf(correction.Reason != "", " — "+correction.Reason))
 	}
 }
 
 // writeNext lists the moves that somebody may still make, and who: first those that the reader can.
 func (p *Printer) writeNext(v *view.CaseDetail) {
-	write := func(isPossible bool, heading string) {
-		var rows [][]string
-		for i := range v.Next {
-			if n := &v.Next[i]; !n.IsSpent && n.Possible == isPossible && !casefile.IsCorrection(n.Event) {
-				needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
-				rows = append(rows, []string{n.Event, n.Title + textIf(len(n.ByTitles) > 0, " — "+strings.Join(n.ByTitles, "; ")) + needs})
-			}
+	var possible, others Table
+	for i := range v.Next {
+		move := &v.Next[i]
+		if move.IsSpent || casefile.IsCorrection(move.Event) {
+			continue
 		}
-		if len(rows) > 0 {
-			p.Line("%s", heading)
+
+		by := textIf(len(move.ByTitles) > 0, " — "+strings.Join(move.ByTitles, "; "))
+		needs := textIf(len(move.Needs) > 0, " ["+strings.Join(move.Needs, ", ")+"]")
+		if move.Possible {
+			possible.Row(move.Event, move.Title+by+needs)
+		} else {
+			others.Row(move.Event, move.Title+by+needs)
 		}
-		p.Table("  ", 2, rows...)
 	}
-	write(true, p.Say("Next:"))
-	write(false, p.Say("For others, or not possible now:"))
+
+	if len(possible) > 0 {
+		p.Line("%s", p.Say("Next:"))
+		p.Table("  ", 2, possible...)
+	}
+	if len(others) > 0 {
+		p.Line("%s", p.Say("For others, or not possible now:"))
+		p.Table("  ", 2, others...)
+	}
 }
 
 // writeFindings writes the item, if there is one.
@@ -115,37 +148,96 @@ func (p *Printer) writeFindings(v *view.CaseDetail) {
 	}
 }
 
-// writeHolderTimes writes the table of working time by holder. It rounds the running sum, so
-// that the minutes shown add up to the total.
+// writeHolderTimes writes the table of working time by holder.
 func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 	if len(v.Holders) == 0 {
 		return
 	}
-	p.Line("%s", p.Say("Working time by holder (hours:minutes):"))
-	rows := [][]string{{
+
+	// Round the running sum and not each part, so that the minutes shown add up to the total.
+	var sumMicros, shownMinutes int64
+	toMinutes := func(micros int64) time.Duration {
+		sumMicros += micros
+		minutes := (sumMicros+microsPerMinute/2)/microsPerMinute - shownMinutes
+		shownMinutes += minutes
+		return time.Duration(minutes) * time.Minute
+	}
+
+	rows := Table{{
 		p.Say("UNIT"), p.Say("OFFICER"), p.Say("WORKED"),
 		p.Say("WAITED ON OTHERS"), p.Say("TOTAL"),
 	}}
-	var sum, shown int64
-	minutes := func(part int64) time.Duration {
-		sum += part
-		n := (sum+microsPerMinute/2)/microsPerMinute - shown
-		shown += n
-		return time.Duration(n) * time.Minute
+	addRow := func(unit, officer string, worked, waited time.Duration) {
+		rows.Row(unit, officer, FormatHours(worked), FormatHours(waited), FormatHours(worked+waited))
 	}
-	row := func(unit, officer string, worked, waited time.Duration) {
-		rows = append(rows, []string{unit, officer, FormatHours(worked), FormatHours(waited), FormatHours(worked + waited)})
-	}
+
 	var allWorked, allWaited time.Duration
-	for _, h := range v.Holders {
-		officer := cmp.Or(h.OfficerName, deref(h.Officer), p.Say("not claimed"))
-		worked := minutes(h.Worked)
-		waited := minutes(h.Waited)
-		row(h.UnitTitle, officer, worked, waited)
-		allWorked, allWaited = allWorked+worked, allWaited+waited
+	for _, holder := range v.Holders {
+		officer := cmp.Or(holder.OfficerName, deref(holder.Officer), p.Say("not claimed"))
+		worked := toMinutes(holder.Worked)
+		waited := toMinutes(holder.Waited)
+		addRow(holder.UnitTitle, officer, worked, waited)
+		allWorked += worked
+		allWaited += waited
 	}
-	row(p.Say("Total"), "", allWorked, allWaited)
+	addRow(p.Say("Total"), "", allWorked, allWaited)
+
+	p.Line("%s", p.Say("Working time by holder (hours:minutes):"))
 	p.Table("  ", 2, rows...)
+}
+
+// relativeRows returns rows for the parent, the children, the predecessor and the followers.
+func (p *Printer) relativeRows(v *view.CaseDetail) [][]string {
+	var rows Table
+	if v.Parent != nil {
+		parentNumber := v.Number[:max(0, strings.LastIndex(v.Number, "."))]
+		rows.Row(p.Say("Parent case:"), parentNumber)
+	}
+	for i := range v.Children {
+		child := &v.Children[i]
+		name := cmp.Or(child.Title, child.Name) + " " + child.Number + " (" + child.DistrictTitle + ")"
+		rows.Row(p.Say("Child case:"), name+": "+p.childStatus(child))
+	}
+
+	// The earlier case has no number here if the reader may not see it.
+	if v.Follows != nil && v.Numbers[*v.Follows] != "" {
+		rows.Row(p.Say("Follows:"), v.Numbers[*v.Follows]+textIf(v.Recognised, p.Say(" (matched by applicant)")))
+	}
+	for _, id := range v.Followers {
+		rows.Row(p.Say("Followed by:"), v.Numbers[id])
+	}
+	return rows
+}
+
+// childStatus says how a child case ended, or what it waits for.
+func (p *Printer) childStatus(child *view.Child) string {
+	if child.ObjectionStands {
+		return child.Objection
+	}
+
+	status := p.Say("open")
+	switch {
+	case child.IsDeferred:
+		status = p.Say("not arrived, because that district does not accept it yet; tell that district's administrator")
+	case child.Vacant:
+		status = p.Say("nobody there can claim it; tell that district's administrator")
+	case child.AwaitsApplicant:
+		status = p.Say("waiting for the applicant")
+	case child.Outcome != nil:
+		status = p.keyword(*child.Outcome)
+	}
+	if child.Silent {
+		status = p.Say("%s, by silence", status)
+	}
+
+	// The answer to a request for an opinion is the state in which the request ended.
+	if _, opinion := procedure.SplitOpinion(child.Procedure); opinion != "" && child.Outcome != nil {
+		status = child.StateTitle
+	}
+	if child.Replaced {
+		status = p.Say("%s; no longer counts", status)
+	}
+	return status
 }
 
 const microsPerMinute = int64(time.Minute / time.Microsecond)
@@ -173,69 +265,27 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	return rows
 }
 
-// relativeRows returns rows for the parent, the children, the predecessor and the followers.
-func (p *Printer) relativeRows(v *view.CaseDetail) (rows [][]string) {
-	if v.Parent != nil {
-		rows = append(rows, []string{p.Say("Parent case:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
-	}
-	for _, ch := range v.Children {
-		end := p.Say("open")
-		if ch.Outcome != nil {
-			end = p.keyword(*ch.Outcome)
-		}
-		if ch.AwaitsApplicant {
-			end = p.Say("waiting for the applicant")
-		}
-		if ch.Vacant {
-			end = p.Say("nobody there can claim it; tell that district's administrator")
-		}
-		if ch.IsDeferred {
-			end = p.Say("not arrived, because that district does not accept it yet; tell that district's administrator")
-		}
-		if ch.Silent {
-			end = p.Say("%s, by silence", end)
-		}
-		if _, opinion := procedure.SplitOpinion(ch.Procedure); opinion != "" && ch.Outcome != nil {
-			end = ch.StateTitle
-		}
-		if ch.ObjectionStands {
-			end = ch.Objection
-		} else if ch.Replaced {
-			end = p.Say("%s; no longer counts", end)
-		}
-		rows = append(rows, []string{
-			p.Say("Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
-		})
-	}
-	if v.Follows != nil && v.Numbers[*v.Follows] != "" { // the reader may not see that case
-		rows = append(rows, []string{
-			p.Say("Follows:"), v.Numbers[*v.Follows] +
-				textIf(v.Recognised, p.Say(" (matched by applicant)")),
-		})
-	}
-	for _, id := range v.Followers {
-		rows = append(rows, []string{p.Say("Followed by:"), v.Numbers[id]})
-	}
-	return rows
-}
-
 // documentRows returns one row that lists the documents, or none.
-func (p *Printer) documentRows(v *view.CaseDetail) (rows [][]string) {
+func (p *Printer) documentRows(v *view.CaseDetail) [][]string {
+	if len(v.Documents) == 0 {
+		return nil
+	}
+
+	describeFile := func(file view.CaseFile) string { return file.Ref + textIf(file.Name != nil, ": "+deref(file.Name)) }
 	var names []string
-	for _, d := range v.Documents {
-		about := strings.Join(mapSlice(d.Files, func(f view.CaseFile) string { return f.Ref + textIf(f.Name != nil, ": "+deref(f.Name)) }), ", ")
+	for _, document := range v.Documents {
+		var about string
 		switch {
-		case d.OnPaper:
-			about = d.Name + p.Say(", received on paper")
-		case d.Erased:
-			about = d.Name + p.Say(", erased")
-		case d.Size == nil:
-			about = d.Name + p.Say(", no file here")
+		case document.OnPaper:
+			about = document.Name + p.Say(", received on paper")
+		case document.Erased:
+			about = document.Name + p.Say(", erased")
+		case document.Size == nil:
+			about = document.Name + p.Say(", no file here")
+		default:
+			about = joinMapped(document.Files, ", ", describeFile)
 		}
-		names = append(names, d.Title+" ("+about+")")
+		names = append(names, document.Title+" ("+about+")")
 	}
-	if len(names) > 0 {
-		rows = append(rows, []string{p.Say("Documents:"), strings.Join(names, "; ")})
-	}
-	return rows
+	return [][]string{{p.Say("Documents:"), strings.Join(names, "; ")}}
 }

@@ -13,52 +13,86 @@ import (
 const maxOverdue = 20
 
 // cityText returns the results, the worst loop and the overdue cases with their holders.
-func cityText(v report.City, lang i18n.Lang) string {
+func cityText(city report.City, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.WriteString(missingText(v.Missing, lang))
-	p.writeResults(&v)
-	p.writeOverdue(&v)
+	p.WriteString(missingText(city.Missing, lang))
+	p.writeCityTotals(&city)
+	p.writeResults(&city)
+	p.writeFamilies(&city)
+	p.writeWorstLoop(&city)
+	p.writeOverdue(&city)
 	return p.String()
 }
 
-func (p *Printer) writeResults(v *report.City) {
-	sum := v.Total()
-	p.Line("%s", p.Say("%s: %s settled, %d on time.", view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime))
-	p.Line("%s", p.Say("Now: %s overdue, %d with a late step, %d in a loop.", p.Cases(sum.ResultOverdue), sum.StepLate, sum.Circulating))
-	if v.Behind > 0 {
-		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", v.Behind)))
+// writeCityTotals writes the figures of all districts together, and what they leave out.
+func (p *Printer) writeCityTotals(city *report.City) {
+	sum := city.Total()
+	period := view.Capitalise(city.Period.Title().In(p.Lang))
+	p.Line("%s", p.Say("%s: %s settled, %d on time.", period, p.Cases(sum.Settled), sum.OnTime))
+	p.Line("%s", p.Say("Now: %s overdue, %d with a late step, %d in a loop.",
+		p.Cases(sum.ResultOverdue), sum.StepLate, sum.Circulating))
+
+	if city.Behind > 0 {
+		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", city.Behind)))
 	}
-	if v.OmitsExternal {
+	if city.OmitsExternal {
 		p.Line("%s", omitsExternal.In(p.Lang))
-	}
-	sheets := []sheet{p.placeSheet(v), p.trendSheet(v)}
-	if len(v.Systems) > 0 || sum.External != (report.SourceCount{}) {
-		sheets = slices.Insert(sheets, 0, p.sourceSheet(v))
-	}
-	for _, s := range sheets {
-		if len(s.rows) > 1 {
-			p.Line("")
-			p.Table("  ", 1, mapSlice(s.rows, func(row []any) []string { return mapSlice(row, func(cell any) string { return fmt.Sprint(cell) }) })...)
-		}
-	}
-	if len(v.FollowUp) > 0 {
-		p.Line("%s", p.Say("\nTo follow up: %s.", joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title })))
-	}
-	if len(v.Praised) > 0 {
-		p.Line("%s", p.Say("\nWell done: %s.", joinMapped(v.Praised, "; ", func(id string) string { return p.praise(v, id) })))
-	}
-	p.writeFamilies(v)
-	if l := v.Loop; l != nil {
-		p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
-			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("handovers::%d {time|times}", l.Sent), p.Say("handovers::%d {time|times}", l.Returned), p.Cases(l.Cases)))
 	}
 }
 
-// praise names a praised unit or district with its results.
-func (p *Printer) praise(v *report.City, id string) string {
-	title, results := v.District(id).Title, v.District(id).Punctuality
-	if len(v.Districts) == 1 {
-		title, results = v.Unit(id).Title, v.Unit(id).Punctuality
+// writeResults writes the results by source, place and month, and then who is to be followed up or praised.
+func (p *Printer) writeResults(city *report.City) {
+	hasExternalCases := len(city.Systems) > 0 || city.Total().External != (report.SourceCount{})
+	if hasExternalCases {
+		p.writeSheet(p.sourceSheet(city))
+	}
+	p.writeSheet(p.placeSheet(city))
+	p.writeSheet(p.trendSheet(city))
+
+	if len(city.FollowUp) > 0 {
+		titles := joinMapped(city.FollowUp, "; ", func(id string) string { return city.District(id).Title })
+		p.Line("%s", p.Say("\nTo follow up: %s.", titles))
+	}
+	if len(city.Praised) > 0 {
+		praises := joinMapped(city.Praised, "; ", func(id string) string { return p.praise(city, id) })
+		p.Line("%s", p.Say("\nWell done: %s.", praises))
+	}
+}
+
+// writeSheet writes a sheet of the workbook as a table of text, unless it has only its heading.
+func (p *Printer) writeSheet(s sheet) {
+	if len(s.rows) <= 1 {
+		return
+	}
+
+	var rows Table
+	for _, row := range s.rows {
+		rows.Row(mapSlice(row, func(cell any) string { return fmt.Sprint(cell) })...)
+	}
+	p.Line("")
+	p.Table("  ", 1, rows...)
+}
+
+func (p *Printer) writeWorstLoop(city *report.City) {
+	loop := city.Loop
+	if loop == nil {
+		return
+	}
+
+	sent := p.Say("handovers::%d {time|times}", loop.Sent)
+	returned := p.Say("handovers::%d {time|times}", loop.Returned)
+	p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
+		loop.DistrictTitle, loop.Titles[0], loop.Titles[1], sent, returned, p.Cases(loop.Cases)))
+}
+
+// praise names a praised place with its results. The id is that of a unit if the overview is of a single district,
+// and otherwise that of a district.
+func (p *Printer) praise(city *report.City, id string) string {
+	title := city.District(id).Title
+	results := city.District(id).Punctuality
+	if len(city.Districts) == 1 {
+		title = city.Unit(id).Title
+		results = city.Unit(id).Punctuality
 	}
 	return p.Say("%s (%d of %d on time)", title, results.OnTime, results.Settled)
 }
@@ -106,26 +140,38 @@ func punctualityRow(n report.Punctuality, title string) []any {
 	return []any{title, n.Settled, n.OnTime, n.Late()}
 }
 
-// placeSheet returns the results by unit for a single ward, and otherwise by ward.
-func (p *Printer) placeSheet(v *report.City) sheet {
-	if len(v.Districts) == 1 {
-		rows := mapSlice(v.Units, func(u report.UnitCount) []any { return punctualityRow(u.Punctuality, u.Label().In(p.Lang)) })
-		rest := v.Districts[0].Punctuality
-		for _, u := range v.Units {
-			rest.Settled = rest.Settled - u.Settled
-			rest.OnTime = rest.OnTime - u.OnTime
-		}
-		if rest.Settled > 0 {
-			rows = append(rows, punctualityRow(rest, p.Say("No unit: the lists do not show one, or another agency caused the delay")))
-		}
-		return sheet{name: p.Say("By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Unit")))}
+// placeSheet returns the results by unit for a single district, and otherwise by district.
+func (p *Printer) placeSheet(city *report.City) sheet {
+	if len(city.Districts) == 1 {
+		return p.unitSheet(city)
 	}
+
 	heading := append(resultHeading(p, p.Say("District")),
 		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"), p.Say("Most delays at"))
-	rows := mapSlice(v.Districts, func(d report.DistrictCount) []any {
-		return append(punctualityRow(d.Punctuality, d.Title), d.ResultOverdue, d.StepLate, d.Circulating, d.Slowest)
-	})
-	return sheet{name: p.Say("By district"), rows: slices.Insert(rows, 0, heading)}
+	rows := [][]any{heading}
+	for _, district := range city.Districts {
+		row := punctualityRow(district.Punctuality, district.Title)
+		row = append(row, district.ResultOverdue, district.StepLate, district.Circulating, district.Slowest)
+		rows = append(rows, row)
+	}
+	return sheet{name: p.Say("By district"), rows: rows}
+}
+
+// unitSheet returns the results of a single district by unit. A last row holds the cases that count for no unit, so
+// that the rows add up to the district's total.
+func (p *Printer) unitSheet(city *report.City) sheet {
+	rows := [][]any{resultHeading(p, p.Say("Unit"))}
+	rest := city.Districts[0].Punctuality
+	for _, unit := range city.Units {
+		rows = append(rows, punctualityRow(unit.Punctuality, unit.Label().In(p.Lang)))
+		rest.Settled -= unit.Settled
+		rest.OnTime -= unit.OnTime
+	}
+
+	if rest.Settled > 0 {
+		rows = append(rows, punctualityRow(rest, p.Say("No unit: the lists do not show one, or another agency caused the delay")))
+	}
+	return sheet{name: p.Say("By unit"), rows: rows}
 }
 
 func (p *Printer) trendSheet(v *report.City) sheet {
@@ -135,27 +181,31 @@ func (p *Printer) trendSheet(v *report.City) sheet {
 	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
 }
 
-func (p *Printer) writeOverdue(v *report.City) {
-	if len(v.Overdue) == 0 {
+// writeOverdue lists the most urgent of the overdue cases with their holders, and counts the rest.
+func (p *Printer) writeOverdue(city *report.City) {
+	if len(city.Overdue) == 0 {
 		return
 	}
-	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
+	total := max(city.Total().Overdue, len(city.Overdue)) // the figure may be behind the list
 	p.Line("\n%s", p.Say("To follow up today: %s, the most urgent first:", p.Cases(total)))
-	var rows [][]string
-	for _, c := range firstN(v.Overdue, maxOverdue) {
-		standing := c.Standing(c.Calendar, v.Until)
-		holder := deref(c.Holder) // a list may name none
+
+	var rows Table
+	for _, c := range firstN(city.Overdue, maxOverdue) {
+		holder := deref(c.Holder) // the list of an external case may name none
 		where := holder.Label()
-		if len(v.Districts) > 1 {
+		if len(city.Districts) > 1 {
 			where += ", " + c.DistrictTitle
 		}
 		if c.Inherited != nil {
 			where += "; " + c.Inherited.Message
 		}
-		rows = append(rows, []string{standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32), where})
+
+		standing := c.Standing(c.Calendar, city.Until)
+		rows.Row(standing.Headline.In(p.Lang), standing.Due.In(p.Lang), c.Number, truncate(c.Title, 32), where)
 	}
 	p.Table("  ", len(rows[0]), rows...)
-	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {
+
+	if more := total - len(rows); more > 0 {
 		p.Line("%s", p.Say("  and %d more", more))
 	}
 }

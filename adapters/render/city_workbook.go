@@ -48,36 +48,46 @@ func (p *Printer) readingSheet(readings []report.Reading) sheet {
 	return s
 }
 
-func (p *Printer) totalSheet(v *report.City) sheet {
-	s, sum := p.sourceSheet(v), v.Total()
-	scope := p.Say("%d {district|districts}", len(v.Districts))
-	if len(v.Districts) == 1 {
-		scope = v.Districts[0].Title
+// totalSheet returns the first sheet: the figures by source, their total, and notes on how they are counted.
+func (p *Printer) totalSheet(city *report.City) sheet {
+	scope := p.Say("%d {district|districts}", len(city.Districts))
+	if len(city.Districts) == 1 {
+		scope = city.Districts[0].Title
 	}
-	s.name = p.Say("Totals")
-	s.rows[0][0] = scope + ", " + v.Period.Title().In(p.Lang)
-	if v.OmitsExternal {
-		s.rows[2] = []any{omitsExternal.In(p.Lang)}
+
+	const externalRow = 2 // of sourceSheet, after the heading and the own cases
+	totals := p.sourceSheet(city)
+	totals.name = p.Say("Totals")
+	totals.rows[0][0] = scope + ", " + city.Period.Title().In(p.Lang)
+	if city.OmitsExternal {
+		totals.rows[externalRow] = []any{omitsExternal.In(p.Lang)}
 	}
-	s.bold = map[int]bool{len(s.rows): true}
-	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("Total")), sum.ResultOverdue, sum.StepLate), nil,
+
+	sum := city.Total()
+	totals.bold = map[int]bool{len(totals.rows): true}
+	totals.rows = append(totals.rows,
+		append(punctualityRow(sum.Punctuality, p.Say("Total")), sum.ResultOverdue, sum.StepLate),
+		nil,
 		[]any{p.Say("In a loop (cases received here)"), sum.Circulating},
-		[]any{p.Say("As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
-	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
-	for _, system := range v.Systems {
+		[]any{p.Say("As of ") + view.FormatTime(city.Until, city.Zone)},
+		nil,
+	)
+
+	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
+	for _, system := range city.Systems {
 		notes = append(notes, system.Doubts...)
 	}
-	if len(v.Missing) > 0 {
-		notes = append(notes, strings.TrimSpace(missingText(v.Missing, p.Lang)))
+	if len(city.Missing) > 0 {
+		notes = append(notes, strings.TrimSpace(missingText(city.Missing, p.Lang)))
 	}
 	for _, note := range notes {
-		s.rows = append(s.rows, []any{note})
+		totals.rows = append(totals.rows, []any{note})
 	}
-	return s
+	return totals
 }
 
-// periodicColumns are the figures of the periodic report. They follow form II.06a of Circular 01/2020/TT-VPCP, as far as
-// lists allow: what was carried over or received equals what was settled, ended otherwise or remains.
+// periodicColumns are the figures of the periodic report. They follow form II.06a of Circular 01/2020/TT-VPCP, as far
+// as lists allow: what was carried over or received equals what was settled, ended otherwise or remains.
 var periodicColumns = []struct {
 	title  i18n.Text
 	counts func(*report.CaseRow) bool
@@ -93,49 +103,64 @@ var periodicColumns = []struct {
 	{i18n.T("Step late"), func(r *report.CaseRow) bool { return r.IsStepLate }},
 }
 
-// periodicSheet counts the rows in all, by field, and by procedure.
-func (p *Printer) periodicSheet(rows []report.CaseRow) sheet {
-	s := sheet{name: p.Say("Periodic report"), rows: [][]any{{p.Say("Field"), p.Say("Procedure")}}, bold: map[int]bool{}}
+// periodicSheet counts the cases in all, by field, and by procedure.
+func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
+	heading := []any{p.Say("Field"), p.Say("Procedure")}
 	for _, column := range periodicColumns {
-		s.rows[0] = append(s.rows[0], column.title.In(p.Lang))
+		heading = append(heading, column.title.In(p.Lang))
 	}
-	addLine := func(field, procedure string) []any {
+	result := sheet{name: p.Say("Periodic report"), rows: [][]any{heading}, bold: map[int]bool{}}
+
+	// addLine appends a line of zeros to the sheet, and returns the cells of its figures for counting in place.
+	addLine := func(field, procedure string) (figures []any) {
 		line := []any{field, procedure}
 		for range periodicColumns {
 			line = append(line, 0)
 		}
-		s.bold[len(s.rows)] = procedure == ""
-		s.rows = append(s.rows, line)
-		return line
+		result.bold[len(result.rows)] = procedure == ""
+		result.rows = append(result.rows, line)
+		return line[2:]
 	}
-	rows = slices.Clone(rows)
-	slices.SortStableFunc(rows, func(a, b report.CaseRow) int {
-		return cmp.Or(cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)), cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)))
+
+	// Sorting puts the cases of a field, and of each of its procedures, next to each other.
+	cases = slices.Clone(cases)
+	slices.SortStableFunc(cases, func(a, b report.CaseRow) int {
+		return cmp.Or(
+			cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)),
+			cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)),
+		)
 	})
-	var field, procedure []any
+
 	total := addLine(p.Say("Total"), "")
-	for i := range rows {
-		r := &rows[i]
-		isNextField := i == 0 || i18n.Fold(r.Field) != i18n.Fold(rows[i-1].Field)
+	var ofField, ofProcedure []any
+	for i := range cases {
+		c := &cases[i]
+		isNextField := i == 0 || i18n.Fold(c.Field) != i18n.Fold(cases[i-1].Field)
 		if isNextField {
-			field = addLine(cmp.Or(r.Field, p.Say("No field given")), "")
+			ofField = addLine(cmp.Or(c.Field, p.Say("No field given")), "")
 		}
-		if isNextField || i18n.Fold(r.Procedure) != i18n.Fold(rows[i-1].Procedure) {
-			procedure = addLine("", cmp.Or(r.Procedure, p.Say("No procedure named")))
+		if isNextField || i18n.Fold(c.Procedure) != i18n.Fold(cases[i-1].Procedure) {
+			ofProcedure = addLine("", cmp.Or(c.Procedure, p.Say("No procedure named")))
 		}
-		for j, column := range periodicColumns {
-			for _, line := range [][]any{total, field, procedure} {
-				if column.counts(r) {
-					line[2+j] = line[2+j].(int) + 1
-				}
-			}
+
+		countPeriodic(c, total)
+		countPeriodic(c, ofField)
+		countPeriodic(c, ofProcedure)
+	}
+	return result
+}
+
+// countPeriodic adds a case to those figures that count it. The figures are ints, one for each of periodicColumns.
+func countPeriodic(c *report.CaseRow, figures []any) {
+	for i, column := range periodicColumns {
+		if column.counts(c) {
+			figures[i] = figures[i].(int) + 1
 		}
 	}
-	return s
 }
 
 // caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
-func (p *Printer) caseSheet(rows []report.CaseRow) sheet {
+func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	heading := []any{
 		p.Say("Number"), p.Say("Source"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
 		p.Say("Received on"), p.Say("Due on"), p.Say("Decided on"), p.Say("Handed over on"),
@@ -143,21 +168,24 @@ func (p *Printer) caseSheet(rows []report.CaseRow) sheet {
 	for _, column := range periodicColumns {
 		heading = append(heading, column.title.In(p.Lang))
 	}
-	s := sheet{name: p.Say("Cases"), rows: [][]any{heading}}
-	for i := range rows {
-		r, source := &rows[i], p.Say("Received here")
-		if r.System != "" {
-			source = p.Say("Lists of ") + r.System
+
+	rows := [][]any{heading}
+	for i := range cases {
+		c := &cases[i]
+		source := p.Say("Received here")
+		if c.System != "" {
+			source = p.Say("Lists of ") + c.System
 		}
-		line := []any{r.Number, source, r.Field, r.Procedure, r.Unit, r.Status, r.Received, r.Due, r.Decided, r.HandedOver}
+
+		row := []any{c.Number, source, c.Field, c.Procedure, c.Unit, c.Status, c.Received, c.Due, c.Decided, c.HandedOver}
 		for _, column := range periodicColumns {
 			var mark any = ""
-			if column.counts(r) {
+			if column.counts(c) {
 				mark = 1
 			}
-			line = append(line, mark)
+			row = append(row, mark)
 		}
-		s.rows = append(s.rows, line)
+		rows = append(rows, row)
 	}
-	return s
+	return sheet{name: p.Say("Cases"), rows: rows}
 }

@@ -14,49 +14,72 @@ import (
 // coverageText returns one row for each procedure. Below the table it lists the differences between
 // districts, the scheduled changes, the open cases of each version, and the time limits that districts
 // have shortened.
-func coverageText(c admin.Coverage, lang i18n.Lang) string {
+func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.WriteString(missingText(c.Missing, lang))
-	if len(c.Districts) == 0 {
+	p.WriteString(missingText(coverage.Missing, lang))
+	if len(coverage.Districts) == 0 {
 		p.Line("%s", p.Say("No district is loaded."))
 		return p.String()
 	}
-	rows := Table{{p.Say("procedure"), p.Say("version"), p.Say("best"),
-		p.Say("districts"),
-		p.Say("cases"), p.Say("overdue or step late"), p.Say("on time")}}
-	for _, x := range c.Procedures {
+
+	p.writeCoverageTable(coverage)
+	p.Line("")
+	p.Line("%s: %s", p.Say("Identical in every district"), p.Say("%d {procedure|procedures}", len(coverage.Common)))
+	p.writeDifferences(coverage)
+	p.writeScheduled(coverage)
+	p.writeOpenCases(coverage)
+	p.writeShortenedLimits(coverage)
+	return p.String()
+}
+
+// writeCoverageTable writes a row for each procedure, with the cases of all districts added up.
+func (p *Printer) writeCoverageTable(coverage admin.Coverage) {
+	rows := Table{{
+		p.Say("procedure"), p.Say("version"), p.Say("best"), p.Say("districts"),
+		p.Say("cases"), p.Say("overdue or step late"), p.Say("on time"),
+	}}
+	for _, proc := range coverage.Procedures {
 		var versions []string
 		var sum admin.CaseCounts
-		for _, d := range x.Districts {
-			versions = append(versions, fmt.Sprint(d.Version))
-			sum = sum.Plus(d.CaseCounts)
+		for _, district := range proc.Districts {
+			versions = append(versions, fmt.Sprint(district.Version))
+			sum = sum.Plus(district.CaseCounts)
 		}
 		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
-			fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
-			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
+
+		rows.Row(
+			truncate(proc.Title, 48),
+			strings.Join(slices.Compact(versions), ", "),
+			titleOf(coverage.Titles, deref(proc.Best)),
+			fmt.Sprintf("%d/%d", len(proc.Districts), len(coverage.Districts)),
+			FormatCount(int(sum.Cases)),
+			FormatCount(int(sum.Late)),
+			p.Percent(sum.Settled-sum.SettledLate, sum.Settled),
+		)
 	}
 	p.Table("", 3, rows...)
-	p.Line("")
-	p.Line("%s: %s", p.Say("Identical in every district"),
-		p.Say("%d {procedure|procedures}", len(c.Common)))
-	p.writeDifferences(c)
-	for _, s := range c.Scheduled {
-		p.Line("%s %s: %s, %s: %s%s", p.Say("Scheduled for"), view.FormatDate(s.On), s.Title, s.What(lang), p.coveredPlaces(c, s.Districts),
-			textIf(s.IsOverdue, p.Say("; due, but not recorded yet")))
-		for _, why := range s.WhyOverdue(lang) {
+}
+
+func (p *Printer) writeScheduled(coverage admin.Coverage) {
+	for _, change := range coverage.Scheduled {
+		places := p.coveredPlaces(coverage, change.Districts)
+		overdue := textIf(change.IsOverdue, p.Say("; due, but not recorded yet"))
+		p.Line("%s %s: %s, %s: %s%s",
+			p.Say("Scheduled for"), view.FormatDate(change.On), change.Title, change.What(p.Lang), places, overdue)
+		for _, why := range change.WhyOverdue(p.Lang) {
 			p.Line("  %s", why)
 		}
 	}
-	p.writeOpenCases(c)
-	for _, x := range c.Procedures {
-		for _, d := range x.Districts {
-			for _, s := range d.Tightened {
-				p.Line("%s %s, %s, %s", p.Say("Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
+}
+
+func (p *Printer) writeShortenedLimits(coverage admin.Coverage) {
+	for _, proc := range coverage.Procedures {
+		for _, district := range proc.Districts {
+			for _, limit := range district.Tightened {
+				p.Line("%s %s, %s, %s", p.Say("Shortened:"), titleOf(coverage.Titles, district.District), proc.Title, limit)
 			}
 		}
 	}
-	return p.String()
 }
 
 func (p *Printer) coveredPlaces(c admin.Coverage, districts []string) string {
@@ -67,27 +90,34 @@ func (p *Printer) coveredPlaces(c admin.Coverage, districts []string) string {
 	return p.places(titles)
 }
 
-func (p *Printer) writeDifferences(c admin.Coverage) {
-	for _, x := range c.Procedures {
-		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v admin.VersionCoverage) bool { return v.Districts == 0 })
+// writeDifferences says where districts run different versions or calendars, which districts lack a procedure that
+// others run, and which versions are withdrawn.
+func (p *Printer) writeDifferences(coverage admin.Coverage) {
+	isUnused := func(v admin.VersionCoverage) bool { return v.Districts == 0 }
+	for _, proc := range coverage.Procedures {
+		used := slices.DeleteFunc(slices.Clone(proc.Versions), isUnused)
 		if len(used) > 1 {
-			p.Line("%s %s: %s", p.Say("Versions differ:"), x.Title, joinMapped(used, ", ", func(v admin.VersionCoverage) string {
-				return fmt.Sprintf("%d (%s)", v.Version, p.coveredPlaces(c, x.RunBy(v.Version)))
-			}))
+			versions := joinMapped(used, ", ", func(v admin.VersionCoverage) string {
+				return fmt.Sprintf("%d (%s)", v.Version, p.coveredPlaces(coverage, proc.RunBy(v.Version)))
+			})
+			p.Line("%s %s: %s", p.Say("Versions differ:"), proc.Title, versions)
 		}
-		if len(used) > 0 && len(x.Lacking) > 0 {
-			p.Line("%s %s: %s", p.Say("Districts without"), x.Title, joinTitles(c.Titles, x.Lacking))
+
+		if len(used) > 0 && len(proc.Lacking) > 0 {
+			p.Line("%s %s: %s", p.Say("Districts without"), proc.Title, joinTitles(coverage.Titles, proc.Lacking))
 		}
-		for _, v := range x.Versions {
+		for _, v := range proc.Versions {
 			if v.IsWithdrawn {
-				p.Line("%s %s, %s", p.Say("Withdrawn:"), x.Title, p.Version(v.Version))
+				p.Line("%s %s, %s", p.Say("Withdrawn:"), proc.Title, p.Version(v.Version))
 			}
 		}
 	}
-	if len(c.Calendars) > 1 {
-		p.Line("%s %s", p.Say("Calendars differ:"), joinMapped(c.Calendars, ", ", func(x admin.CalendarCoverage) string {
-			return fmt.Sprintf("%s (%s)", x.Calendar, p.coveredPlaces(c, x.Districts))
-		}))
+
+	if len(coverage.Calendars) > 1 {
+		calendars := joinMapped(coverage.Calendars, ", ", func(c admin.CalendarCoverage) string {
+			return fmt.Sprintf("%s (%s)", c.Calendar, p.coveredPlaces(coverage, c.Districts))
+		})
+		p.Line("%s %s", p.Say("Calendars differ:"), calendars)
 	}
 }
 
@@ -106,18 +136,23 @@ func (p *Printer) writeOpenCases(c admin.Coverage) {
 // empty if the district does not run the procedure, and a procedure that no district runs is left out. The
 // file starts with a byte order mark, which Excel needs to read Vietnamese. CoverageCSV fails only if
 // writing to out fails.
-func CoverageCSV(out io.Writer, c admin.Coverage, lang i18n.Lang) error {
-	if _, err := io.WriteString(out, "\ufeff"); err != nil { // without it Excel garbles Vietnamese
+func CoverageCSV(out io.Writer, coverage admin.Coverage, lang i18n.Lang) error {
+	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err
 	}
-	p, w := NewPrinter(lang), NewCSV(out)
+
+	p := NewPrinter(lang)
+	w := NewCSV(out)
 	_ = w.Write(p.Say("Procedure"), p.Say("District"), p.Say("Version")) // Flush reports failures
-	for _, x := range c.Procedures {
-		for _, d := range x.Districts {
-			_ = w.Write(x.Title, titleOf(c.Titles, d.District), fmt.Sprint(d.Version))
+	for _, proc := range coverage.Procedures {
+		if len(proc.Districts) == 0 {
+			continue
 		}
-		for i := 0; len(x.Districts) > 0 && i < len(x.Lacking); i++ {
-			_ = w.Write(x.Title, titleOf(c.Titles, x.Lacking[i]), "")
+		for _, district := range proc.Districts {
+			_ = w.Write(proc.Title, titleOf(coverage.Titles, district.District), fmt.Sprint(district.Version))
+		}
+		for _, district := range proc.Lacking {
+			_ = w.Write(proc.Title, titleOf(coverage.Titles, district), "")
 		}
 	}
 	return w.Flush()

@@ -24,7 +24,11 @@ var (
 // isFormulaSign reports whether c is one of the signs that formulaStart looks for. Most cells contain
 // none, so this check saves running the regular expression.
 func isFormulaSign(c rune) bool {
-	return c == '-' || c == '=' || c == '+' || c == '@' || c == '＝' || c == '＋' || c == '－' || c == '＠'
+	switch c {
+	case '-', '=', '+', '@', '＝', '＋', '－', '＠':
+		return true
+	}
+	return false
 }
 
 // Write writes one row. It puts an apostrophe before any text that could start a formula, but leaves
@@ -33,9 +37,10 @@ func isFormulaSign(c rune) bool {
 func (t *CSV) Write(cells ...string) error {
 	row := make([]string, len(cells))
 	for i, cell := range cells {
-		if row[i] = cell; strings.ContainsFunc(cell, isFormulaSign) && !plainNumber.MatchString(cell) {
-			row[i] = formulaStart.ReplaceAllString(cell, "$1'$2")
+		if strings.ContainsFunc(cell, isFormulaSign) && !plainNumber.MatchString(cell) {
+			cell = formulaStart.ReplaceAllString(cell, "$1'$2")
 		}
+		row[i] = cell
 	}
 	return t.w.Write(row)
 }

@@ -48,28 +48,30 @@ type Backup struct {
 }
 
 // databaseText returns one line, and one more for each warning. Alarms come first.
-func databaseText(d Database, lang i18n.Lang) string {
-	p := NewPrinter(lang)
-	clock := p.Say("real time")
-	if d.VirtualClock {
-		clock = p.Say("a virtual clock")
-	}
+func databaseText(db Database, lang i18n.Lang) string {
 	var alarms, advice []string
-	for _, s := range d.Warnings {
-		if s.IsAlarm {
-			alarms = append(alarms, s.Message.In(lang))
+	for _, setting := range db.Warnings {
+		if setting.IsAlarm {
+			alarms = append(alarms, setting.Message.In(lang))
 		} else {
-			advice = append(advice, s.Message.In(lang))
+			advice = append(advice, setting.Message.In(lang))
 		}
 	}
+
+	p := NewPrinter(lang)
+	clock := p.Say("real time")
+	if db.VirtualClock {
+		clock = p.Say("a virtual clock")
+	}
 	if len(alarms) > 0 {
-		p.Line("%s", p.Say("%s has its tables, %s, but NEEDS ATTENTION NOW:", d.DB, clock))
+		p.Line("%s", p.Say("%s has its tables, %s, but NEEDS ATTENTION NOW:", db.DB, clock))
 	} else {
-		p.Line("%s", p.Say("%s is ready, %s", d.DB, clock))
+		p.Line("%s", p.Say("%s is ready, %s", db.DB, clock))
 	}
 	for _, line := range alarms {
 		p.Line("  %s", line)
 	}
+
 	if len(advice) > 0 {
 		p.Line("%s", p.Say("Recommended server settings:"))
 	}
@@ -79,7 +81,7 @@ func databaseText(d Database, lang i18n.Lang) string {
 	return p.String()
 }
 
-// backupText returns one line, and more for epochs and missing papers.
+// backupText returns one line, and more for epochs and missing documents.
 func backupText(c Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", p.Say("%s: %s, %s, as of %s%s; verified by reading back.", c.To, p.Cases(int(c.Cases)),

@@ -35,12 +35,16 @@ type RefusalCount struct {
 
 // SetRefusals fills in Refused and Refusals from counts by code.
 func (d *Demo) SetRefusals(counts map[casefile.Code]int) {
-	d.Refused, d.Refusals = 0, []RefusalCount{}
+	d.Refused = 0
+	d.Refusals = []RefusalCount{}
 	for code, n := range counts {
 		d.Refused += n
-		d.Refusals = append(d.Refusals, RefusalCount{code, n})
+		d.Refusals = append(d.Refusals, RefusalCount{Code: code, Count: n})
 	}
-	slices.SortFunc(d.Refusals, func(a, b RefusalCount) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
+
+	slices.SortFunc(d.Refusals, func(a, b RefusalCount) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code))
+	})
 }
 
 // demoText tells the story of one case, and then sums up the city.
@@ -64,30 +68,36 @@ func demoText(d Demo, lang i18n.Lang) string {
 }
 
 // writeStory writes what the first screen of the demo shows, with the handovers in place of the picture.
-func (p *Printer) writeStory(s *Story) {
-	p.Line("%s", s.Headline(p.Lang))
-	p.Line("%s, %s\n", s.Heading(), s.Number)
-	var facts [][]string
-	for _, f := range s.Facts(p.Lang) {
-		facts = append(facts, []string{f.Question + ":", f.Answer})
-		if f.Detail != "" {
-			facts = append(facts, []string{"", f.Detail})
+func (p *Printer) writeStory(story *Story) {
+	p.Line("%s", story.Headline(p.Lang))
+	p.Line("%s, %s\n", story.Heading(), story.Number)
+
+	var facts Table
+	for _, fact := range story.Facts(p.Lang) {
+		facts.Row(fact.Question+":", fact.Answer)
+		if fact.Detail != "" {
+			facts.Row("", fact.Detail)
 		}
 	}
 	p.Table("  ", 2, facts...)
 	p.Line("")
-	var moves [][]string
-	for _, e := range s.Handovers() {
-		moves = append(moves, []string{s.Zone.Format(e.At, "{day}"), e.By, e.Brief.Action, "→ " + deref(e.Holder).UnitTitle})
+
+	var handovers Table
+	for _, entry := range story.Handovers() {
+		day := story.Zone.Format(entry.At, "{day}")
+		handovers.Row(day, entry.By, entry.Brief.Action, "→ "+deref(entry.Holder).UnitTitle)
 	}
-	if len(moves) > 0 {
-		p.Table("  ", 4, moves...)
+	if len(handovers) > 0 {
+		p.Table("  ", 4, handovers...)
 		p.Line("")
 	}
 }
 
 func (p *Printer) writeDemoDistricts(districts []report.DistrictCount) {
-	rows := [][]string{{p.Say("District"), p.Say("Cases"), p.Say("Still open"), p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop")}}
+	rows := [][]string{{
+		p.Say("District"), p.Say("Cases"), p.Say("Still open"),
+		p.Say("Overdue now"), p.Say("Step late"), p.Say("In a loop"),
+	}}
 	for _, d := range districts {
 		counts := []int{d.Cases, d.Open, d.ResultOverdue, d.StepLate, d.Circulating}
 		rows = append(rows, append([]string{d.Title}, mapSlice(counts, FormatCount)...))

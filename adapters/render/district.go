@@ -23,56 +23,86 @@ func districtsText(l view.Districts, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) writeDistrict(d *view.District) {
-	p.Line("%s — %s %s, %s %d", d.Title+textIf(d.Title != d.District, " ("+d.District+")"), p.Say("calendar"),
-		d.Calendar, p.Say("register up to record"), d.Position)
-	if len(d.Continues) > 0 {
-		p.Line("%s %s", p.Say("Continues:"), joinTitles(d.Elsewhere, d.Continues))
+func (p *Printer) writeDistrict(district *view.District) {
+	name := district.Title + textIf(district.Title != district.District, " ("+district.District+")")
+	p.Line("%s — %s %s, %s %d",
+		name, p.Say("calendar"), district.Calendar, p.Say("register up to record"), district.Position)
+	if len(district.Continues) > 0 {
+		p.Line("%s %s", p.Say("Continues:"), joinTitles(district.Elsewhere, district.Continues))
 	}
-	if d.ContinuedBy != "" {
-		p.Line("%s %s", p.Say("Part of:"), d.Elsewhere[d.ContinuedBy])
+	if district.ContinuedBy != "" {
+		p.Line("%s %s", p.Say("Part of:"), district.Elsewhere[district.ContinuedBy])
 	}
+
+	p.writeDistrictUnits(district)
+	p.writeDistrictLeave(district)
+	for _, on := range district.Planned {
+		p.Line("%s %s", p.Say("A file is scheduled for"), district.Zone.FormatDate(on))
+	}
+	p.writeDistrictProcedures(district)
+	p.Line("")
+}
+
+// writeDistrictUnits lists each unit with its head, its officers and their roles, and its vacancies.
+func (p *Printer) writeDistrictUnits(district *view.District) {
+	var rows Table
+	for _, unit := range district.Units {
+		title := unit.Title
+		if unit.Head != nil {
+			title += p.Say(" — head: ") + titleOf(district.Names, *unit.Head)
+		}
+		rows.Row(unit.ID, title)
+
+		for id, roles := range sortedByKey(unit.Officers) {
+			name := district.Names[id]
+			rows.Row("  "+id, textIf(name != "", name+": ")+joinTitles(district.Roles, roles))
+		}
+		if vacancy := district.Vacancy(unit.ID, p.Lang); vacancy != "" {
+			rows.Row("  !", vacancy)
+		}
+	}
+
 	p.Line("%s", p.Say("Units:"))
-	var rows [][]string
-	units := maps.Clone(d.Elsewhere)
-	for _, u := range d.Units {
-		units[u.ID] = u.Title
-		rows = append(rows, []string{u.ID, u.Title + textIf(u.Head != nil, p.Say(" — head: ")+titleOf(d.Names, deref(u.Head)))})
-		for id, roles := range sortedByKey(u.Officers) {
-			rows = append(rows, []string{"  " + id, textIf(d.Names[id] != "", d.Names[id]+": ") + joinTitles(d.Roles, roles)})
-		}
-		if vacancy := d.Vacancy(u.ID, p.Lang); vacancy != "" {
-			rows = append(rows, []string{"  !", vacancy})
-		}
-	}
 	p.Table("  ", 2, rows...)
-	if len(d.Leave) > 0 {
+}
+
+func (p *Printer) writeDistrictLeave(district *view.District) {
+	if len(district.Leave) > 0 {
 		p.Line("%s", p.Say("Leave:"))
 	}
-	for _, l := range d.Leave {
-		p.Line("%s", p.Say("  %s  %s to %s%s%s", titleOf(d.Names, l.Officer),
-			d.Zone.FormatDate(l.From), d.Zone.FormatDate(l.To), view.FormatSpans(l.Hours),
-			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" substitutes"))))
+	for _, leave := range district.Leave {
+		officer := titleOf(district.Names, leave.Officer)
+		from := district.Zone.FormatDate(leave.From)
+		to := district.Zone.FormatDate(leave.To)
+		substitute := textIf(leave.Substitute != "", ", "+titleOf(district.Names, leave.Substitute)+p.Say(" substitutes"))
+		p.Line("%s", p.Say("  %s  %s to %s%s%s", officer, from, to, view.FormatSpans(leave.Hours), substitute))
 	}
-	for _, on := range d.Planned {
-		p.Line("%s %s", p.Say("A file is scheduled for"), d.Zone.FormatDate(on))
+}
+
+// writeDistrictProcedures lists each procedure with the units that fill its roles.
+func (p *Printer) writeDistrictProcedures(district *view.District) {
+	// A role may be bound to a unit of this district or of another.
+	unitTitles := maps.Clone(district.Elsewhere)
+	for _, unit := range district.Units {
+		unitTitles[unit.ID] = unit.Title
 	}
+
 	p.Line("%s", p.Say("Procedures:"))
-	for _, r := range d.Procedures {
-		p.Line("  %s v%d  %s", r.Procedure, r.Version, r.Title)
-		rows = nil
-		for role, bound := range sortedByKey(r.Roles) {
-			rows = append(rows, []string{"  " + titleOf(d.Roles, role), joinTitles(units, bound)})
+	for _, proc := range district.Procedures {
+		p.Line("  %s v%d  %s", proc.Procedure, proc.Version, proc.Title)
+		var rows Table
+		for role, units := range sortedByKey(proc.Roles) {
+			rows.Row("  "+titleOf(district.Roles, role), joinTitles(unitTitles, units))
 		}
 		p.Table("  ", 2, rows...)
-		for _, s := range r.Tightened {
-			p.Line("    %s %s", p.Say("shortened"), s)
+
+		for _, limit := range proc.Tightened {
+			p.Line("    %s %s", p.Say("shortened"), limit)
 		}
-		for _, u := range r.Unverified {
-			p.Line("    ! %s: %s", p.Say("unverified"), u)
+		for _, note := range proc.Unverified {
+			p.Line("    ! %s: %s", p.Say("unverified"), note)
 		}
 	}
-	p.Line("")
 }
 
 // titleOf returns the title of name, or name itself if it has none.
@@ -89,49 +119,63 @@ func districtFileText(f admin.DistrictFile, lang i18n.Lang) string {
 }
 
 // loadResultText summarises the changes of each district.
-func loadResultText(l admin.LoadResult, lang i18n.Lang) string {
+func loadResultText(result admin.LoadResult, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	for _, d := range l.Districts {
-		switch {
-		case d.DryRun:
-			p.Line("%s", p.Say("%s: dry run, nothing recorded; %s from the register up to record %d",
-				d.Title, p.Say("%d {change|changes}", len(d.Changes)), d.Position))
-		case d.On != nil:
-			p.Line("%s", p.Say("%s: the file is scheduled for %s and will be recorded then",
-				d.Title, d.Zone.FormatDate(*d.On)))
-		default:
-			p.Line("%s", p.Say("%s: %s, register up to record %d, calendar %s",
-				d.Title, p.Say("%d {change|changes}", d.Records), d.Position, d.Calendar))
-		}
-		for _, change := range d.Changes {
-			p.Line("  %s", change)
-		}
-		for _, c := range d.Continued {
-			p.Line("%s", p.Say("  continues %s: %s", c.Title, p.Say("%d {change|changes}", c.Records)))
-		}
-		for _, r := range d.Reorganised {
-			p.Line("%s", p.Say("  case %s: %s → %s", r.Number, r.From.Label(), r.To.Label()))
-		}
-		for _, m := range d.MovedDues {
-			if slices.ContainsFunc(d.NoLongerLate, func(x view.RecomputedDue) bool { return isSameChange(x, m) }) {
-				continue
-			}
-			p.Line("%s", p.Say("  case %s has a new due date. %s", m.Number, m.Message))
-		}
-		for _, m := range d.NoLongerLate {
-			p.Line("%s", p.Say("  case %s is no longer late for a time limit. %s", m.Number, m.Message))
-		}
-		if n := d.ConfidentialNoLongerLate; n > 0 {
-			p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", n))
-		}
-		for _, u := range d.Unattended {
-			p.Line("%s", p.Say("  case %s: %s", u.Number, u.Message))
-		}
-		for _, w := range d.Warnings {
-			p.Line("%s", p.Say("  warning: %s", w))
-		}
+	for i := range result.Districts {
+		p.writeLoadedChanges(&result.Districts[i])
+		p.writeLoadEffects(&result.Districts[i])
 	}
 	return p.String()
+}
+
+// writeLoadedChanges says whether the file of a district was recorded, and lists its changes to the register.
+func (p *Printer) writeLoadedChanges(loaded *admin.LoadedDistrict) {
+	switch {
+	case loaded.DryRun:
+		p.Line("%s", p.Say("%s: dry run, nothing recorded; %s from the register up to record %d",
+			loaded.Title, p.Say("%d {change|changes}", len(loaded.Changes)), loaded.Position))
+	case loaded.On != nil:
+		p.Line("%s", p.Say("%s: the file is scheduled for %s and will be recorded then",
+			loaded.Title, loaded.Zone.FormatDate(*loaded.On)))
+	default:
+		p.Line("%s", p.Say("%s: %s, register up to record %d, calendar %s",
+			loaded.Title, p.Say("%d {change|changes}", loaded.Records), loaded.Position, loaded.Calendar))
+	}
+
+	for _, change := range loaded.Changes {
+		p.Line("  %s", change)
+	}
+	for _, continued := range loaded.Continued {
+		p.Line("%s", p.Say("  continues %s: %s", continued.Title, p.Say("%d {change|changes}", continued.Records)))
+	}
+}
+
+// writeLoadEffects says what the file of a district does to its cases, and ends with the warnings.
+func (p *Printer) writeLoadEffects(loaded *admin.LoadedDistrict) {
+	for _, c := range loaded.Reorganised {
+		p.Line("%s", p.Say("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
+	}
+
+	// A moved due date that also makes its case no longer late is reported once, as the latter.
+	for _, due := range loaded.MovedDues {
+		isSame := func(other view.RecomputedDue) bool { return isSameChange(other, due) }
+		if !slices.ContainsFunc(loaded.NoLongerLate, isSame) {
+			p.Line("%s", p.Say("  case %s has a new due date. %s", due.Number, due.Message))
+		}
+	}
+	for _, due := range loaded.NoLongerLate {
+		p.Line("%s", p.Say("  case %s is no longer late for a time limit. %s", due.Number, due.Message))
+	}
+	if n := loaded.ConfidentialNoLongerLate; n > 0 {
+		p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", n))
+	}
+
+	for _, c := range loaded.Unattended {
+		p.Line("%s", p.Say("  case %s: %s", c.Number, c.Message))
+	}
+	for _, warning := range loaded.Warnings {
+		p.Line("%s", p.Say("  warning: %s", warning))
+	}
 }
 
 // isSameChange reports whether a and b move the same due date of a case in the same way.

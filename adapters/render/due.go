@@ -19,43 +19,53 @@ func caseDuesText(v view.CaseDues, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) writeDue(c *view.Case, d *view.CaseDue) {
-	at := c.Zone
-	isStep := d.Name == procedure.VisitClock
-	state := ""
-	switch {
-	case d.Overdue && isStep && c.WaitsFor != nil:
-		state = " — " + p.Say("Time is up")
-	case d.Overdue:
-		state = " — " + p.lateMark(!isStep || c.ResultOverdue && deref(c.ResultDue).Equal(deref(d.Due)))
-	case d.Paused:
-		state = p.Say(" — paused")
-	case !d.Running:
-		state = p.Say(" — stopped")
+// writeDue explains one time limit of a case: how its due date is counted, and the entries that changed it.
+func (p *Printer) writeDue(c *view.Case, limit *view.CaseDue) {
+	zone := c.Zone
+	p.Line("\n%s%s%s", limit.Title, inParentheses(limit.Basis, "; "), p.limitStateNote(c, limit))
+	if limit.Published != nil {
+		p.Line("  %s", *limit.Published)
 	}
-	p.Line("\n%s%s%s", d.Title, inParentheses(d.Basis, "; "), state)
-	if d.Published != nil {
-		p.Line("  %s", *d.Published)
-	}
+
 	switch {
-	case d.Proof != nil:
-		p.writeIndented("  ", d.Proof.Text(p.Lang))
-	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Due:"), view.FormatDue(*d.Due, at)+view.ProvisionalNote(d.Provisional).In(p.Lang), p.Say("the date in"), *d.Until)
-	case d.Until != nil:
-		p.Line("  %s «%s»", p.Say("No due date yet: it will be the date in"), *d.Until)
+	case limit.Proof != nil:
+		p.writeIndented("  ", limit.Proof.Text(p.Lang))
+	case limit.Until != nil && limit.Due != nil:
+		due := view.FormatDue(*limit.Due, zone) + view.ProvisionalNote(limit.Provisional).In(p.Lang)
+		p.Line("  %s %s, %s «%s»", p.Say("Due:"), due, p.Say("the date in"), *limit.Until)
+	case limit.Until != nil:
+		p.Line("  %s «%s»", p.Say("No due date yet: it will be the date in"), *limit.Until)
 	default:
-		p.Line("  %s", deref(d.Explanation))
+		p.Line("  %s", deref(limit.Explanation))
 	}
-	for _, k := range d.Changes {
-		what := k.Why
-		if k.From != nil && k.To != nil {
-			what += ": " + view.FormatDue(*k.From, at) + " → " + view.FormatDue(*k.To, at)
+
+	for _, change := range limit.Changes {
+		what := change.Why
+		if change.From != nil && change.To != nil {
+			what += ": " + view.FormatDue(*change.From, zone) + " → " + view.FormatDue(*change.To, zone)
 		}
-		p.Line("  %s %d, %s: %s", p.Say("Entry"), k.Entry, view.FormatTime(k.At, at), what)
+		p.Line("  %s %d, %s: %s", p.Say("Entry"), change.Entry, view.FormatTime(change.At, zone), what)
 	}
-	if d.District != nil {
+
+	if limit.District != nil {
 		p.Line("  %s", p.Say("The district's own, shorter limit:"))
-		p.writeIndented("    ", dueText(*d.District, p.Lang))
+		p.writeIndented("    ", dueText(*limit.District, p.Lang))
 	}
+}
+
+// limitStateNote returns a suffix if a time limit has passed, is paused or has stopped.
+func (p *Printer) limitStateNote(c *view.Case, limit *view.CaseDue) string {
+	isStep := limit.Name == procedure.VisitClock
+	switch {
+	case limit.Overdue && isStep && c.WaitsFor != nil:
+		return " — " + p.Say("Time is up")
+	case limit.Overdue:
+		isMissedResultDue := c.ResultOverdue && deref(c.ResultDue).Equal(deref(limit.Due))
+		return " — " + p.lateMark(!isStep || isMissedResultDue)
+	case limit.Paused:
+		return p.Say(" — paused")
+	case !limit.Running:
+		return p.Say(" — stopped")
+	}
+	return ""
 }

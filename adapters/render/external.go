@@ -5,42 +5,52 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeExternal describes a watched dossier, which has list rows instead of a journal.
-func (p *Printer) writeExternal(v *view.CaseDetail) {
-	p.Line("%s — %s (%s)", v.Title, v.ID, v.DistrictTitle)
-	rows := append([][]string{{p.Say("Official system:"), v.External.System}}, p.summaryRows(&v.Case)...)
-	if who := strings.TrimSpace(v.External.Applicant + " " + v.External.Phone); who != "" {
-		rows = append(rows, []string{p.Say("Applicant:"), who})
+// writeExternal describes an external case, which has rows of daily lists instead of a journal.
+func (p *Printer) writeExternal(detail *view.CaseDetail) {
+	ext := detail.External
+	rows := append(Table{{p.Say("Official system:"), ext.System}}, p.summaryRows(&detail.Case)...)
+	if applicant := strings.TrimSpace(ext.Applicant + " " + ext.Phone); applicant != "" {
+		rows.Row(p.Say("Applicant:"), applicant)
 	}
-	if v.External.Origin != "" {
-		rows = append(rows, []string{p.Say("Where it became overdue:"), v.External.Origin})
+	if ext.Origin != "" {
+		rows.Row(p.Say("Where it became overdue:"), ext.Origin)
 	}
-	for _, doubt := range v.External.Doubts {
-		rows = append(rows, []string{p.Say("In doubt:"), doubt})
+	for _, doubt := range ext.Doubts {
+		rows.Row(p.Say("In doubt:"), doubt)
 	}
+
+	p.Line("%s — %s (%s)", detail.Title, detail.ID, detail.DistrictTitle)
 	p.Table("", 2, rows...)
 	p.Line("%s", p.Say("This is an external case, so no command can move it. Process it in the official system."))
-	if len(v.Findings) > 0 {
+
+	if len(detail.Findings) > 0 {
 		p.Line("%s", p.Say("Findings, inferred from lists (not a verdict):"))
 	}
-	for _, f := range v.Findings {
-		p.Line("  %s: %s", f.Title, f.Message)
+	for _, found := range detail.Findings {
+		p.Line("  %s: %s", found.Title, found.Message)
+	}
+
+	var lists Table
+	for _, listed := range detail.Lists {
+		holder := view.Holder{Unit: listed.Unit, OfficerName: listed.Officer}
+		due := textIf(!listed.Due.IsZero(), p.Say("due ")+formatListedMoment(listed.Due))
+		lists.Row(view.FormatDate(listed.Day), listed.Status, holder.Label(), due)
 	}
 	p.Line("%s", p.Say("Recorded lists:"))
-	rows = nil
-	for _, s := range v.Lists {
-		due := ""
-		if !s.Due.IsZero() {
-			due = p.Say("due ") + view.FormatDate(s.Due.Date) +
-				textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
-		}
-		rows = append(rows, []string{view.FormatDate(s.Day), s.Status, (&view.Holder{Unit: s.Unit, OfficerName: s.Officer}).Label(), due})
+	p.Table("  ", 4, lists...)
+}
+
+// formatListedMoment formats a date from a list, with its time of day if it has one. It returns "" for no date.
+func formatListedMoment(m externallist.Moment) string {
+	if m.IsZero() {
+		return ""
 	}
-	p.Table("  ", 4, rows...)
+	return view.FormatDate(m.Date) + textIf(m.Clock > 0, fmt.Sprintf(" %02d:%02d", m.Clock/60, m.Clock%60))
 }
 
 // externalListsText returns one row per system.
@@ -60,18 +70,23 @@ func externalListsText(w external.ExternalLists, lang i18n.Lang) string {
 	return p.String()
 }
 
+// writeSystems writes the doubts about the lists of official systems, and then a row of counts for each system.
 func (p *Printer) writeSystems(systems []view.SystemCount) {
 	for _, s := range systems {
 		for _, doubt := range s.Doubts {
 			p.Line("  %s: %s", s.System, doubt)
 		}
 	}
+
 	rows := Table{{
 		"", p.Say("list date"), p.Say("cases"), p.Say("open"),
 		p.Say("overdue"), p.Say("with applicant"),
 	}}
 	for _, s := range systems {
-		rows.Row(s.System, view.FormatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
+		rows.Row(
+			s.System, view.FormatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open),
+			FormatCount(s.Overdue), FormatCount(s.Waiting),
+		)
 	}
 	p.Table("  ", 2, rows...)
 }

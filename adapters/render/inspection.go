@@ -26,18 +26,23 @@ func inspectionText(d report.Inspection, lang i18n.Lang) string {
 // InspectionCSV writes one row for each case of an inspection, with headings in lang and times in the
 // district's time zone. The file starts with a byte order mark, which Excel needs to read Vietnamese.
 // InspectionCSV fails only if writing to out fails.
-func InspectionCSV(out io.Writer, d report.Inspection, lang i18n.Lang) error {
+func InspectionCSV(out io.Writer, inspection report.Inspection, lang i18n.Lang) error {
 	if _, err := io.WriteString(out, "\ufeff"); err != nil {
 		return err
 	}
-	p, w := NewPrinter(lang), NewCSV(out)
+
+	p := NewPrinter(lang)
+	w := NewCSV(out)
 	_ = w.Write( // Flush reports failures at the end
 		p.Say("Case"), p.Say("Procedure"), p.Say("Finding"), p.Say("start_time::From"), p.Say("end_time::To"),
 		p.Say("Times"), p.Say("Unit"), p.Say("Officer"), p.Say("Entries"), p.Say("What was found"))
-	local := func(t time.Time) string { return d.Zone.Local(t).Format("2006-01-02 15:04") }
-	for _, c := range d.Cases {
-		_ = w.Write(c.CaseNumber, c.ProcedureTitle, d.Title, local(c.From), local(c.To), textIf(c.Count > 0, strconv.Itoa(c.Count)),
-			c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)
+
+	local := func(t time.Time) string { return inspection.Zone.Local(t).Format("2006-01-02 15:04") }
+	for _, c := range inspection.Cases {
+		times := textIf(c.Count > 0, strconv.Itoa(c.Count))
+		_ = w.Write(
+			c.CaseNumber, c.ProcedureTitle, inspection.Title, local(c.From), local(c.To),
+			times, c.Unit, c.Officer, joinMapped(c.Entries, " ", formatSeq), c.Message)
 	}
 	return w.Flush()
 }

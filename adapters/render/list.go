@@ -38,27 +38,38 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	return p.String()
 }
 
+// caseRows returns a heading and a row for each case. Applicants get a column only if some case names one.
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
-	rows := [][]string{{
+	heading := []string{
 		p.Say("CASE"), p.Say("DISTRICT"), p.Say("PROCEDURE"),
 		p.Say("STATE"), p.Say("HOLDER"), p.Say("DUE"),
-	}}
-	named := slices.ContainsFunc(list, func(c view.ListedCase) bool { return c.Applicant != "" })
-	if named {
-		rows[0] = slices.Insert(rows[0], 1, p.Say("APPLICANT"))
 	}
+	hasApplicants := slices.ContainsFunc(list, func(c view.ListedCase) bool { return c.Applicant != "" })
+	if hasApplicants {
+		heading = slices.Insert(heading, 1, p.Say("APPLICANT"))
+	}
+
+	rows := [][]string{heading}
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
 		if c.External != nil {
 			state += " [" + c.External.System + "]"
 		}
-		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), state, holderCell(c) + p.absenceNote(c), p.dueCell(c)})
-		if named {
-			rows[i+1] = slices.Insert(rows[i+1], 1, list[i].Applicant)
+
+		holder := holderCell(c) + p.absenceNote(c)
+		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, holder, p.dueCell(c)}
+		if hasApplicants {
+			row = slices.Insert(row, 1, list[i].Applicant)
 		}
+		rows = append(rows, row)
 	}
 	return rows
+}
+
+// procedureCell returns the title of a case's procedure, and the case's subject if it has one.
+func procedureCell(c *view.Case) string {
+	return truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40))
 }
 
 // taskRows returns the rows of a work list. The cases that have returned to colleagues come last.
@@ -70,7 +81,7 @@ func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	for i := range list {
 		c := &list[i]
 		duty := cmp.Or(deref(c.Duty), c.StateTitle)
-		row := []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), duty, p.whyCell(c)}
+		row := []string{p.dueCell(&c.Case), c.Number, procedureCell(&c.Case), duty, p.whyCell(c)}
 		if deref(c.Why) == view.WhyReturned {
 			returned = append(returned, row)
 		} else {

@@ -45,32 +45,42 @@ func (m *message) add(urgency view.Urgency, holder, number, note string) {
 // text names as many cases of each line as fit into maxMessageLength, and counts the rest. Overdue cases are the
 // last to lose their numbers.
 func (m *message) text(lang i18n.Lang) (text string) {
-	for _, limits := range [][2]int{{math.MaxInt, math.MaxInt}, {10, 10}, {5, 5}, {3, 3}, {3, 1}, {3, 0}, {1, 0}, {0, 0}} {
-		limit := limits[0]
-		p := NewPrinter(lang)
-		p.writeDoubts(m.doubts(min(limit, maxReminderCodes)))
-		p.Line("%s", strings.Join(m.heading, "\n"))
-		titles := []string{
-			view.Overdue: p.Say("Overdue"), view.StepLate: p.Say("Step late"),
-			view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang)),
-		}
-		for urgency, title := range titles {
-			var lines []string
-			for _, l := range m.lines {
-				if l.urgency == view.Urgency(urgency) {
-					lines = append(lines, "- "+l.holder+": "+view.JoinCodes(l.cases, limit, lang))
-				}
-			}
-			if len(lines) > 0 {
-				p.Line("\n%s:\n%s", title, strings.Join(lines, "\n"))
-			}
-			limit = limits[1]
-		}
-		if text = p.String(); utf8.RuneCountInString(text) <= maxMessageLength {
+	attempts := []struct{ maxOverdue, maxOthers int }{
+		{math.MaxInt, math.MaxInt}, {10, 10}, {5, 5}, {3, 3}, {3, 1}, {3, 0}, {1, 0}, {0, 0},
+	}
+	for _, attempt := range attempts {
+		text = m.textNaming(attempt.maxOverdue, attempt.maxOthers, lang)
+		if utf8.RuneCountInString(text) <= maxMessageLength {
 			break
 		}
 	}
 	return text
+}
+
+// textNaming returns the message with at most overdueLimit numbers in each line of overdue cases, and at most
+// otherLimit in each other line.
+func (m *message) textNaming(overdueLimit, otherLimit int, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	p.writeDoubts(m.doubts(min(overdueLimit, maxReminderCodes)))
+	p.Line("%s", strings.Join(m.heading, "\n"))
+
+	writeGroup := func(urgency view.Urgency, title string, limit int) {
+		var lines []string
+		for _, line := range m.lines {
+			if line.urgency == urgency {
+				lines = append(lines, "- "+line.holder+": "+view.JoinCodes(line.cases, limit, lang))
+			}
+		}
+		if len(lines) > 0 {
+			p.Line("\n%s:\n%s", title, strings.Join(lines, "\n"))
+		}
+	}
+
+	writeGroup(view.Overdue, p.Say("Overdue"), overdueLimit)
+	writeGroup(view.StepLate, p.Say("Step late"), otherLimit)
+	writeGroup(view.DueToday, p.Say("Today"), otherLimit)
+	writeGroup(view.DueTomorrow, view.Capitalise(m.nextDay.In(lang)), otherLimit)
+	return p.String()
 }
 
 // ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the place
@@ -96,49 +106,71 @@ func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 
 // OverviewMessage is [ChatMessage] for the own and external cases of one district. The overview must have its urgent
 // cases. Nobody is named for an external case whose due date has passed only since its latest list.
-func OverviewMessage(v report.City, lang i18n.Lang) string {
-	p, sum := NewPrinter(lang), v.Total()
-	m := message{nextDay: v.NextWorkingDayName(), doubts: func(int) (all []string) {
-		for _, s := range v.Systems {
-			all = append(all, s.Doubts...)
-		}
-		return all
-	}}
-	counts := p.Say("%s overdue", p.Cases(sum.ResultOverdue)) +
-		textIf(sum.StepLate > 0, p.Say(", %d with a late step", sum.StepLate)) +
-		textIf(len(v.DueToday) > 0, p.Say(", %d to finish today", len(v.DueToday))) +
-		textIf(len(v.DueNext) > 0, p.Say(", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
-	m.heading = []string{v.Districts[0].Title + ", " + view.LongDate(v.Zone.DateOf(v.Until)).In(lang), counts + "."}
-	if len(v.Systems) > 0 {
-		m.heading = append(m.heading, p.Say("This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
+func OverviewMessage(city report.City, lang i18n.Lang) string {
+	var doubts []string
+	for _, system := range city.Systems {
+		doubts = append(doubts, system.Doubts...)
 	}
-	if more := sum.Overdue - len(v.Overdue); more > 0 {
-		m.heading = append(m.heading, p.Say("Only the %d most urgent are below.", len(v.Overdue)))
+	msg := message{
+		doubts:  func(int) []string { return doubts },
+		heading: overviewHeading(&city, lang),
+		nextDay: city.NextWorkingDayName(),
 	}
-	name := func(c *view.Case) string {
-		holder := deref(c.Holder)
-		return view.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
-	}
-	for i := range v.Overdue {
-		c := &v.Overdue[i]
-		holder := name(&c.Case)
+
+	for i := range city.Overdue {
+		c := &city.Overdue[i]
+		holder := worklistName(&c.Case, lang)
+		// The case may have been finished on time since its latest list was made.
 		if c.External != nil && !externallist.ListTime(c.Calendar, c.External.Listed).After(c.PassedAt) {
 			holder = view.Worklist{IsDoubted: true}.Name().In(lang)
 		}
-		standing := c.Standing(c.Calendar, v.Until)
-		urgency, note := view.Overdue, standing.Headline
+
+		standing := c.Standing(c.Calendar, city.Until)
+		urgency := view.Overdue
+		note := standing.Headline
 		if c.IsStepLate() {
-			urgency, note = view.StepLate, standing.Due
+			urgency = view.StepLate
+			note = standing.Due
 		}
 		if c.Inherited != nil {
 			note = i18n.T("Time lost at %s", c.Inherited.UnitTitle)
 		}
-		m.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
+		msg.add(urgency, holder, c.Number, cmp.Or(deref(c.External).Origin, view.Uncapitalise(note.In(lang))))
 	}
-	for urgency, cases := range [][]view.Case{view.DueToday: v.DueToday, view.DueTomorrow: v.DueNext} {
+
+	addCases := func(urgency view.Urgency, cases []view.Case) {
 		for i := range cases {
-			m.add(view.Urgency(urgency), name(&cases[i]), cases[i].Number, "")
+			msg.add(urgency, worklistName(&cases[i], lang), cases[i].Number, "")
 		}
 	}
-	return m.text(lang)
+	addCases(view.DueToday, city.DueToday)
+	addCases(view.DueTomorrow, city.DueNext)
+	return msg.text(lang)
+}
+
+// overviewHeading returns the first lines of [OverviewMessage]: the place and date, the counts, and what the message
+// includes or leaves out.
+func overviewHeading(city *report.City, lang i18n.Lang) []string {
+	p := NewPrinter(lang)
+	sum := city.Total()
+	counts := p.Say("%s overdue", p.Cases(sum.ResultOverdue)) +
+		textIf(sum.StepLate > 0, p.Say(", %d with a late step", sum.StepLate)) +
+		textIf(len(city.DueToday) > 0, p.Say(", %d to finish today", len(city.DueToday))) +
+		textIf(len(city.DueNext) > 0, p.Say(", %d due %s", len(city.DueNext), city.NextWorkingDayName().In(lang)))
+	date := view.LongDate(city.Zone.DateOf(city.Until)).In(lang)
+
+	heading := []string{city.Districts[0].Title + ", " + date, counts + "."}
+	if len(city.Systems) > 0 {
+		heading = append(heading, p.Say("This includes the %s.", view.Uncapitalise(city.ListsTitle().In(lang))))
+	}
+	if sum.Overdue > len(city.Overdue) {
+		heading = append(heading, p.Say("Only the %d most urgent are below.", len(city.Overdue)))
+	}
+	return heading
+}
+
+// worklistName names the holder of c as the worklists of the daily report do.
+func worklistName(c *view.Case, lang i18n.Lang) string {
+	holder := deref(c.Holder)
+	return view.Worklist{Officer: holder.OfficerLabel(), Unit: holder.UnitTitle}.Name().In(lang)
 }

@@ -8,50 +8,63 @@ import (
 )
 
 // migrationText lists the cases that migrate, and then the reasons for which others stay, with their cases.
-func migrationText(d view.Migration, lang i18n.Lang) string {
+func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", p.Say("%s, version %d → version %d", d.Title, d.From, d.To))
-	if d.IsUncounted {
-		p.Line("%s", p.Say("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
+	p.writeMigrationTotals(&migration)
+	p.writeMigratedCases(&migration, "")
+	if migration.Later > 0 {
+		p.Line("%s", p.Say("More time is given to %s. Reports keep the original due date.", p.Cases(migration.Later)))
 	}
-	switch {
-	case d.Migrated+d.Stayed == 0 && d.IsUncounted:
-	case d.Migrated+d.Stayed == 0:
-		p.Line("%s", p.Say("No open case is on version %d.", d.From))
-	case d.DryRun:
-		p.Line("%s", p.Say("%s would migrate; %d would stay.", p.Cases(d.Migrated), d.Stayed))
-	default:
-		p.Line("%s", p.Say("%s migrated; %d stayed.", p.Cases(d.Migrated), d.Stayed))
+	for _, waived := range migration.Waived {
+		p.Line("%s", p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it.", waived.Title, p.Cases(waived.Cases)))
 	}
-	p.writeMigratedCases(&d, "")
-	if d.Later > 0 {
-		p.Line("%s", p.Say("More time is given to %s. Reports keep the original due date.", p.Cases(d.Later)))
+
+	for _, staying := range migration.Reasons {
+		p.Line("%s", p.Say("Staying (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
+		p.writeMigratedCases(&migration, staying.Reason)
 	}
-	for _, w := range d.Waived {
-		p.Line("%s", p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it.", w.Title, p.Cases(w.Cases)))
+
+	if migration.Advice != "" {
+		p.Line("%s", migration.Advice)
 	}
-	for _, r := range d.Reasons {
-		p.Line("%s", p.Say("Staying (%s): %s", strconv.Itoa(r.Cases), r.Reason))
-		p.writeMigratedCases(&d, r.Reason)
-	}
-	if d.Advice != "" {
-		p.Line("%s", d.Advice)
-	}
-	if d.DryRun {
+	if migration.DryRun {
 		p.Line("%s", p.Say("Nothing was recorded."))
 	}
-	return p.String() + missingText(d.Missing, lang)
+	return p.String() + missingText(migration.Missing, lang)
+}
+
+// writeMigrationTotals names the two versions, and counts the cases that migrate and those that stay.
+func (p *Printer) writeMigrationTotals(m *view.Migration) {
+	p.Line("%s", p.Say("%s, version %d → version %d", m.Title, m.From, m.To))
+	if m.IsUncounted {
+		p.Line("%s", p.Say("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
+	}
+
+	countsNone := m.Migrated+m.Stayed == 0
+	switch {
+	case countsNone && m.IsUncounted:
+		// There may be cases that the reader cannot see, so do not say that there are none.
+	case countsNone:
+		p.Line("%s", p.Say("No open case is on version %d.", m.From))
+	case m.DryRun:
+		p.Line("%s", p.Say("%s would migrate; %d would stay.", p.Cases(m.Migrated), m.Stayed))
+	default:
+		p.Line("%s", p.Say("%s migrated; %d stayed.", p.Cases(m.Migrated), m.Stayed))
+	}
 }
 
 // writeMigratedCases writes the cases that stay for a reason, or those that migrate for "".
-func (p *Printer) writeMigratedCases(d *view.Migration, reason string) {
+func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 	var rows Table
-	for i := range d.Cases {
-		c := &d.Cases[i]
+	for i := range migration.Cases {
+		c := &migration.Cases[i]
 		if deref(c.Reason) != reason {
 			continue
 		}
-		cells := []string{c.Number + textIf(c.Overdue, " "+p.lateMark(c.ResultOverdue)), truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
+
+		// Each due date has a row, and only the first of them names the case.
+		number := c.Number + textIf(c.Overdue, " "+p.lateMark(c.ResultOverdue))
+		cells := []string{number, truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
 		for _, due := range c.Dues {
 			rows.Row(append(cells, due)...)
 			cells = make([]string, len(cells))

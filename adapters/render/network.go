@@ -16,30 +16,36 @@ func unitTitle(d report.DistrictReport, unit string) string {
 	return unit
 }
 
-func (p *reportPrinter) network(d *report.DistrictReport) {
+// network writes the handovers of a district: by unit, by pair of units, and the groups in which cases can loop.
+func (p *reportPrinter) network(district *report.DistrictReport) {
 	p.heading("HANDOVERS BETWEEN UNITS")
-	units := &d.Network.Units
-	rows := Table{{"", p.Say("cases"), p.Say("back and forth"),
-		p.Say("returns sent"), p.Say("returns received"),
-		p.Say("passed on without work"), p.Say("next unit, bits")}}
-	for _, m := range units.Members {
-		rows.Row(truncate(unitTitle(*d, m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent),
-			FormatCount(m.Returned), FormatCount(m.GotBack),
-			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+p.percent(m.IdlePercent), p.bits(m.Entropy))
+	units := &district.Network.Units
+	title := func(unit string) string { return unitTitle(*district, unit) }
+
+	members := Table{{
+		"", p.Say("cases"), p.Say("back and forth"), p.Say("returns sent"), p.Say("returns received"),
+		p.Say("passed on without work"), p.Say("next unit, bits"),
+	}}
+	for _, unit := range units.Members {
+		bounced := FormatCount(unit.Bounced) + p.percent(unit.BouncedPercent)
+		idle := fmt.Sprintf("%d/%d", unit.Idle, unit.Handed) + p.percent(unit.IdlePercent)
+		members.Row(truncate(title(unit.ID), 40), FormatCount(unit.Cases), bounced,
+			FormatCount(unit.Returned), FormatCount(unit.GotBack), idle, p.bits(unit.Entropy))
 	}
-	p.Table("  ", 1, rows...)
+	p.Table("  ", 1, members...)
 	p.Line("")
-	rows = Table{{"", "", p.Say("out"), p.Say("back"), p.Say("passed on without progress")}}
+
+	pairs := Table{{"", "", p.Say("out"), p.Say("back"), p.Say("passed on without progress")}}
 	shown := firstN(units.Pairs, p.Top)
-	for _, x := range shown {
-		rows.Row(truncate(unitTitle(*d, x.A), 40), truncate(unitTitle(*d, x.B), 40),
-			FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
+	for _, pair := range shown {
+		pairs.Row(truncate(title(pair.A), 40), truncate(title(pair.B), 40),
+			FormatCount(pair.There), FormatCount(pair.Back), FormatCount(pair.Passed))
 	}
-	p.Table("  ", 2, rows...)
+	p.Table("  ", 2, pairs...)
 	p.more(len(units.Pairs) - len(shown))
+
 	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Cases can loop between"),
-			joinMapped(group, ", ", func(unit string) string { return unitTitle(*d, unit) }))
+		p.Line("  %s: %s", p.Say("Cases can loop between"), joinMapped(group, ", ", title))
 	}
 }
 

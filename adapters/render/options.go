@@ -12,27 +12,23 @@ import (
 )
 
 // optionsText lists the possible commands with their forms, then the others with the reasons.
-func optionsText(o view.Options, lang i18n.Lang) string {
+func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if o.IsEnded || len(o.Options) == 0 {
+	if options.IsEnded || len(options.Options) == 0 {
 		p.Line("%s", p.Say("The case has ended."))
 	}
-	p.writeDoubt("", o.Doubt)
-	var refused [][]string
-	for i := range o.Options {
-		n := &o.Options[i]
-		if !n.Possible {
-			refused = append(refused, []string{n.Event, n.Title + ": " + n.Refusal.Reason})
-			continue
-		}
-		p.Line("%s — %s", n.Event, n.Title)
-		p.Table("  ", 3, mapSlice(n.Fields, func(f view.FormField) []string { return p.formFieldRow(&f, o.Zone) })...)
-		if n.Preview != nil {
-			for _, e := range n.Preview.Effects {
-				p.Line("  → %s: %s", e.Title, e.Text)
-			}
+	p.writeDoubt("", options.Doubt)
+
+	var refused Table
+	for i := range options.Options {
+		option := &options.Options[i]
+		if option.Possible {
+			p.writeOption(option, options.Zone)
+		} else {
+			refused.Row(option.Event, option.Title+": "+option.Refusal.Reason)
 		}
 	}
+
 	if len(refused) > 0 {
 		p.Line("%s", p.Say("Not possible:"))
 		p.Table("  ", 2, refused...)
@@ -40,44 +36,77 @@ func optionsText(o view.Options, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) formFieldRow(f *view.FormField, zone calendar.Zone) []string {
-	need := map[casefile.FieldNeed]string{
-		casefile.Required:    p.Say("required"),
-		casefile.Optional:    p.Say("optional"),
-		casefile.Conditional: p.Say("depends on other fields"),
-	}[f.Need]
-	if f.Given {
-		need = p.Say("provided")
-	}
-	about := f.Title
-	var choices []string
-	for _, c := range f.Choices {
-		if c.Title != c.Value {
-			c.Value += " (" + c.Title + ")"
+// writeOption writes a possible command with its form, and the effects that it would have.
+func (p *Printer) writeOption(option *view.Option, zone calendar.Zone) {
+	p.Line("%s — %s", option.Event, option.Title)
+	p.Table("  ", 3, mapSlice(option.Fields, func(f view.FormField) []string { return p.formFieldRow(&f, zone) })...)
+	if option.Preview != nil {
+		for _, effect := range option.Preview.Effects {
+			p.Line("  → %s: %s", effect.Title, effect.Text)
 		}
-		choices = append(choices, c.Value)
 	}
-	if written := procedure.Type(deref(f.Type)).TypedText(); !written.IsZero() {
-		choices = []string{written.In(p.Lang)}
+}
+
+// formFieldRow returns the name of a field, whether it must be given, and which values it takes.
+func (p *Printer) formFieldRow(field *view.FormField, zone calendar.Zone) []string {
+	var need string
+	switch {
+	case field.Given:
+		need = p.Say("provided")
+	case field.Need == casefile.Required:
+		need = p.Say("required")
+	case field.Need == casefile.Optional:
+		need = p.Say("optional")
+	case field.Need == casefile.Conditional:
+		need = p.Say("depends on other fields")
 	}
-	if len(choices) > 0 {
+
+	about := field.Title
+	if choices := p.fieldChoices(field); len(choices) > 0 {
 		about += ": " + strings.Join(choices, ", ")
 	}
-	bound := func(text string) string {
-		if at, err := time.Parse(time.RFC3339Nano, text); err == nil {
-			return view.FormatTime(at, zone)
-		}
-		return text
+	if field.Min != nil {
+		about += p.Say(", from ") + formatBound(*field.Min, zone)
 	}
-	if f.Min != nil {
-		about += p.Say(", from ") + bound(*f.Min)
+	if field.Max != nil {
+		about += p.Say(", at most ") + p.fieldMaximum(field, zone)
 	}
-	if f.Max != nil {
-		most := bound(*f.Max)
-		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang.Known() != i18n.EN {
-			most = limit.Text().In(p.Lang) + " (" + most + ")" // followed by the form to type
-		}
-		about += p.Say(", at most ") + most
+	return []string{field.Name, need, about}
+}
+
+// fieldChoices says how a value of the field's type is typed or, if the type has no such text, lists the choices.
+func (p *Printer) fieldChoices(field *view.FormField) []string {
+	if howToType := procedure.Type(deref(field.Type)).TypedText(); !howToType.IsZero() {
+		return []string{howToType.In(p.Lang)}
 	}
-	return []string{f.Name, need, about}
+
+	var choices []string
+	for _, choice := range field.Choices {
+		choices = append(choices, choice.Value+textIf(choice.Title != choice.Value, " ("+choice.Title+")"))
+	}
+	return choices
+}
+
+// fieldMaximum formats field.Max, which must not be nil. For a reader who does not use English, an amount of time is
+// translated, and followed by the form to type.
+func (p *Printer) fieldMaximum(field *view.FormField, zone calendar.Zone) string {
+	maximum := formatBound(*field.Max, zone)
+	if field.Kind != casefile.AmountField || p.Lang.Known() == i18n.EN {
+		return maximum
+	}
+
+	limit, err := calendar.ParseLimit(maximum)
+	if err != nil {
+		return maximum
+	}
+	return limit.Text().In(p.Lang) + " (" + maximum + ")"
+}
+
+// formatBound shows a bound that is a time in the given zone, and leaves any other bound as it is.
+func formatBound(bound string, zone calendar.Zone) string {
+	at, err := time.Parse(time.RFC3339Nano, bound)
+	if err != nil {
+		return bound
+	}
+	return view.FormatTime(at, zone)
 }

@@ -16,22 +16,27 @@ type procedurePrinter struct {
 
 // procedureText returns a procedure as a lawyer reads it: the legal basis, the clocks, and each state with
 // its holder, duty, time limit and moves.
-func procedureText(p view.Procedure, lang i18n.Lang) string {
-	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, p)}
-	w.writeHeader(p)
-	for _, k := range p.Clocks {
-		w.writeClock(k)
+func procedureText(proc view.Procedure, lang i18n.Lang) string {
+	w := &procedurePrinter{NewPrinter(lang), newProcedurePhrases(lang, proc)}
+	w.writeHeader(proc)
+
+	if len(proc.Clocks) > 0 {
+		w.Line("\n%s", w.Say("TIME LIMITS"))
 	}
+	for _, clock := range proc.Clocks {
+		w.writeClock(clock)
+	}
+
 	w.Line("\n%s", w.Say("OPENING"))
-	w.writeMove(p.Open)
-	if l := p.LoopPolicy; l != nil {
+	w.writeMove(proc.Open)
+	if policy := proc.LoopPolicy; policy != nil {
 		w.Line("")
-		w.Line("%s", w.Say("Returns between two units: at most %d. %s",
-			l.AtMost, l.Refuse.In(w.Lang)))
+		w.Line("%s", w.Say("Returns between two units: at most %d. %s", policy.AtMost, policy.Refuse.In(w.Lang)))
 	}
+
 	w.Line("\n%s", w.Say("STATES"))
-	for _, s := range p.States {
-		w.writeState(s)
+	for _, state := range proc.States {
+		w.writeState(state)
 	}
 	return w.String()
 }
@@ -48,54 +53,67 @@ func (w *procedurePrinter) writeField(indent int, msg i18n.Msg, values ...string
 	}
 }
 
-func (w *procedurePrinter) writeHeader(p view.Procedure) {
-	w.Line("%s", p.Title.In(w.Lang))
-	code := textIf(p.Code != "", w.Say(", code ")+p.Code)
-	w.Line("%s", w.Say("%s, version %d%s", p.Procedure, p.Version, code))
+// writeHeader writes what concerns the procedure as a whole.
+func (w *procedurePrinter) writeHeader(proc view.Procedure) {
+	w.Line("%s", proc.Title.In(w.Lang))
+	code := textIf(proc.Code != "", w.Say(", code ")+proc.Code)
+	w.Line("%s", w.Say("%s, version %d%s", proc.Procedure, proc.Version, code))
 	w.Line("")
-	w.writeField(0, "Basis", p.Legal.Basis...)
-	w.writeField(0, "Source", p.Legal.Source)
-	if from := p.Legal.From; from != nil {
-		w.Line("%s %s", w.Say("For cases received from"), view.FormatDate(*from))
-	}
-	if to := p.Legal.To; to != nil {
-		w.Line("%s %s", w.Say("For cases received until"), view.FormatDate(*to))
-	}
-	w.writeField(0, "UNVERIFIED", p.Legal.Unverified...)
-	for _, d := range p.Legal.Differs {
-		w.Line("%s (%s): %s", w.Say("Differs from the general rule"), d.Name, d.Title.In(w.Lang))
-	}
-	w.writeField(0, "Fee", deref(p.Fee).In(w.Lang))
-	if p.Confidential {
+
+	w.writeLegalBasis(proc)
+	w.writeField(0, "Fee", deref(proc.Fee).In(w.Lang))
+	if proc.Confidential {
 		w.Line("%s", w.Say("Confidential: only those who work on a case can see it"))
 	}
-	w.writeField(0, "Roles", mapSlice(p.Roles, func(n view.Named) string { return n.Title.In(w.Lang) + " (" + n.Name + ")" })...)
-	var attachments []string
-	for _, f := range p.Documents {
-		s := f.Title.In(w.Lang) + " (" + f.Name
-		if len(f.ResultOf) > 0 {
-			s += w.Say(", result of ") + strings.Join(f.ResultOf, w.Say(" or "))
-		}
-		attachments = append(attachments, s+")")
+
+	describeRole := func(role view.Named) string { return role.Title.In(w.Lang) + " (" + role.Name + ")" }
+	w.writeField(0, "Roles", mapSlice(proc.Roles, describeRole)...)
+	w.writeInputs(proc)
+	w.Line("%s: %s", w.Say("Rules hash"), proc.RulesHash)
+	w.Line("%s: %s", w.Say("Texts hash"), proc.TextsHash)
+}
+
+func (w *procedurePrinter) writeLegalBasis(proc view.Procedure) {
+	legal := proc.Legal
+	w.writeField(0, "Basis", legal.Basis...)
+	w.writeField(0, "Source", legal.Source)
+	if legal.From != nil {
+		w.Line("%s %s", w.Say("For cases received from"), view.FormatDate(*legal.From))
 	}
-	w.writeField(0, "Documents", attachments...)
+	if legal.To != nil {
+		w.Line("%s %s", w.Say("For cases received until"), view.FormatDate(*legal.To))
+	}
+
+	w.writeField(0, "UNVERIFIED", legal.Unverified...)
+	for _, exception := range legal.Differs {
+		w.Line("%s (%s): %s", w.Say("Differs from the general rule"), exception.Name, exception.Title.In(w.Lang))
+	}
+}
+
+// writeInputs lists the documents and the data fields of a procedure.
+func (w *procedurePrinter) writeInputs(proc view.Procedure) {
+	var documents []string
+	for _, document := range proc.Documents {
+		about := document.Name
+		if len(document.ResultOf) > 0 {
+			about += w.Say(", result of ") + strings.Join(document.ResultOf, w.Say(" or "))
+		}
+		documents = append(documents, document.Title.In(w.Lang)+" ("+about+")")
+	}
+	w.writeField(0, "Documents", documents...)
+
 	var fields []string
-	for _, f := range p.Data {
-		s := fmt.Sprintf("%s (%s: %s", f.Title.In(w.Lang), f.Name, f.Type)
-		if len(f.Values) > 0 {
-			s += " " + f.ValueList(f.Values, w.Lang)
+	for _, field := range proc.Data {
+		about := fmt.Sprintf("%s: %s", field.Name, field.Type)
+		if len(field.Values) > 0 {
+			about += " " + field.ValueList(field.Values, w.Lang)
 		}
-		if f.Personal {
-			s += w.Say(", personal")
+		if field.Personal {
+			about += w.Say(", personal")
 		}
-		fields = append(fields, s+")")
+		fields = append(fields, field.Title.In(w.Lang)+" ("+about+")")
 	}
 	w.writeField(0, "Data", fields...)
-	w.Line("%s: %s", w.Say("Rules hash"), p.RulesHash)
-	w.Line("%s: %s", w.Say("Texts hash"), p.TextsHash)
-	if len(p.Clocks) > 0 {
-		w.Line("\n%s", w.Say("TIME LIMITS"))
-	}
 }
 
 func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
@@ -110,69 +128,89 @@ func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 	w.writeField(3, "Warnings", k.WarnAt...)
 }
 
-func (w *procedurePrinter) writeState(s view.State) {
+func (w *procedurePrinter) writeState(state view.State) {
 	w.Line("")
-	if s.Outcome != "" {
-		w.line(1, "%s  %s [%s: %s]", s.Name, s.Title.In(w.Lang), w.Say("final"), w.keyword(s.Outcome))
-		w.writeNationalStatus(s)
+	if state.Outcome != "" {
+		w.line(1, "%s  %s [%s: %s]", state.Name, state.Title.In(w.Lang), w.Say("final"), w.keyword(state.Outcome))
+		w.writeNationalStatus(state)
 		return
 	}
-	w.line(1, "%s%s", s.Name, textIf(s.Title != *s.Duty, "  "+s.Title.In(w.Lang)))
-	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.role(s.Owner))
-	w.line(3, "%s: %s", w.Say("Duty"), s.Duty.In(w.Lang))
-	w.line(3, "%s: %s", w.Say("Within"), s.Allowance.In(w.Lang))
-	w.writeNationalStatus(s)
-	w.writeField(3, "Waits for", w.keyword(s.WaitsFor))
-	w.writeField(3, "Task", s.Task)
-	w.writeField(3, "Warnings", s.WarnAt...)
-	w.writeField(3, "May hand over to", mapSlice(s.ForwardTo, w.phrases.role)...)
-	for _, c := range s.Opens {
-		at := textIf(c.At != "", w.Say(" at ")+w.phrases.role(c.At))
-		when := textIf(c.When != "", w.Say(" if ")+c.WhenText.In(w.Lang))
-		if c.Within != "" {
-			silence := textIf(c.Silence != "", "; "+w.Say("silence counts as agreement"))
-			w.line(3, "%s%s%s", w.Say("Asks for the opinion of «%s» within %s", w.phrases.role(c.At), c.WithinText.In(w.Lang)), when, silence)
-			continue
-		}
-		w.line(3, "%s: %s (%s)%s%s", w.Say("Opens child case"), c.Name, c.Procedure, at, when)
+
+	// A state without a title uses its duty, which has a line of its own.
+	w.line(1, "%s%s", state.Name, textIf(state.Title != *state.Duty, "  "+state.Title.In(w.Lang)))
+	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.role(state.Owner))
+	w.line(3, "%s: %s", w.Say("Duty"), state.Duty.In(w.Lang))
+	w.line(3, "%s: %s", w.Say("Within"), state.Allowance.In(w.Lang))
+	w.writeNationalStatus(state)
+	w.writeField(3, "Waits for", w.keyword(state.WaitsFor))
+	w.writeField(3, "Task", state.Task)
+	w.writeField(3, "Warnings", state.WarnAt...)
+	w.writeField(3, "May hand over to", mapSlice(state.ForwardTo, w.phrases.role)...)
+
+	for _, child := range state.Opens {
+		w.writeChild(child)
 	}
-	for _, m := range s.Moves {
-		w.writeMove(m)
+	for _, move := range state.Moves {
+		w.writeMove(move)
 	}
+}
+
+// writeChild describes a child case that a state opens. One with a time to answer is a request for an opinion.
+func (w *procedurePrinter) writeChild(child view.ChildDefinition) {
+	role := w.phrases.role(child.At)
+	when := textIf(child.When != "", w.Say(" if ")+child.WhenText.In(w.Lang))
+	if child.Within != "" {
+		request := w.Say("Asks for the opinion of «%s» within %s", role, child.WithinText.In(w.Lang))
+		silence := textIf(child.Silence != "", "; "+w.Say("silence counts as agreement"))
+		w.line(3, "%s%s%s", request, when, silence)
+		return
+	}
+
+	at := textIf(child.At != "", w.Say(" at ")+role)
+	w.line(3, "%s: %s (%s)%s%s", w.Say("Opens child case"), child.Name, child.Procedure, at, when)
 }
 
 func (w *procedurePrinter) writeNationalStatus(s view.State) {
 	w.writeField(3, "Status on the national portal", w.phrases.nationalStatus(s))
 }
 
-func (w *procedurePrinter) writeMove(m view.Move) {
-	var notes []string
-	note := func(msg i18n.Msg, s string) {
-		if s != "" {
-			notes = append(notes, w.Say(msg)+s)
+func (w *procedurePrinter) writeMove(move view.Move) {
+	notes := strings.Join(w.moveNotes(move), "; ")
+	w.line(3, "- %s  %s%s (%s)", move.Event, move.Title.In(w.Lang), w.target(move.Branches), notes)
+	if len(move.Branches) > 1 {
+		for _, branch := range move.Branches {
+			w.line(5, "%s", w.phrases.branch(branch))
 		}
 	}
-	if m.After != nil {
-		note("automatically ", m.After.In(w.Lang))
+}
+
+// moveNotes says who makes a move, under which conditions, and with which effects.
+func (w *procedurePrinter) moveNotes(move view.Move) (notes []string) {
+	note := func(label i18n.Msg, value string) {
+		if value != "" {
+			notes = append(notes, w.Say(label)+value)
+		}
+	}
+
+	if move.After != nil {
+		note("automatically ", move.After.In(w.Lang))
 	} else {
-		note("by: ", joinMapped(m.By, ", ", w.phrases.role))
+		note("by: ", joinMapped(move.By, ", ", w.phrases.role))
 	}
-	note("not by the person who did: ", joinMapped(m.NotBy, ", ", w.phrases.event))
-	note("if ", m.WhenText.In(w.Lang))
-	note("needs: ", joinMapped(m.Needs, ", ", w.phrases.need))
-	if m.AtMost > 0 {
-		note("at most: ", fmt.Sprint(m.AtMost))
+	note("not by the person who did: ", joinMapped(move.NotBy, ", ", w.phrases.event))
+	note("if ", move.WhenText.In(w.Lang))
+	note("needs: ", joinMapped(move.Needs, ", ", w.phrases.need))
+	if move.AtMost > 0 {
+		note("at most: ", fmt.Sprint(move.AtMost))
 	}
-	note("", textIf(m.NoTakeBack, w.Say("cannot be taken back")))
-	note("issues: ", joinMapped(m.Issues, ", ", w.keyword))
-	note("extends: ", strings.Join(w.phrases.extensions(m), ", "))
-	note("suspends: ", deref(m.Suspends).In(w.Lang))
-	w.line(3, "- %s  %s%s (%s)", m.Event, m.Title.In(w.Lang), w.target(m.Branches), strings.Join(notes, "; "))
-	if len(m.Branches) > 1 {
-		for _, b := range m.Branches {
-			w.line(5, "%s", w.phrases.branch(b))
-		}
+
+	if move.NoTakeBack {
+		notes = append(notes, w.Say("cannot be taken back"))
 	}
+	note("issues: ", joinMapped(move.Issues, ", ", w.keyword))
+	note("extends: ", strings.Join(w.phrases.extensions(move), ", "))
+	note("suspends: ", deref(move.Suspends).In(w.Lang))
+	return notes
 }
 
 // target describes the target of a move that has a single branch.

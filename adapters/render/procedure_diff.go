@@ -45,72 +45,95 @@ type Difference struct {
 // NewProcedureDiff compares two versions; from is the zero value if to is the first.
 // Differences are in lang, except where only the other language changed.
 func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
-	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
+	diff := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
 	if from.Machine == nil {
-		return d
+		return diff
 	}
-	d.From = &from.VersionRef
-	d.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
-	was, is := sections(from, to, lang), sections(to, to, lang)
-	other := i18n.EN
+
+	differencesIn := func(lang i18n.Lang) []Difference {
+		return differences(sections(from, to, lang), sections(to, to, lang))
+	}
+	diff.From = &from.VersionRef
+	diff.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
+	diff.Differences = append(diff.Differences, decisionDifference(from, to, lang)...)
+	diff.Differences = append(diff.Differences, differencesIn(lang)...)
+
+	// A text may have changed only in the language that the reader does not use.
+	otherLang := i18n.EN
 	if lang.Known() != i18n.VI {
-		other = i18n.VI
+		otherLang = i18n.VI
 	}
-	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)
-	d.Differences = append(d.Differences, differences(was, is)...)
-	for _, x := range differences(sections(from, to, other), sections(to, to, other)) {
-		if !slices.ContainsFunc(d.Differences, func(y Difference) bool { return y.Path == x.Path }) {
-			d.Differences = append(d.Differences, x)
+	for _, difference := range differencesIn(otherLang) {
+		if !hasDifferenceAt(diff.Differences, difference.Path) {
+			diff.Differences = append(diff.Differences, difference)
 		}
 	}
-	for _, s := range to.States {
-		path := "states." + s.Name
-		if slices.ContainsFunc(from.States, func(o view.State) bool { return o.Name == s.Name }) &&
-			!slices.ContainsFunc(d.Differences, func(x Difference) bool { return x.Path == path || strings.HasPrefix(x.Path, path+".") }) {
-			d.SameSteps++
+
+	diff.SameSteps = countSameStates(from, to, diff.Differences)
+	return diff
+}
+
+func hasDifferenceAt(all []Difference, path string) bool {
+	return slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path })
+}
+
+// countSameStates counts the states that both versions have, and in which none of the differences lies.
+func countSameStates(from, to view.Procedure, all []Difference) int {
+	count := 0
+	for _, state := range to.States {
+		path := "states." + state.Name
+		isWithin := func(d Difference) bool { return d.Path == path || strings.HasPrefix(d.Path, path+".") }
+		existed := slices.ContainsFunc(from.States, func(old view.State) bool { return old.Name == state.Name })
+		if existed && !slices.ContainsFunc(all, isWithin) {
+			count++
 		}
 	}
-	return d
+	return count
 }
 
 // decisionDifference reports that another step decides a case, if both versions have a deciding step. The moves that
 // change with it are reported too, but do not say why.
 func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
-	was, is := from.Definition.Decides, to.Definition.Decides
+	was := from.Definition.Decides
+	is := to.Definition.Decides
 	if was == "" || is == "" || was == is {
 		return nil
 	}
+
+	// Name the steps by their titles, unless those would not tell them apart.
 	w := newProcedurePhrases(lang, to, from)
 	w.useTitles = true
 	if w.stateTitle(was) != w.stateTitle(is) {
-		was, is = w.stateTitle(was), w.stateTitle(is)
+		was = w.stateTitle(was)
+		is = w.stateTitle(is)
 	}
 	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
 }
 
 // procedureDiffText lists the differences, then counts the unchanged states, and ends with the look back.
-func procedureDiffText(d ProcedureDiff, lang i18n.Lang) string {
+func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	name := func(v view.VersionRef) string {
-		if v.Procedure != d.To.Procedure {
-			return fmt.Sprintf("%s %d", v.Procedure, v.Version)
+	name := func(ref view.VersionRef) string {
+		if ref.Procedure != diff.To.Procedure {
+			return fmt.Sprintf("%s %d", ref.Procedure, ref.Version)
 		}
-		return p.Say("version %d", v.Version)
+		return p.Say("version %d", ref.Version)
 	}
-	if d.From == nil {
-		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("new; no earlier version is published"))
+	if diff.From == nil {
+		p.Line("%s, %s: %s", diff.Title, name(diff.To), p.Say("new; no earlier version is published"))
 		return p.String()
 	}
-	p.Line("%s, %s → %s", d.Title, name(*d.From), name(d.To))
-	for _, x := range d.Differences {
-		p.Line("  %s", DifferenceLine(x, lang))
+
+	p.Line("%s, %s → %s", diff.Title, name(*diff.From), name(diff.To))
+	for _, difference := range diff.Differences {
+		p.Line("  %s", DifferenceLine(difference, lang))
 	}
-	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", d.SameSteps))
-	if d.SameRules {
+	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", diff.SameSteps))
+	if diff.SameRules {
 		p.Line("%s", p.Say("Cases are handled the same way."))
 	}
-	if d.LookBack != nil {
-		p.WriteString("\n" + lookBackText(*d.LookBack, lang))
+	if diff.LookBack != nil {
+		p.WriteString("\n" + lookBackText(*diff.LookBack, lang))
 	}
 	return p.String()
 }
@@ -129,18 +152,15 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) differenceSentence(x *Difference) string {
-	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
-		return p.Say("«%s» is now called «%s»", x.Was, x.Is)
+// differenceSentence describes a changed property. Of a list, it names only the items that came or went.
+func (p *Printer) differenceSentence(change *Difference) string {
+	if change.Of != "" && strings.HasSuffix(change.Path, ".title") {
+		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
 	}
-	was, is := withoutCommon(x.Was, x.Is)
-	of := x.Of
-	if x.What != "" && of != "" {
-		of += ", " + x.What
-	} else {
-		of += x.What
-	}
-	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
+	was, is := withoutCommon(change.Was, change.Is)
+
+	// "No longer" alone would hide that one person may now make both moves.
+	if strings.HasSuffix(change.Path, ".not_by") {
 		var parts []string
 		if was != "" {
 			parts = append(parts, p.Say("the person who did %s may now do this too", was))
@@ -148,26 +168,32 @@ func (p *Printer) differenceSentence(x *Difference) string {
 		if is != "" {
 			parts = append(parts, p.Say("the person who did %s may no longer do this", is))
 		}
-		return x.Of + ": " + strings.Join(parts, "; ")
+		return change.Of + ": " + strings.Join(parts, "; ")
 	}
+
+	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
 	case was == "":
-		return of + ": " + p.Say("also ") + is
+		return subject + ": " + p.Say("also ") + is
 	case is == "":
-		return of + ": " + p.Say("no longer ") + was
+		return subject + ": " + p.Say("no longer ") + was
 	}
-	return of + ": " + is + p.Say(" instead of ") + was
+	return subject + ": " + is + p.Say(" instead of ") + was
 }
 
 // withoutCommon removes the items that two "; "-separated lists share. If they differ only in
 // order, it returns both unchanged.
-func withoutCommon(was, is string) (string, string) {
-	a, b := strings.Split(was, "; "), strings.Split(is, "; ")
-	without := func(list, other []string) string {
-		return strings.Join(slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(other, s) }), "; ")
+func withoutCommon(was, is string) (onlyWas, onlyIs string) {
+	without := func(list, other string) string {
+		otherItems := strings.Split(other, "; ")
+		isShared := func(item string) bool { return slices.Contains(otherItems, item) }
+		return strings.Join(slices.DeleteFunc(strings.Split(list, "; "), isShared), "; ")
 	}
-	if x, y := without(a, b), without(b, a); x+y != "" {
-		return x, y
+
+	onlyWas = without(was, is)
+	onlyIs = without(is, was)
+	if onlyWas == "" && onlyIs == "" {
+		return was, is
 	}
-	return was, is
+	return onlyWas, onlyIs
 }

@@ -26,21 +26,22 @@ type procedurePhrases struct {
 // the same name, the first one is used.
 func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedurePhrases {
 	w := &procedurePhrases{lang: lang}
-	for _, p := range procedures {
-		w.roles = append(w.roles, p.Roles...)
-		for _, d := range p.Documents {
-			w.inputs = append(w.inputs, d.Named)
+	for _, proc := range procedures {
+		w.roles = append(w.roles, proc.Roles...)
+		for _, document := range proc.Documents {
+			w.inputs = append(w.inputs, document.Named)
 		}
-		for _, f := range p.Data {
-			w.inputs = append(w.inputs, f.Named)
+		for _, field := range proc.Data {
+			w.inputs = append(w.inputs, field.Named)
 		}
-		for _, k := range p.Clocks {
-			w.clocks = append(w.clocks, k.Named)
+		for _, clock := range proc.Clocks {
+			w.clocks = append(w.clocks, clock.Named)
 		}
-		for _, s := range p.States {
-			w.states = append(w.states, s.Named)
-			for _, m := range s.Moves {
-				w.moves = append(w.moves, view.Named{m.Event, m.Title})
+
+		for _, state := range proc.States {
+			w.states = append(w.states, state.Named)
+			for _, move := range state.Moves {
+				w.moves = append(w.moves, view.Named{Name: move.Event, Title: move.Title})
 			}
 		}
 	}

@@ -26,25 +26,29 @@ type property struct{ key, label, value string }
 // differences compares two sections with the same path, which have the same properties.
 func differences(was, is section) []Difference {
 	var all []Difference
-	for i, f := range is.properties {
-		old, path := was.properties[i].value, is.path+f.key
-		if old != f.value && !slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path }) {
-			all = append(all, Difference{DifferenceChanged, path, is.title, f.label, old, f.value})
+	for i, prop := range is.properties {
+		old := was.properties[i].value
+		path := is.path + prop.key
+		if old != prop.value && !hasDifferenceAt(all, path) { // two properties may share a key
+			all = append(all, Difference{
+				Change: DifferenceChanged, Path: path, Of: is.title, What: prop.label, Was: old, Is: prop.value,
+			})
 		}
 	}
-	find := func(list []section, path string) int {
-		return slices.IndexFunc(list, func(p section) bool { return p.path == path })
+
+	indexOf := func(list []section, path string) int {
+		return slices.IndexFunc(list, func(s section) bool { return s.path == path })
 	}
-	for _, p := range is.children {
-		if i := find(was.children, p.path); i >= 0 {
-			all = append(all, differences(was.children[i], p)...)
+	for _, child := range is.children {
+		if i := indexOf(was.children, child.path); i >= 0 {
+			all = append(all, differences(was.children[i], child)...)
 		} else {
-			all = append(all, Difference{Change: DifferenceNew, Path: p.path, Of: p.title, Is: p.phrase})
+			all = append(all, Difference{Change: DifferenceNew, Path: child.path, Of: child.title, Is: child.phrase})
 		}
 	}
-	for _, p := range was.children {
-		if find(is.children, p.path) < 0 {
-			all = append(all, Difference{Change: DifferenceGone, Path: p.path, Of: p.title, Was: p.phrase})
+	for _, child := range was.children {
+		if indexOf(is.children, child.path) < 0 {
+			all = append(all, Difference{Change: DifferenceGone, Path: child.path, Of: child.title, Was: child.phrase})
 		}
 	}
 	return all
@@ -52,168 +56,214 @@ func differences(was, is section) []Difference {
 
 // canonicalRules encodes the rules of m without its name and version.
 func canonicalRules(m *procedure.Machine) []byte {
-	x := *m
-	x.Name, x.Version = "", 0
-	return x.Canonical()
+	unnamed := *m
+	unnamed.Name = ""
+	unnamed.Version = 0
+	return unnamed.Canonical()
 }
 
-// sections splits p into sections in one language. Sections of a kind have the same properties
+// sections splits proc into sections in one language. Sections of a kind have the same properties
 // in every procedure, empty ones included. References use the titles in titled where it has
 // them, so that a changed title is reported only once.
-func sections(p, titled view.Procedure, lang i18n.Lang) section {
-	w := newProcedurePhrases(lang, titled, p)
+func sections(proc, titled view.Procedure, lang i18n.Lang) section {
+	w := newProcedurePhrases(lang, titled, proc)
 	w.useTitles = true
-	all := section{properties: []property{
-		{"title", w.say("title"), p.Title.In(lang)},
-		{"code", w.say("label::code"), p.Code},
-		{"level", w.say("level"), p.Level},
-		{"sector", w.say("sector"), w.text(p.Sector)},
-		{"fee", w.say("fee"), w.text(p.Fee)},
-		{"confidential", w.say("confidential"), textIf(p.Confidential, w.say("yes"))},
-		{"legal.decision", w.say("publishing decision"), p.Legal.Decision},
-		{"legal.basis", w.say("basis"), strings.Join(p.Legal.Basis, "; ")},
-		{"legal.source", w.say("source"), p.Legal.Source},
-		{"legal.from", w.say("in force from"), formatOptionalDate(p.Legal.From)},
-		{"legal.to", w.say("in force until"), formatOptionalDate(p.Legal.To)},
-		{"legal.unverified", w.say("unverified"), strings.Join(p.Legal.Unverified, "; ")},
-	}}
-	differs := property{"legal.differs", w.say("differs from the general rule"), ""}
-	for _, d := range p.Legal.Differs {
-		differs.value += d.Name + ": " + d.Title.In(lang) + " "
+
+	children := w.declarationSections(proc)
+	children = append(children, w.moveSection("open", proc.Open, ""))
+	for _, state := range proc.States {
+		children = append(children, w.stateSection(state))
 	}
-	loops := property{"loop_policy", w.say("maximum returns between two units"), ""}
-	if l := p.LoopPolicy; l != nil {
-		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
+	return section{properties: w.procedureProperties(proc), children: children}
+}
+
+// procedureProperties returns the properties of a procedure as a whole.
+func (w *procedurePhrases) procedureProperties(proc view.Procedure) []property {
+	var exceptions, loopPolicy string
+	for _, exception := range proc.Legal.Differs {
+		exceptions += exception.Name + ": " + exception.Title.In(w.lang) + " "
 	}
-	all.properties = append(all.properties, differs, loops)
-	named := func(path string, n view.Named, msg i18n.Msg, properties ...property) {
-		title := n.Title.In(lang)
-		phrase := w.say(msg) + " «" + title + "»"
-		if n.Title.IsZero() {
-			title, phrase = n.Name, w.say(msg)+" "+n.Name
+	if policy := proc.LoopPolicy; policy != nil {
+		loopPolicy = strconv.Itoa(policy.AtMost) + " (" + policy.Refuse.In(w.lang) + ")"
+	}
+
+	return []property{
+		{"title", w.say("title"), proc.Title.In(w.lang)},
+		{"code", w.say("label::code"), proc.Code},
+		{"level", w.say("level"), proc.Level},
+		{"sector", w.say("sector"), w.text(proc.Sector)},
+		{"fee", w.say("fee"), w.text(proc.Fee)},
+		{"confidential", w.say("confidential"), textIf(proc.Confidential, w.say("yes"))},
+		{"legal.decision", w.say("publishing decision"), proc.Legal.Decision},
+		{"legal.basis", w.say("basis"), strings.Join(proc.Legal.Basis, "; ")},
+		{"legal.source", w.say("source"), proc.Legal.Source},
+		{"legal.from", w.say("in force from"), formatOptionalDate(proc.Legal.From)},
+		{"legal.to", w.say("in force until"), formatOptionalDate(proc.Legal.To)},
+		{"legal.unverified", w.say("unverified"), strings.Join(proc.Legal.Unverified, "; ")},
+		{"legal.differs", w.say("differs from the general rule"), exceptions},
+		{"loop_policy", w.say("maximum returns between two units"), loopPolicy},
+	}
+}
+
+// declarationSections returns a section for each role, document, data field and clock of a procedure.
+func (w *procedurePhrases) declarationSections(proc view.Procedure) (all []section) {
+	for _, role := range proc.Roles {
+		s := w.namedSection("roles.", role, "the role")
+		// An owner that was corrected by hand keeps the title that its table wrote, so show its name too.
+		if strings.Contains(role.Name, "@") {
+			s.title += " (" + role.Name + ")"
+			s.phrase += " (" + role.Name + ")"
 		}
-		all.children = append(all.children, section{
-			path: path + n.Name, title: title, phrase: phrase,
-			properties: append(properties, property{".title", w.say("title"), n.Title.In(lang)}),
-		})
+		all = append(all, s)
 	}
-	for _, r := range p.Roles {
-		named("roles.", r, "the role")
-		if strings.Contains(r.Name, "@") { // an owner that was corrected by hand keeps the title that its table wrote
-			role := &all.children[len(all.children)-1]
-			role.title = role.title + " (" + r.Name + ")"
-			role.phrase = role.phrase + " (" + r.Name + ")"
-		}
+
+	for _, document := range proc.Documents {
+		resultOf := strings.Join(slices.Sorted(slices.Values(document.ResultOf)), ", ")
+		all = append(all, w.namedSection("documents.", document.Named, "the document",
+			property{".result_of", w.say("result of"), resultOf}))
 	}
-	for _, f := range p.Documents {
-		named("documents.", f.Named, "the document",
-			property{".result_of", w.say("result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
+
+	for _, field := range proc.Data {
+		values := slices.Sorted(slices.Values(field.Values))
+		kind := procedure.Type(field.Type).Title().In(w.lang) +
+			textIf(len(values) > 0, " "+field.ValueList(values, w.lang)) +
+			textIf(field.Personal, w.say(", personal")) +
+			textIf(field.FromParent, w.say(", from the parent case")) +
+			textIf(field.Search, w.say(", searchable"))
+		all = append(all, w.namedSection("data.", field.Named, "the field", property{".type", w.say("type"), kind}))
 	}
-	for _, f := range p.Data {
-		kind := procedure.Type(f.Type).Title().In(lang) +
-			textIf(len(f.Values) > 0, " "+f.ValueList(slices.Sorted(slices.Values(f.Values)), lang)) +
-			textIf(f.Personal, w.say(", personal")) + textIf(f.FromParent, w.say(", from the parent case")) +
-			textIf(f.Search, w.say(", searchable"))
-		named("data.", f.Named, "the field", property{".type", w.say("type"), kind})
-	}
-	for _, k := range p.Clocks {
-		named("clocks.", k.Named, "the time limit",
-			property{".within", "", k.Allowance.In(lang)},
-			property{".basis", w.say("basis"), strings.Join(k.Basis, "; ")},
-			property{".starts", w.say("starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
-			property{".stops", w.say("stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
-			property{".paused_in", w.say("paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
-			property{".warn_at", w.say("warnings"), strings.Join(k.WarnAt, "; ")})
-	}
-	all.children = append(all.children, w.moveSection("open", p.Open, ""))
-	for _, s := range p.States {
-		all.children = append(all.children, w.stateSection(s))
+
+	for _, clock := range proc.Clocks {
+		all = append(all, w.namedSection("clocks.", clock.Named, "the time limit",
+			property{".within", "", clock.Allowance.In(w.lang)},
+			property{".basis", w.say("basis"), strings.Join(clock.Basis, "; ")},
+			property{".starts", w.say("starts on entering"), joinMapped(clock.Starts, "; ", w.stateTitle)},
+			property{".stops", w.say("stops on entering"), joinMapped(clock.Stops, "; ", w.stateTitle)},
+			property{".paused_in", w.say("paused in"), joinMapped(clock.PausedIn, "; ", w.stateTitle)},
+			property{".warn_at", w.say("warnings"), strings.Join(clock.WarnAt, "; ")}))
 	}
 	return all
 }
 
-func (w *procedurePhrases) stateSection(s view.State) section {
-	path, title := "states."+s.Name, w.stateTitle(s.Name)
-	x := section{path: path, title: title, phrase: w.say("the step") + " «" + title + "»", properties: []property{
-		{".within", "", w.text(s.Allowance)},
-		{".owner", w.say("holder"), w.role(s.Owner)},
-		{".duty", w.say("duty"), w.text(s.Duty)},
-		{".title", w.say("title"), s.Title.In(w.lang)},
-		{".owner", w.say("holder"), s.Owner},
-		{".waits_for", w.say("waits for"), w.keyword(s.WaitsFor)},
-		{".agency", w.say("outside body"), w.text(s.Agency)},
-		{".task", w.say("task"), s.Task},
-		{".outcome", w.say("outcome"), w.keyword(s.Outcome)},
-		{".warn_at", w.say("warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.say("may hand over to"), joinMapped(s.ForwardTo, "; ", w.role)},
-		{".national_status", w.say("status on the national portal"), w.nationalStatus(s)},
-	}}
-	if s.Duty != nil && s.Title == *s.Duty {
-		x.properties[3].value = "" // a state without a title uses its duty
+// namedSection returns the section of a part of some kind, such as "the role". The part's title is its last property.
+func (w *procedurePhrases) namedSection(prefix string, part view.Named, kind i18n.Msg, properties ...property) section {
+	title := part.Title.In(w.lang)
+	s := section{
+		path:       prefix + part.Name,
+		title:      title,
+		phrase:     w.say(kind) + " «" + title + "»",
+		properties: append(properties, property{".title", w.say("title"), title}),
 	}
-	for _, c := range s.Opens {
-		phrase := w.say("the child case") + " " + c.Name
-		written := c.Procedure
-		if c.Within != "" {
-			phrase = w.say("the opinion of «%s»", w.role(c.At))
-			written = ""
-		}
-		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
-			{".procedure", w.say("procedure"), written},
-			{".at", w.say("label::at"), w.role(c.At)},
-			{".within", w.say("time to answer"), c.WithinText.In(w.lang)},
-			{".silence", w.say("if nobody answers"), textIf(c.Silence != "", w.say("silence counts as agreement"))},
-			{".when", w.say("if"), c.WhenText.In(w.lang)},
-			{".when", w.say("if"), c.When},
-			{".with", w.say("passes"), formatMapping(c.With)},
-			{".returns", w.say("returns"), formatMapping(c.Returns)},
-		}})
+	if part.Title.IsZero() {
+		s.title = part.Name
+		s.phrase = w.say(kind) + " " + part.Name
 	}
-	for _, m := range s.Moves {
-		x.children = append(x.children, w.moveSection(path+".moves."+m.Event, m, title))
-	}
-	return x
+	return s
 }
 
-func (w *procedurePhrases) moveSection(path string, m view.Move, step string) section {
-	title := m.Title.In(w.lang)
-	who := joinMapped(m.By, ", ", w.role)
-	x := section{path: path, title: title}
-	if m.After != nil {
-		x.phrase = w.say("«%s», automatically %s, while «%s»", title, m.After.In(w.lang), step)
+func (w *procedurePhrases) stateSection(state view.State) section {
+	path := "states." + state.Name
+	title := w.stateTitle(state.Name)
+
+	var children []section
+	for _, child := range state.Opens {
+		children = append(children, w.childSection(path+".opens."+child.Name, child))
+	}
+	for _, move := range state.Moves {
+		children = append(children, w.moveSection(path+".moves."+move.Event, move, title))
+	}
+
+	// A state without a title uses its duty, whose change must not be reported twice.
+	hasOwnTitle := state.Duty == nil || state.Title != *state.Duty
+	return section{
+		path:     path,
+		title:    title,
+		phrase:   w.say("the step") + " «" + title + "»",
+		children: children,
+		properties: []property{
+			{".within", "", w.text(state.Allowance)},
+			{".owner", w.say("holder"), w.role(state.Owner)},
+			{".duty", w.say("duty"), w.text(state.Duty)},
+			{".title", w.say("title"), textIf(hasOwnTitle, state.Title.In(w.lang))},
+			{".owner", w.say("holder"), state.Owner},
+			{".waits_for", w.say("waits for"), w.keyword(state.WaitsFor)},
+			{".agency", w.say("outside body"), w.text(state.Agency)},
+			{".task", w.say("task"), state.Task},
+			{".outcome", w.say("outcome"), w.keyword(state.Outcome)},
+			{".warn_at", w.say("warnings"), strings.Join(state.WarnAt, "; ")},
+			{".forward_to", w.say("may hand over to"), joinMapped(state.ForwardTo, "; ", w.role)},
+			{".national_status", w.say("status on the national portal"), w.nationalStatus(state)},
+		},
+	}
+}
+
+// childSection returns the section of a child case that a state opens.
+func (w *procedurePhrases) childSection(path string, child view.ChildDefinition) section {
+	isOpinion := child.Within != ""
+	phrase := w.say("the child case") + " " + child.Name
+	if isOpinion {
+		phrase = w.say("the opinion of «%s»", w.role(child.At))
+	}
+
+	return section{
+		path:   path,
+		title:  child.Name,
+		phrase: phrase,
+		properties: []property{
+			{".procedure", w.say("procedure"), textIf(!isOpinion, child.Procedure)},
+			{".at", w.say("label::at"), w.role(child.At)},
+			{".within", w.say("time to answer"), child.WithinText.In(w.lang)},
+			{".silence", w.say("if nobody answers"), textIf(child.Silence != "", w.say("silence counts as agreement"))},
+			{".when", w.say("if"), child.WhenText.In(w.lang)},
+			{".when", w.say("if"), child.When},
+			{".with", w.say("passes"), formatMapping(child.With)},
+			{".returns", w.say("returns"), formatMapping(child.Returns)},
+		},
+	}
+}
+
+// moveSection returns the section of a move. step is the title of the state that has the move, or "" for the opening.
+func (w *procedurePhrases) moveSection(path string, move view.Move, step string) section {
+	title := move.Title.In(w.lang)
+	who := joinMapped(move.By, ", ", w.role)
+	result := section{path: path, title: title}
+	if move.After != nil {
+		result.phrase = w.say("«%s», automatically %s, while «%s»", title, move.After.In(w.lang), step)
 	} else {
-		x.phrase = w.say("%s may «%s» while «%s»", who, title, step)
+		result.phrase = w.say("%s may «%s» while «%s»", who, title, step)
 	}
 	if step != "" {
-		x.title = step + ", «" + title + "»"
+		result.title = step + ", «" + title + "»"
 	}
-	var targets, branches []string
-	for _, b := range m.Branches {
-		branches = append(branches, strings.TrimSpace(b.When+" → "+b.To))
-		target := w.target(b)
-		if len(m.Branches) > 1 {
-			target = w.branch(b)
+
+	var targetsInProse, targetsInNotation []string
+	for _, branch := range move.Branches {
+		target := w.target(branch)
+		if len(move.Branches) > 1 {
+			target = w.branch(branch)
 		}
-		targets = append(targets, strings.TrimSpace(target))
+		targetsInProse = append(targetsInProse, strings.TrimSpace(target))
+		targetsInNotation = append(targetsInNotation, strings.TrimSpace(branch.When+" → "+branch.To))
 	}
-	x.properties = []property{
+
+	result.properties = []property{
 		{".title", w.say("title"), title},
-		{".to", w.say("leads to"), strings.Join(targets, "; ")},
-		{".to", w.say("leads to"), strings.Join(branches, "; ")},
+		{".to", w.say("leads to"), strings.Join(targetsInProse, "; ")},
+		{".to", w.say("leads to"), strings.Join(targetsInNotation, "; ")},
 		{".by", w.say("label::by"), who},
-		{".not_by", w.say("not by the person who did"), joinMapped(m.NotBy, "; ", w.event)},
-		{".when", w.say("if"), m.WhenText.In(w.lang)},
-		{".when", w.say("if"), m.When},
-		{".needs", w.say("needs"), joinMapped(m.Needs, "; ", w.need)},
-		{".at_most", w.say("at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
-		{".take_back", w.say("take-back"), textIf(m.NoTakeBack, w.say("forbidden"))},
-		{".after", w.say("automatic"), w.text(m.After)},
-		{".issues", w.say("issues"), joinMapped(m.Issues, "; ", w.keyword)},
-		{".extends", w.say("extends"), strings.Join(w.extensions(m), "; ")},
-		{".extends", w.say("extends"), formatMapping(m.Extends)},
-		{".suspends", w.say("suspends"), w.text(m.Suspends)},
+		{".not_by", w.say("not by the person who did"), joinMapped(move.NotBy, "; ", w.event)},
+		{".when", w.say("if"), move.WhenText.In(w.lang)},
+		{".when", w.say("if"), move.When},
+		{".needs", w.say("needs"), joinMapped(move.Needs, "; ", w.need)},
+		{".at_most", w.say("at most"), textIf(move.AtMost > 0, strconv.Itoa(move.AtMost))},
+		{".take_back", w.say("take-back"), textIf(move.NoTakeBack, w.say("forbidden"))},
+		{".after", w.say("automatic"), w.text(move.After)},
+		{".issues", w.say("issues"), joinMapped(move.Issues, "; ", w.keyword)},
+		{".extends", w.say("extends"), strings.Join(w.extensions(move), "; ")},
+		{".extends", w.say("extends"), formatMapping(move.Extends)},
+		{".suspends", w.say("suspends"), w.text(move.Suspends)},
 	}
-	return x
+	return result
 }
 
 func (w *procedurePhrases) text(t *i18n.Text) string { return deref(t).In(w.lang) }

@@ -3,6 +3,7 @@ package render
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,67 +25,86 @@ func proofFileText(f ProofFile, lang i18n.Lang) string {
 }
 
 // proofCheckText returns what the proof shows and what it does not, or why it fails.
-func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
+func proofCheckText(check view.ProofCheck, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if !v.OK {
-		p.Line("%s", p.Say("MISMATCH: %s", v.Message.In(lang)))
+	if !check.OK {
+		p.Line("%s", p.Say("MISMATCH: %s", check.Message.In(lang)))
 		return p.String()
 	}
+
 	p.Line("%s", p.Say("Proved: a seal of %s covers the following %s of case %s.",
-		v.District, p.Say("short::%d {entry|entries}", len(v.Entries)), v.Number))
-	c := v.Case[lang.Known()]
-	p.writeProvedCase(&c)
+		check.District, p.Say("short::%d {entry|entries}", len(check.Entries)), check.Number))
+	proved := check.Case[lang.Known()]
+	p.writeProvedCase(&proved)
+
 	p.Line("%s", p.Say("Journal:"))
-	for i := range c.Journal {
-		p.writeJournal(c.Journal[i:i+1], v.Zone)
-		for name, value := range sortedByKey(v.Entries[i].Values) {
-			p.Line("         %s: %q", c.Titles[name], value)
+	for i := range proved.Journal {
+		p.writeJournal(proved.Journal[i:i+1], check.Zone)
+		for name, value := range sortedByKey(check.Entries[i].Values) {
+			p.Line("         %s: %q", proved.Titles[name], value)
 		}
 	}
+
 	p.Line("")
-	if v.Received != nil {
-		p.Line("%s", p.Say("The witness received this seal at %s.", view.FormatTime(*v.Received, v.Zone)))
-	} else {
-		p.Line("%s", p.Say("Anyone can make a seal. Trust this seal only if a witness also has it, or knows its key:"))
-		p.Line("  %d %s\n  %s", v.Size, v.Root, v.Key)
-	}
-	if v.AfterRestore {
-		p.Line("%s", p.Say("Note: this seal is from after a restore. These entries may differ from those that were sealed before it."))
-	}
-	p.Line("%s", p.Say("A proof does not show that the case has no later entries."))
+	p.writeProofCaveats(&check)
 	return p.String()
 }
 
+// writeProofCaveats says how far the seal of a proof can be trusted, and what the proof does not show.
+func (p *Printer) writeProofCaveats(check *view.ProofCheck) {
+	if check.Received != nil {
+		p.Line("%s", p.Say("The witness received this seal at %s.", view.FormatTime(*check.Received, check.Zone)))
+	} else {
+		p.Line("%s", p.Say("Anyone can make a seal. Trust this seal only if a witness also has it, or knows its key:"))
+		p.Line("  %d %s\n  %s", check.Size, check.Root, check.Key)
+	}
+	if check.AfterRestore {
+		p.Line("%s", p.Say("Note: this seal is from after a restore. These entries may differ from those that were sealed before it."))
+	}
+	p.Line("%s", p.Say("A proof does not show that the case has no later entries."))
+}
+
 // writeProvedCase writes the head of a case as caseDetailText does, with the length and legal basis of each time limit.
-func (p *Printer) writeProvedCase(c *view.ProvedCase) {
-	p.Line("%s", p.Say("\n%s — %s, version %d, as of %s", c.Number, c.Title, c.Version, view.FormatTime(c.At, c.Zone)))
-	rows := append(p.summaryRows(&c.Case), []string{p.Say("Received:"), view.FormatTime(*c.Received, c.Zone)})
-	basis := func(provisions []string) {
+func (p *Printer) writeProvedCase(proved *view.ProvedCase) {
+	rows := Table(p.summaryRows(&proved.Case))
+	rows.Row(p.Say("Received:"), view.FormatTime(*proved.Received, proved.Zone))
+	addBasis := func(provisions []string) {
 		for i, provision := range provisions {
-			rows = append(rows, []string{textIf(i == 0, p.Say("Legal basis:")), provision})
+			rows.Row(textIf(i == 0, p.Say("Legal basis:")), provision)
 		}
 	}
-	for _, k := range c.Limits {
-		text := textIf(k.Length != "", k.Length+" ") + p.Say("from ") + view.FormatTime(k.Started, c.Zone)
-		if k.Due != nil {
-			text += p.Say("; due ") + view.FormatDue(*k.Due, c.Zone)
-		}
-		if k.First != nil && (k.Due == nil || !k.First.Equal(*k.Due)) {
-			text += p.Say("; first due ") + view.FormatDue(*k.First, c.Zone)
-		}
-		if k.Stopped != nil {
-			text += p.Say("; stopped ") + view.FormatTime(*k.Stopped, c.Zone)
-		}
-		text += textIf(k.Paused, p.Say("; paused")) + textIf(k.Overdue, p.Say(" — overdue"))
-		rows = append(rows, []string{p.Say("Limit:"), k.Title + ": " + text})
-		basis(k.Basis)
+
+	for _, limit := range proved.Limits {
+		rows.Row(p.Say("Limit:"), limit.Title+": "+p.describeProvedLimit(limit, proved.Zone))
+		addBasis(limit.Basis)
 	}
-	if !slices.ContainsFunc(c.Limits, func(k view.ProvedLimit) bool { return len(k.Basis) > 0 }) {
-		basis(c.Basis)
+	limitsHaveBasis := slices.ContainsFunc(proved.Limits, func(l view.ProvedLimit) bool { return len(l.Basis) > 0 })
+	if !limitsHaveBasis {
+		addBasis(proved.Basis)
 	}
+
+	asOf := view.FormatTime(proved.At, proved.Zone)
+	p.Line("%s", p.Say("\n%s — %s, version %d, as of %s", proved.Number, proved.Title, proved.Version, asOf))
 	p.Table("", 2, rows...)
-	if !c.HasTexts {
+	if !proved.HasTexts {
 		p.Line("%s", p.Say("This file lacks the texts of the procedure, so it shows no titles and no legal basis."))
 	}
-	p.writeHolderTimes(&c.CaseDetail)
+	p.writeHolderTimes(&proved.CaseDetail)
+}
+
+// describeProvedLimit gives the length, the dates and the state of a time limit.
+func (p *Printer) describeProvedLimit(limit view.ProvedLimit, zone calendar.Zone) string {
+	text := textIf(limit.Length != "", limit.Length+" ") + p.Say("from ") + view.FormatTime(limit.Started, zone)
+	if limit.Due != nil {
+		text += p.Say("; due ") + view.FormatDue(*limit.Due, zone)
+	}
+
+	dueHasChanged := limit.First != nil && (limit.Due == nil || !limit.First.Equal(*limit.Due))
+	if dueHasChanged {
+		text += p.Say("; first due ") + view.FormatDue(*limit.First, zone)
+	}
+	if limit.Stopped != nil {
+		text += p.Say("; stopped ") + view.FormatTime(*limit.Stopped, zone)
+	}
+	return text + textIf(limit.Paused, p.Say("; paused")) + textIf(limit.Overdue, p.Say(" — overdue"))
 }

@@ -12,10 +12,14 @@ func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 	p.Table("  ", 3, mapSlice(r.Moved, func(c view.ListedCase) []string {
 		return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)}
 	})...)
+
 	if len(r.Refused) > 0 {
 		p.Line("%s", p.Say("%s cannot be reassigned:", p.Cases(len(r.Refused))))
+		p.Table("  ", 2, mapSlice(r.Refused, func(c view.RefusedCase) []string {
+			return []string{c.Number, c.Refusal.Reason}
+		})...)
 	}
-	p.Table("  ", 2, mapSlice(r.Refused, func(c view.RefusedCase) []string { return []string{c.Number, c.Refusal.Reason} })...)
+
 	p.Line("%s", r.Caveat(lang))
 	if r.DryRun {
 		p.Line("%s", p.Say("Nothing was recorded."))

@@ -6,17 +6,21 @@ import (
 )
 
 // registerHistoryText lists the changes, grouped by time and author.
-func registerHistoryText(h view.RegisterHistory, lang i18n.Lang) string {
+func registerHistoryText(history view.RegisterHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s — %s", h.Title, p.Say("%d {register change|register changes}", len(h.Changes)))
-	for i, ch := range h.Changes {
-		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
-			p.Line("%s  %s", view.FormatTime(ch.At, h.Zone), ch.Author(lang))
+	changes := history.Changes
+	p.Line("%s — %s", history.Title, p.Say("%d {register change|register changes}", len(changes)))
+	for i, change := range changes {
+		startsGroup := i == 0 || !change.At.Equal(changes[i-1].At) || change.By != changes[i-1].By
+		if startsGroup {
+			p.Line("%s  %s", view.FormatTime(change.At, history.Zone), change.Author(lang))
 		}
-		p.Line("  %3d  %s", ch.Position, ch.Message)
+		p.Line("  %3d  %s", change.Position, change.Message)
 	}
-	for _, plan := range h.Plans {
-		p.Line("%s", p.Say("Scheduled for %s  %s%s", h.Zone.FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")")))
+
+	for _, plan := range history.Plans {
+		id := textIf(plan.ID != "", "  ("+plan.ID+")")
+		p.Line("%s", p.Say("Scheduled for %s  %s%s", history.Zone.FormatDate(plan.On), plan.Author(lang), id))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)
 		}

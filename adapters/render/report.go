@@ -45,49 +45,55 @@ func printReport(r *report.Report, lang i18n.Lang) *reportPrinter {
 // heading starts a section.
 func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Say(msg, args...)) }
 
-func (p *reportPrinter) district(d *report.DistrictReport) {
-	p.Line("\n%s, %s", strings.ToUpper(d.Title), p.period(d))
+func (p *reportPrinter) district(district *report.DistrictReport) {
+	p.Line("\n%s, %s", strings.ToUpper(district.Title), p.period(district))
+
+	// A report on one owner's time, or on the handovers, shows nothing else.
 	switch {
 	case p.Owner != "":
-		p.accounts(d)
+		p.accounts(district)
 		return
-	case d.Network != nil:
-		p.network(d)
+	case district.Network != nil:
+		p.network(district)
 		return
 	}
-	if rates := selectReadings(*d, true); len(rates) > 0 {
+
+	if rates := selectReadings(*district, true); len(rates) > 0 {
 		p.heading("ON TIME")
 		p.readings(rates)
 	}
-	for _, x := range d.Vacant {
-		p.Line("\n%s %s", p.Say("VACANT:"), p.vacancy(x))
+	for _, vacancy := range district.Vacant {
+		p.Line("\n%s %s", p.Say("VACANT:"), p.vacancy(vacancy))
 	}
-	p.backlogs(d)
-	p.findings(d)
-	p.offices(d)
-	if len(d.Cycles) > 0 {
+	p.backlogs(district)
+
+	p.findings(district)
+	p.offices(district)
+	if len(district.Cycles) > 0 {
 		p.heading("DEFECTS IN THE CATALOGUE, not in the district")
-		for _, x := range d.Cycles {
-			p.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
+		for _, cycle := range district.Cycles {
+			p.Line("  %s (%s): %s", cycle.ProcedureTitle, cycle.DocumentTitle, cycle.Message)
 		}
 	}
-	if len(d.PraisedTitles) > 0 {
-		p.Line("%s", p.Say("\nWell done: %s.", strings.Join(d.PraisedTitles, "; ")))
+	if len(district.PraisedTitles) > 0 {
+		p.Line("%s", p.Say("\nWell done: %s.", strings.Join(district.PraisedTitles, "; ")))
 	}
-	p.units(d)
-	p.agencies(d)
-	p.items(d)
-	p.corrections(d)
-	p.cases(d)
-	if len(d.External) > 0 {
+
+	p.units(district)
+	p.agencies(district)
+	p.items(district)
+	p.corrections(district)
+	p.cases(district)
+	if len(district.External) > 0 {
 		p.heading("EXTERNAL CASES (tracked from the lists of official systems, not counted above)")
-		p.writeSystems(d.External)
+		p.writeSystems(district.External)
 	}
-	if others := selectReadings(*d, false); len(others) > 0 {
+
+	if others := selectReadings(*district, false); len(others) > 0 {
 		p.heading("OTHER MEASURES")
 		p.readings(others)
 	}
-	p.manifestations(d)
+	p.manifestations(district)
 }
 
 // vacancy describes a vacancy and its remedy.
@@ -97,29 +103,37 @@ func (p *reportPrinter) vacancy(x report.Vacancy) string {
 }
 
 // backlogs lists the backlogs that have late cases.
-func (p *reportPrinter) backlogs(d *report.DistrictReport) {
-	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b report.Backlog) bool { return b.Late == 0 })
+func (p *reportPrinter) backlogs(district *report.DistrictReport) {
+	late := slices.DeleteFunc(slices.Clone(district.Backlogs), func(b report.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
 		p.heading("No office has an overdue case or a late step.")
 		return
 	}
+
 	p.heading("WHERE OVERDUE CASES AND LATE STEPS ARE")
+	shown := firstN(late, p.Top)
 	rows := Table{{
 		p.Say("unit"), p.Say("procedure"), p.Say("step"), p.Say("overdue"), p.Say("step late"),
 		p.Say("waiting"), p.Say("oldest since"),
 	}}
-	for _, x := range firstN(late, p.Top) {
-		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
-			FormatCount(x.ResultOverdue), FormatCount(x.Late-x.ResultOverdue), FormatCount(x.Cases), view.FormatTime(x.Since, d.Zone))
+	for _, b := range shown {
+		stepLate := b.Late - b.ResultOverdue
+		rows.Row(
+			truncate(b.UnitTitle, 40), truncate(b.ProcedureTitle, 40), truncate(b.StateTitle, 40),
+			FormatCount(b.ResultOverdue), FormatCount(stepLate), FormatCount(b.Cases),
+			view.FormatTime(b.Since, district.Zone),
+		)
 	}
 	p.Table("  ", 3, rows...)
-	for _, x := range firstN(late, p.Top) {
-		if len(x.Awaited) > 0 {
-			p.Line("  %s", p.Say("%s, %s: waiting for an answer from %s", x.UnitTitle, x.StateTitle, strings.Join(x.Awaited, "; ")))
+
+	for _, b := range shown {
+		if len(b.Awaited) > 0 {
+			p.Line("  %s", p.Say("%s, %s: waiting for an answer from %s",
+				b.UnitTitle, b.StateTitle, strings.Join(b.Awaited, "; ")))
 		}
-		if x.Inherited > 0 {
+		if b.Inherited > 0 {
 			p.Line("  %s", p.Say("%s, %s: %d of %d received already late; the delay arose at %s",
-				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; ")))
+				b.UnitTitle, b.StateTitle, b.Inherited, b.Late, strings.Join(b.InheritedFrom, "; ")))
 		}
 	}
 	p.more(len(late) - p.Top)
@@ -170,12 +184,14 @@ func (p *reportPrinter) manifestations(d *report.DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-// foundCell formats the count of a manifestation. One that cannot be measured must not read as
-// 0. An indicator that measures several does not say which of them a finding shows, so its count is only an upper bound.
+// foundCell formats the count of a manifestation. One that cannot be measured must not read as 0. An indicator that
+// measures several does not say which of them a finding shows, so its count is only an upper bound.
 func (p *reportPrinter) foundCell(m report.Manifestation, all []report.Manifestation) string {
+	measuresThis := func(indicator string) bool { return slices.Contains(m.Indicators, indicator) }
 	sharesIndicator := func(other report.Manifestation) bool {
-		return other.ID != m.ID && slices.ContainsFunc(other.Indicators, func(id string) bool { return slices.Contains(m.Indicators, id) })
+		return other.ID != m.ID && slices.ContainsFunc(other.Indicators, measuresThis)
 	}
+
 	switch {
 	case m.Measured == finding.Never:
 		return p.Say("not measurable")
@@ -189,45 +205,54 @@ func (p *reportPrinter) foundCell(m report.Manifestation, all []report.Manifesta
 	return strconv.Itoa(*m.Found)
 }
 
-func (p *reportPrinter) accounts(d *report.DistrictReport) {
-	var sum report.TimeAccount
-	p.heading("CASES HANDLED BY %s (working time in the period)", d.Owner)
+// accounts writes, for each case that the report's owner handled, how its working time divides between the owner and
+// others.
+func (p *reportPrinter) accounts(district *report.DistrictReport) {
+	p.heading("CASES HANDLED BY %s (working time in the period)", district.Owner)
 	rows := Table{{
 		"", "", p.Say("worked"), p.Say("monitored"),
 		p.Say("with others"), p.Say("their share"), "",
 	}}
-	row := func(x report.TimeAccount, mark string) {
-		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
-		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)),
-			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
+	addRow := func(a report.TimeAccount, mark string) {
+		share := p.Percent(int64(a.Worked), int64(a.Worked+a.Watched+a.Others))
+		rows.Row(a.CaseNumber, truncate(a.ProcedureTitle, 40), FormatHours(fromSeconds(a.Worked)),
+			FormatHours(fromSeconds(a.Watched)), FormatHours(fromSeconds(a.Others)), share, mark)
 	}
-	for _, x := range d.Accounts {
-		mark := textIf(x.Overdue, p.Say("overdue, not their delay"))
-		if x.Responsible {
+
+	var sum report.TimeAccount
+	for _, account := range district.Accounts {
+		mark := textIf(account.Overdue, p.Say("overdue, not their delay"))
+		if account.Responsible {
 			mark = p.Say("overdue, their delay")
 		}
-		row(x, mark)
-		sum.Worked = sum.Worked + x.Worked
-		sum.Watched = sum.Watched + x.Watched
-		sum.Others = sum.Others + x.Others
+		addRow(account, mark)
+		sum.Worked += account.Worked
+		sum.Watched += account.Watched
+		sum.Others += account.Others
 	}
+
 	sum.CaseNumber = p.Say("Total")
-	row(sum, "")
+	addRow(sum, "")
 	p.Table("  ", 2, rows...)
 }
 
 // ranking compares districts, if there are several.
-func (p *reportPrinter) ranking(list []report.DistrictRank) {
-	if len(list) < 2 {
+func (p *reportPrinter) ranking(districts []report.DistrictRank) {
+	if len(districts) < 2 {
 		return
 	}
+
 	p.heading("DISTRICTS")
-	rows := Table{{"", "", p.Say("on time by the original due date"),
-		p.Say("overdue now"), p.Say("step late"),
-		p.Say("cases"), p.Say("to check"), p.Say("per 100 cases")}}
-	for _, x := range list {
-		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.ResultOverdue), FormatCount(x.Late-x.ResultOverdue), FormatCount(x.Cases),
-			FormatCount(x.Findings), p.decimal(x.Per100))
+	rows := Table{{
+		"", "", p.Say("on time by the original due date"), p.Say("overdue now"), p.Say("step late"),
+		p.Say("cases"), p.Say("to check"), p.Say("per 100 cases"),
+	}}
+	for _, d := range districts {
+		stepLate := d.Late - d.ResultOverdue
+		rows.Row(
+			rankText(d.Score), d.Title, p.onTime(d), FormatCount(d.ResultOverdue), FormatCount(stepLate),
+			FormatCount(d.Cases), FormatCount(d.Findings), p.decimal(d.Per100),
+		)
 	}
 	p.Table("  ", 2, rows...)
 }
@@ -251,14 +276,18 @@ func (p *reportPrinter) units(d *report.DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
+
 	p.heading("UNITS (highest share of cases with a finding first; unranked below %d {case|cases})", p.MinCases)
-	rows := Table{{"", "", p.Say("cases"), p.Say("to check"),
-		p.Say("per 100 cases"),
-		p.Say("early steps"), p.Say("on time"), p.Say("step late"),
-		p.Say("open"), p.Say("hours")}}
+	rows := Table{{
+		"", "", p.Say("cases"), p.Say("to check"), p.Say("per 100 cases"),
+		p.Say("early steps"), p.Say("on time"), p.Say("step late"), p.Say("open"), p.Say("hours"),
+	}}
 	for _, u := range d.Units {
-		rows.Row(rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
-			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
+		hours := strconv.Itoa(int(u.Worked / 3600))
+		rows.Row(
+			rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
+			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), hours,
+		)
 	}
 	p.Table("  ", 2, rows...)
 }
@@ -367,13 +396,15 @@ func (p *reportPrinter) corrections(d *report.DistrictReport) {
 	if len(d.Corrections) == 0 {
 		return
 	}
+
 	p.heading("CORRECTIONS")
 	rows := [][]string{{
 		p.Say("UNIT"), p.Say("CORRECTED"), p.Say("VOIDED"), p.Say("REOPENED"),
 		p.Say("RECEIVED EARLIER"), p.Say("BY A HEAD ALONE"),
 	}}
-	for _, x := range d.Corrections {
-		rows = append(rows, append([]string{x.Title}, mapSlice([]int{x.Corrected, x.Voided, x.Reopened, x.ReceivedEarlier, x.Alone}, strconv.Itoa)...))
+	for _, unit := range d.Corrections {
+		counts := []int{unit.Corrected, unit.Voided, unit.Reopened, unit.ReceivedEarlier, unit.Alone}
+		rows = append(rows, append([]string{unit.Title}, mapSlice(counts, strconv.Itoa)...))
 	}
 	p.Table("  ", 2, rows...)
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -24,43 +25,121 @@ var reportColumns = []string{
 func ReportCSV(out io.Writer, r report.Report) error {
 	w := NewCSV(out)
 	_ = w.Write(reportColumns...) // Flush reports failures at the end
-	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
-	row := func(cells ...string) {
-		cells = append(cells, make([]string, len(reportColumns)-1-len(cells))...)
-		_ = w.Write(append(cells, stamp(r.AsOf.At))...)
-	}
-	number := func(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
-	for _, d := range r.Districts {
-		for _, f := range d.Findings {
-			unit, officer := "", ""
-			if len(f.Parties) > 0 {
-				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
-			}
-			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator,
-				string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
-				number(f.WorkingSeconds), joinMapped(f.Entries, " ", formatSeq), "", "", "", f.CaseNumber, answerCell(&f))
-		}
-		for _, f := range d.Offices {
-			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity),
-				f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
-		}
-		for _, x := range d.Readings {
-			for _, v := range x.Values {
-				value := ""
-				if v.Value != nil {
-					value = number(*v.Value)
-				}
-				row("reading", d.District, r.Query.Unit, "", r.Query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
-					"", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
-			}
-		}
-		for _, x := range d.Accounts {
-			row("account", d.District, r.Query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
-				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
+
+	asOf := csvTime(r.AsOf.At)
+	for i := range r.Districts {
+		district := &r.Districts[i]
+		rows := slices.Concat(
+			findingCSVRows(district),
+			readingCSVRows(district, r.Query),
+			accountCSVRows(district, r.Query.Owner),
+		)
+		for _, row := range rows {
+			_ = w.Write(row.cells(district.District, asOf)...)
 		}
 	}
 	return w.Flush()
 }
+
+// reportCSVRow holds the cells that differ between the rows of a district. Each kind of row leaves some of them empty.
+type reportCSVRow struct {
+	record, unit, officer, procedure, caseID string
+	indicator, severity, title, from, to     string
+	workingSeconds, entries                  string
+	part, whole, value, number, answer       string
+}
+
+// cells returns the row in the order of reportColumns.
+func (r *reportCSVRow) cells(district, asOf string) []string {
+	return []string{
+		r.record, district, r.unit, r.officer, r.procedure, r.caseID, r.indicator, r.severity,
+		r.title, r.from, r.to, r.workingSeconds, r.entries, r.part, r.whole, r.value,
+		r.number, r.answer, asOf,
+	}
+}
+
+// findingCSVRows returns a row for each finding in a case, and then for each finding about an office.
+func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
+	for _, f := range district.Findings {
+		row := reportCSVRow{
+			record:         "finding",
+			procedure:      f.Procedure,
+			caseID:         f.Case,
+			indicator:      f.Indicator,
+			severity:       string(f.Severity),
+			title:          f.Message,
+			from:           csvTime(f.From),
+			to:             csvTime(f.To),
+			workingSeconds: csvNumber(f.WorkingSeconds),
+			entries:        joinMapped(f.Entries, " ", formatSeq),
+			number:         f.CaseNumber,
+			answer:         answerCell(&f),
+		}
+		if len(f.Parties) > 0 {
+			row.unit = f.Parties[0].Unit
+			row.officer = f.Parties[0].Officer
+		}
+		rows = append(rows, row)
+	}
+
+	for _, f := range district.Offices {
+		rows = append(rows, reportCSVRow{
+			record:    "office",
+			unit:      f.Unit,
+			officer:   f.Officer,
+			indicator: f.Indicator,
+			severity:  string(f.Severity),
+			title:     f.Message,
+			from:      csvTime(f.From),
+			to:        csvTime(f.To),
+			part:      fmt.Sprint(f.Count),
+		})
+	}
+	return rows
+}
+
+func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (rows []reportCSVRow) {
+	for _, reading := range district.Readings {
+		for _, v := range reading.Values {
+			row := reportCSVRow{
+				record:    "reading",
+				unit:      query.Unit,
+				procedure: query.Procedure,
+				indicator: reading.Indicator,
+				title:     reading.Title + ": " + v.Title,
+				to:        csvTime(district.To),
+				part:      fmt.Sprint(v.Part),
+				whole:     fmt.Sprint(v.Whole),
+			}
+			if v.Value != nil {
+				row.value = csvNumber(*v.Value)
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func accountCSVRows(district *report.DistrictReport, owner string) (rows []reportCSVRow) {
+	for _, account := range district.Accounts {
+		rows = append(rows, reportCSVRow{
+			record:         "account",
+			unit:           owner,
+			procedure:      account.Procedure,
+			caseID:         account.Case,
+			to:             csvTime(district.To),
+			workingSeconds: csvNumber(account.Worked),
+			part:           csvNumber(account.Worked),
+			whole:          csvNumber(account.Worked + account.Watched + account.Others),
+			number:         account.CaseNumber,
+		})
+	}
+	return rows
+}
+
+func csvTime(t time.Time) string { return t.Format(time.RFC3339) }
+
+func csvNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
 // answerCell joins the answers to a finding into one cell.
 func answerCell(f *report.CaseFinding) string {

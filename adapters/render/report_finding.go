@@ -18,54 +18,66 @@ var severityTexts = map[finding.Severity]i18n.Text{
 
 // findings lists the findings under their families and indicators, by which a report has sorted them. Unless the report
 // is for one unit, a finding is shown only once it is ready.
-func (p *reportPrinter) findings(d *report.DistrictReport) {
+func (p *reportPrinter) findings(district *report.DistrictReport) {
 	switch {
-	case d.Indicators == nil:
+	case district.Indicators == nil:
 		p.heading("This district has no indicators; load its file again.")
-	case len(d.Findings) == 0:
+	case len(district.Findings) == 0:
 		p.heading("There are no findings.")
 	default:
 		p.heading("FINDINGS")
 	}
-	shown := slices.DeleteFunc(slices.Clone(d.Findings), func(f report.CaseFinding) bool { return !f.Ready && !p.All && p.Unit == "" })
+
+	showsUnready := p.All || p.Unit != ""
+	isHidden := func(f report.CaseFinding) bool { return !f.Ready && !showsUnready }
+	shown := slices.DeleteFunc(slices.Clone(district.Findings), isHidden)
 	for rest := shown; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].Indicator == rest[0].Indicator {
 			n++
 		}
-		p.indicator(rest[:n], d.Zone)
+		p.indicator(rest[:n], district.Zone)
 		rest = rest[n:]
 	}
-	if hidden := len(d.Findings) - len(shown); hidden > 0 {
+
+	if hidden := len(district.Findings) - len(shown); hidden > 0 {
 		p.isAbridged = true
 		p.Line("\n  %s", p.Say("%d more {awaits|await} the unit's answer, for which it has three working days", hidden))
 	}
 }
 
 // indicator writes the findings of one indicator with their evidence, those that lost the most working time first.
-func (p *reportPrinter) indicator(found []report.CaseFinding, at calendar.Zone) {
-	slices.SortStableFunc(found, func(a, b report.CaseFinding) int { return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds) })
+func (p *reportPrinter) indicator(found []report.CaseFinding, zone calendar.Zone) {
+	slices.SortStableFunc(found, func(a, b report.CaseFinding) int {
+		return cmp.Compare(b.WorkingSeconds, a.WorkingSeconds)
+	})
 	first := &found[0]
-	p.Line("\n  %s: %s (%d, %s)", first.Family.Title().In(p.Lang), first.Title, len(found), severityTexts[first.Severity].In(p.Lang))
+	severity := severityTexts[first.Severity].In(p.Lang)
+	p.Line("\n  %s: %s (%d, %s)", first.Family.Title().In(p.Lang), first.Title, len(found), severity)
+
 	shown := found
 	if !p.All {
 		shown = firstN(found, p.Top)
 	}
 	for _, f := range shown {
 		p.Line("    %s", f.Message)
-		p.Line("      %s %s, %s; %s%s", p.Say("case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(&f))
+		p.Line("      %s %s, %s; %s%s",
+			p.Say("case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(&f))
+
 		awaited := f.Respondents
 		if f.IsAnswered {
 			awaited = nil
 		}
-		p.writeAnswers(f.Answers, awaited, "      ", at)
+		p.writeAnswers(f.Answers, awaited, "      ", zone)
 	}
 	p.more(len(found) - len(shown))
 }
 
 // findingNotes returns the remarks that follow the citations of a finding.
 func (p *reportPrinter) findingNotes(f *report.CaseFinding) string {
+	// The other families measure time that was left or gained.
+	measuresLoss := f.Family == finding.BuckPassing || f.Family == finding.Delay
 	lost := p.Say("lost ") + finding.FormatWorkingTime(fromSeconds(f.WorkingSeconds)).In(p.Lang)
-	isLost := f.Family == finding.BuckPassing || f.Family == finding.Delay // the others measure time that was left or gained
-	return textIf(isLost && f.WorkingSeconds > 0, "; "+lost) + textIf(f.Designed, p.Say("; by design of the procedure"))
+	return textIf(measuresLoss && f.WorkingSeconds > 0, "; "+lost) +
+		textIf(f.Designed, p.Say("; by design of the procedure"))
 }

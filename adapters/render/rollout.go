@@ -12,11 +12,13 @@ import (
 )
 
 // rolloutText names what is adopted or withdrawn, above its [RolloutLines].
-func rolloutText(r admin.Rollout, lang i18n.Lang) string {
+func rolloutText(rollout admin.Rollout, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	_, edition, _ := strings.Cut(r.Calendar, "@")
-	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", edition ")+edition))
-	for _, line := range RolloutLines(r, lang) {
+	version := textIf(rollout.Version != 0, ", "+p.Version(rollout.Version))
+	_, edition, _ := strings.Cut(rollout.Calendar, "@")
+	p.Line("%s%s%s", rollout.Title, version, textIf(edition != "", p.Say(", edition ")+edition))
+
+	for _, line := range RolloutLines(rollout, lang) {
 		p.Line("%s", line)
 	}
 	return p.String()
@@ -24,74 +26,94 @@ func rolloutText(r admin.Rollout, lang i18n.Lang) string {
 
 // RolloutLines returns one line for each outcome, with its districts, and what became of open cases.
 // The lines about versions and districts are indented.
-func RolloutLines(r admin.Rollout, lang i18n.Lang) []string {
+func RolloutLines(rollout admin.Rollout, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	var lines []string
-	add := func(line string) { lines = append(lines, view.Sanitise(line)) }
-
-	for _, v := range r.Versions {
+	for _, v := range rollout.Versions {
 		switch {
 		case v.IsAmended:
-			add(p.Say("  left alone where a later version has replaced it: %s", v.Title))
+			lines = append(lines, p.Say("  left alone where a later version has replaced it: %s", v.Title))
 		case v.Districts == 0:
-			add(p.Say("  concerns no district: %s", v.Title))
+			lines = append(lines, p.Say("  concerns no district: %s", v.Title))
 		}
 	}
 
-	var outcomes []string
-	titles := map[string][]string{}
-	open := map[int]int{}
-	movedDues := 0
-	for _, d := range r.Districts {
-		outcome := p.rolloutOutcome(r, &d)
-		if !slices.Contains(outcomes, outcome) {
-			outcomes = append(outcomes, outcome)
-		}
-		titles[outcome] = append(titles[outcome], d.Title)
-		movedDues += d.MovedDues
-		if d.OpenCases > 0 {
-			open[d.From] += d.OpenCases
-		}
-	}
-	for _, outcome := range outcomes {
-		add("  " + outcome + ": " + p.places(titles[outcome]))
-	}
-	if r.IsWithdrawal && len(r.Districts) == 0 {
-		add(p.Say("  withdrawn; no district runs it, and no district returns to it"))
-	}
-	for _, remark := range p.rolloutRemarks(r) {
-		add("  " + remark)
+	lines = append(lines, p.rolloutOutcomeLines(rollout)...)
+	lines = append(lines, p.rolloutWarningLines(rollout)...)
+	lines = append(lines, p.rolloutCaseLines(rollout)...)
+	if rollout.IsDryRun {
+		lines = append(lines, p.Say("This was only a check; nothing was recorded."))
 	}
 
-	for _, version := range slices.Sorted(maps.Keys(open)) {
-		if r.Versions != nil {
-			add(p.Say("Open cases that stay under their old version: %s", FormatCount(open[version])))
-			continue
-		}
-		add(p.Say("Open cases that stay under version %d: %s", version, FormatCount(open[version])))
-	}
-	if movedDues > 0 {
-		add(p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
-	}
-	if r.IsDryRun {
-		add(p.Say("This was only a check; nothing was recorded."))
+	for i, line := range lines {
+		lines[i] = view.Sanitise(line)
 	}
 	return lines
 }
 
-// rolloutRemarks returns the warnings. Districts with the same line share it.
-func (p *Printer) rolloutRemarks(r admin.Rollout) []string {
-	var lines []string
-	titles := map[string][]string{}
-	for _, d := range r.Districts {
-		for _, line := range d.Warnings {
-			if titles[line] = append(titles[line], d.Title); len(titles[line]) == 1 {
-				lines = append(lines, line)
+// rolloutOutcomeLines returns a line for each outcome with its districts, in the order of first appearance.
+func (p *Printer) rolloutOutcomeLines(rollout admin.Rollout) (lines []string) {
+	if rollout.IsWithdrawal && len(rollout.Districts) == 0 {
+		return []string{p.Say("  withdrawn; no district runs it, and no district returns to it")}
+	}
+
+	var outcomes []string
+	titles := map[string][]string{} // of districts, by outcome
+	for _, district := range rollout.Districts {
+		outcome := p.rolloutOutcome(rollout, &district)
+		if titles[outcome] == nil {
+			outcomes = append(outcomes, outcome)
+		}
+		titles[outcome] = append(titles[outcome], district.Title)
+	}
+
+	for _, outcome := range outcomes {
+		lines = append(lines, "  "+outcome+": "+p.places(titles[outcome]))
+	}
+	return lines
+}
+
+// rolloutWarningLines returns a line for each warning. Districts with the same warning share its line.
+func (p *Printer) rolloutWarningLines(rollout admin.Rollout) (lines []string) {
+	var warnings []string
+	titles := map[string][]string{} // of districts, by warning
+	for _, district := range rollout.Districts {
+		for _, warning := range district.Warnings {
+			if titles[warning] == nil {
+				warnings = append(warnings, warning)
 			}
+			titles[warning] = append(titles[warning], district.Title)
 		}
 	}
-	for i, line := range lines {
-		lines[i] = p.places(titles[line]) + ": " + line
+
+	for _, warning := range warnings {
+		lines = append(lines, "  "+p.places(titles[warning])+": "+warning)
+	}
+	return lines
+}
+
+// rolloutCaseLines counts the open cases that keep their version, and the due dates that have moved.
+func (p *Printer) rolloutCaseLines(rollout admin.Rollout) (lines []string) {
+	openByVersion := map[int]int{}
+	movedDues := 0
+	for _, district := range rollout.Districts {
+		movedDues += district.MovedDues
+		if district.OpenCases > 0 {
+			openByVersion[district.From] += district.OpenCases
+		}
+	}
+
+	isOneProcedure := rollout.Versions == nil
+	for _, version := range slices.Sorted(maps.Keys(openByVersion)) {
+		count := FormatCount(openByVersion[version])
+		if isOneProcedure {
+			lines = append(lines, p.Say("Open cases that stay under version %d: %s", version, count))
+		} else {
+			lines = append(lines, p.Say("Open cases that stay under their old version: %s", count))
+		}
+	}
+	if movedDues > 0 {
+		lines = append(lines, p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
 	}
 	return lines
 }

@@ -6,10 +6,15 @@ import (
 )
 
 // slipText returns what is filled in on the slip of a case, without the form's own wording.
-func slipText(s view.Slip, lang i18n.Lang) string {
+func slipText(slip view.Slip, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s", s.Title)
-	p.Table("", 2, s.Rows(lang)...)
-	p.Table("  ", 3, mapSlice(s.Handovers, func(h view.SlipHandover) []string { return []string{h.At, h.From + " → " + h.To, h.Result} })...)
+	p.Line("%s", slip.Title)
+	p.Table("", 2, slip.Rows(lang)...)
+
+	var handovers Table
+	for _, handover := range slip.Handovers {
+		handovers.Row(handover.At, handover.From+" → "+handover.To, handover.Result)
+	}
+	p.Table("  ", 3, handovers...)
 	return p.String()
 }

@@ -69,6 +69,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		Answer:   cmp.Or(s.Holder.OfficerLabel(), p.Say("Not claimed")),
 		Detail:   s.Holder.UnitTitle,
 	}
+
 	due := StoryFact{Question: p.Say("The applicant's due date"), Answer: p.Say("No due date"), IsOverdue: s.ResultOverdue}
 	if s.ResultDue != nil {
 		due.Answer = view.Capitalise(s.LongDue(s.Calendar, *s.ResultDue, s.AsOf.At).In(lang))
@@ -77,6 +78,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 		due.Detail = due.Answer
 		due.Answer = s.Standing(s.Calendar, s.AsOf.At).Headline.In(lang)
 	}
+
 	lost := StoryFact{Question: p.Say("Where the time was lost"), Answer: s.Timeline.Heading}
 	if cause := s.Timeline.Cause; cause != nil {
 		lost.Answer = cause.Summary

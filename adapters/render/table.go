@@ -30,18 +30,23 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	w := table.NewWriter()
 	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
 	w.SuppressTrailingSpaces()
-	var columns []table.ColumnConfig
+
+	columnCount := 0
 	for _, row := range rows {
 		cells := make(table.Row, len(row))
 		for i, cell := range row {
 			cells[i] = view.Sanitise(cell)
-			if i >= left && i >= len(columns)+left {
-				columns = append(columns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
-			}
 		}
 		w.AppendRow(cells)
+		columnCount = max(columnCount, len(row))
 	}
-	w.SetColumnConfigs(columns)
+
+	var numberColumns []table.ColumnConfig
+	for i := left; i < columnCount; i++ {
+		numberColumns = append(numberColumns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
+	}
+	w.SetColumnConfigs(numberColumns)
+
 	for line := range strings.Lines(w.Render()) {
 		p.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
 	}

@@ -45,129 +45,129 @@ func Text[R Response](response R, lang i18n.Lang) string {
 // non-nil pointer to one, and any value that has a method Text(i18n.Lang) string. For every other
 // value, ok is false.
 func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
-	switch v := value.(type) {
+	switch response := value.(type) {
 	case view.Answer:
-		return answerText(v, lang), true
+		return answerText(response, lang), true
 	case view.AsOf:
-		return asOfText(v, lang), true
+		return asOfText(response, lang), true
 	case view.Audit:
-		return auditText(v, lang), true
+		return auditText(response, lang), true
 	case view.CaseDetail:
-		return caseDetailText(v, lang), true
+		return caseDetailText(response, lang), true
 	case view.CaseDues:
-		return caseDuesText(v, lang), true
+		return caseDuesText(response, lang), true
 	case view.Cases:
-		return casesText(v, lang), true
+		return casesText(response, lang), true
 	case view.Catalogue:
-		return catalogueText(v, lang), true
+		return catalogueText(response, lang), true
 	case view.UntrustedClock:
-		return untrustedClockText(v, lang), true
+		return untrustedClockText(response, lang), true
 	case view.DailyReport:
-		return dailyReportText(v, lang), true
+		return dailyReportText(response, lang), true
 	case view.Districts:
-		return districtsText(v, lang), true
+		return districtsText(response, lang), true
 	case view.Due:
-		return dueText(v, lang), true
+		return dueText(response, lang), true
 	case view.Epoch:
-		return epochText(v, lang), true
+		return epochText(response, lang), true
 	case view.Event:
-		return eventText(v, lang), true
+		return eventText(response, lang), true
 	case view.Invitation:
-		return invitationText(v, lang), true
+		return invitationText(response, lang), true
 	case view.Migration:
-		return migrationText(v, lang), true
+		return migrationText(response, lang), true
 	case view.Missing:
-		return missingText(v, lang), true
+		return missingText(response, lang), true
 	case view.Options:
-		return optionsText(v, lang), true
+		return optionsText(response, lang), true
 	case view.PersonalValues:
-		return personalValuesText(v, lang), true
+		return personalValuesText(response, lang), true
 	case view.Procedure:
-		return procedureText(v, lang), true
+		return procedureText(response, lang), true
 	case view.ProofCheck:
-		return proofCheckText(v, lang), true
+		return proofCheckText(response, lang), true
 	case view.Reassignment:
-		return reassignmentText(v, lang), true
+		return reassignmentText(response, lang), true
 	case view.ReceiptCode:
-		return receiptCodeText(v, lang), true
+		return receiptCodeText(response, lang), true
 	case view.RegisterHistory:
-		return registerHistoryText(v, lang), true
+		return registerHistoryText(response, lang), true
 	case view.Rights:
-		return rightsText(v, lang), true
+		return rightsText(response, lang), true
 	case view.Slip:
-		return slipText(v, lang), true
+		return slipText(response, lang), true
 	case view.Token:
-		return tokenText(v, lang), true
+		return tokenText(response, lang), true
 	case view.Tokens:
-		return tokensText(v, lang), true
+		return tokensText(response, lang), true
 	case admin.Approval:
-		return approvalText(v, lang), true
+		return approvalText(response, lang), true
 	case admin.ClockConfirmed:
-		return clockConfirmedText(v, lang), true
+		return clockConfirmedText(response, lang), true
 	case admin.Coverage:
-		return coverageText(v, lang), true
+		return coverageText(response, lang), true
 	case admin.DistrictFile:
-		return districtFileText(v, lang), true
+		return districtFileText(response, lang), true
 	case admin.Lint:
-		return lintText(v, lang), true
+		return lintText(response, lang), true
 	case admin.LoadResult:
-		return loadResultText(v, lang), true
+		return loadResultText(response, lang), true
 	case admin.LookBack:
-		return lookBackText(v, lang), true
+		return lookBackText(response, lang), true
 	case admin.Rollout:
-		return rolloutText(v, lang), true
+		return rolloutText(response, lang), true
 	case audit.CaseAudit:
-		return auditText(v.Audit, lang), true
+		return auditText(response.Audit, lang), true
 	case audit.Seal:
-		return sealText(v, lang), true
+		return sealText(response, lang), true
 	case audit.SealedLogs:
-		return sealedLogsText(v, lang), true
+		return sealedLogsText(response, lang), true
 	case backup.Epochs:
-		return epochsText(v, lang), true
+		return epochsText(response, lang), true
 	case external.ExternalLists:
-		return externalListsText(v, lang), true
+		return externalListsText(response, lang), true
 	case external.StoredList:
-		return storedListText(v, lang), true
+		return storedListText(response, lang), true
 	case notification.NotificationSettings:
-		return notificationSettingsText(v, lang), true
+		return notificationSettingsText(response, lang), true
 	case report.City:
-		return cityText(v, lang), true
+		return cityText(response, lang), true
 	case report.Inspection:
-		return inspectionText(v, lang), true
+		return inspectionText(response, lang), true
 	case report.Report:
-		return reportText(v, lang), true
+		return reportText(response, lang), true
 	case report.WorkLog:
-		return workLogText(v, lang), true
+		return workLogText(response, lang), true
 	case webhook.Webhook:
-		return webhookText(v, lang), true
+		return webhookText(response, lang), true
 	case webhook.Webhooks:
-		return webhooksText(v, lang), true
+		return webhooksText(response, lang), true
 	case Backup:
-		return backupText(v, lang), true
+		return backupText(response, lang), true
 	case Database:
-		return databaseText(v, lang), true
+		return databaseText(response, lang), true
 	case Demo:
-		return demoText(v, lang), true
+		return demoText(response, lang), true
 	case Export:
-		return exportText(v, lang), true
+		return exportText(response, lang), true
 	case ProcedureDiff:
-		return procedureDiffText(v, lang), true
+		return procedureDiffText(response, lang), true
 	case ProofFile:
-		return proofFileText(v, lang), true
+		return proofFileText(response, lang), true
 	case Seals:
-		return sealsText(v, lang), true
+		return sealsText(response, lang), true
 	case UploadedAttachment:
-		return receivedAttachmentText(v, lang), true
+		return receivedAttachmentText(response, lang), true
 	case Verification:
-		return verificationText(v, lang), true
+		return verificationText(response, lang), true
 	case Witnessed:
-		return witnessedText(v, lang), true
+		return witnessedText(response, lang), true
 	case WorkingTime:
-		return workingTimeText(v, lang), true
+		return workingTimeText(response, lang), true
 	case Year:
-		return yearText(v, lang), true
+		return yearText(response, lang), true
 	case interface{ Text(i18n.Lang) string }:
-		return v.Text(lang), true
+		return response.Text(lang), true
 	}
 	if pointer := reflect.ValueOf(value); pointer.Kind() == reflect.Pointer && !pointer.IsNil() {
 		return TextOf(pointer.Elem().Interface(), lang)

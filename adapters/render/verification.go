@@ -31,9 +31,17 @@ func (v *Verification) Add(source string, c view.Catalogue) {
 	if v.copies == nil {
 		v.copies = map[string][]VersionCopy{}
 	}
-	for _, x := range c.Procedures {
-		for _, district := range append([]string{""}, x.Districts...) {
-			v.copies[x.Procedure] = append(v.copies[x.Procedure], VersionCopy{source, district, x.Version, x.RulesHash, x.TextsHash})
+
+	for _, version := range c.Procedures {
+		// The district "" stands for the database itself.
+		for _, district := range append([]string{""}, version.Districts...) {
+			v.copies[version.Procedure] = append(v.copies[version.Procedure], VersionCopy{
+				Source:    source,
+				District:  district,
+				Version:   version.Version,
+				RulesHash: version.RulesHash,
+				textsHash: version.TextsHash,
+			})
 		}
 	}
 }
@@ -41,53 +49,81 @@ func (v *Verification) Add(source string, c view.Catalogue) {
 // AddUnreadable adds a database that is corrupt, as a divergence.
 func (v *Verification) AddUnreadable(source string, why error) {
 	v.Sources = append(v.Sources, source)
-	v.Divergences = append(v.Divergences, Divergence{Kind: "unreadable", Message: why.Error(), Copies: []VersionCopy{{Source: source}}})
+	v.Divergences = append(v.Divergences, Divergence{
+		Kind:    "unreadable",
+		Message: why.Error(),
+		Copies:  []VersionCopy{{Source: source}},
+	})
 }
 
 // Compare finds the divergences between the databases that were added.
 func (v *Verification) Compare(lang i18n.Lang) {
-	p := NewPrinter(lang)
 	v.Reworded = []string{}
 	for name, copies := range sortedByKey(v.copies) {
-		textsHashes := map[string]string{} // by rules hash
-		for _, c := range copies {
-			if cmp.Or(textsHashes[c.RulesHash], c.textsHash) != c.textsHash {
-				v.Reworded = append(v.Reworded, name)
-				break
-			}
-			textsHashes[c.RulesHash] = c.textsHash
+		if hasRewordedCopy(copies) {
+			v.Reworded = append(v.Reworded, name)
 		}
-		latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
-		var lacking []VersionCopy
-		var where []string
-		for _, source := range v.readable {
-			if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == latest }) {
-				lacking = append(lacking, VersionCopy{Source: source, Version: latest})
-				where = append(where, source)
-			}
-		}
-		if lacking == nil {
-			v.Procedures++
-		} else {
-			v.Divergences = append(v.Divergences, Divergence{"missing", name,
-				p.Say("version %d is not in %s", latest, strings.Join(where, ", ")), lacking})
-		}
-		check := func(kind, message string, differ func(a, b *VersionCopy) bool) {
-			var differing []VersionCopy
-			for i := range copies {
-				if slices.ContainsFunc(copies, func(o VersionCopy) bool { return differ(&copies[i], &o) }) {
-					differing = append(differing, copies[i])
-				}
-			}
-			if differing != nil {
-				v.Divergences = append(v.Divergences, Divergence{kind, name, message, differing})
-			}
-		}
-		check("rules", p.Say("the same version has different rules"),
-			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash })
-		check("version", p.Say("districts use different versions for new cases"),
-			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
+		v.compareProcedure(name, copies, lang)
 	}
+}
+
+// compareProcedure adds the divergences between the copies of one procedure.
+func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang i18n.Lang) {
+	p := NewPrinter(lang)
+	add := func(kind, message string, involved []VersionCopy) {
+		if len(involved) > 0 {
+			v.Divergences = append(v.Divergences, Divergence{Kind: kind, Procedure: name, Message: message, Copies: involved})
+		}
+	}
+
+	latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
+	lacking := v.sourcesWithout(latest, copies)
+	if len(lacking) == 0 {
+		v.Procedures++
+	} else {
+		sources := joinMapped(lacking, ", ", func(c VersionCopy) string { return c.Source })
+		add("missing", p.Say("version %d is not in %s", latest, sources), lacking)
+	}
+
+	rulesDiffer := func(a, b VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash }
+	add("rules", p.Say("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
+
+	districtsDiffer := func(a, b VersionCopy) bool {
+		return a.District != "" && b.District != "" && a.Version != b.Version
+	}
+	add("version", p.Say("districts use different versions for new cases"), conflictingCopies(copies, districtsDiffer))
+}
+
+// sourcesWithout returns a copy without hashes for each readable source that has no copy of the version.
+func (v *Verification) sourcesWithout(version int, copies []VersionCopy) (lacking []VersionCopy) {
+	for _, source := range v.readable {
+		if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == version }) {
+			lacking = append(lacking, VersionCopy{Source: source, Version: version})
+		}
+	}
+	return lacking
+}
+
+// hasRewordedCopy reports whether two copies have the same rules but different texts.
+func hasRewordedCopy(copies []VersionCopy) bool {
+	textsHashes := map[string]string{} // by rules hash
+	for _, c := range copies {
+		if seen := textsHashes[c.RulesHash]; seen != "" && seen != c.textsHash {
+			return true
+		}
+		textsHashes[c.RulesHash] = c.textsHash
+	}
+	return false
+}
+
+// conflictingCopies returns the copies that conflict with at least one other.
+func conflictingCopies(copies []VersionCopy, conflict func(a, b VersionCopy) bool) (found []VersionCopy) {
+	for _, c := range copies {
+		if slices.ContainsFunc(copies, func(other VersionCopy) bool { return conflict(c, other) }) {
+			found = append(found, c)
+		}
+	}
+	return found
 }
 
 // Divergence is one difference between the databases. Kind is one of:
@@ -117,29 +153,36 @@ type VersionCopy struct {
 // verificationText lists each divergence with the versions involved.
 func verificationText(v Verification, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	for _, d := range v.Divergences {
-		p.Line("%s: %s", cmp.Or(d.Procedure, strings.Join(v.Sources, ", ")), d.Message)
-		var rows [][]string
-		for _, c := range d.Copies {
-			if c.RulesHash == "" {
-				continue
-			}
-			version := fmt.Sprintf("%s %d", p.Say("version"), c.Version)
-			where := c.Source + textIf(c.District != "", ": "+c.District)
-			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.RulesHash[:12] })
-			if i < 0 {
-				rows = append(rows, []string{version, c.RulesHash[:12], where})
-				continue
-			}
-			rows[i][2] = truncate(rows[i][2]+", "+where, 100)
-		}
-		p.Table("  ", 3, rows...)
+	for _, divergence := range v.Divergences {
+		p.Line("%s: %s", cmp.Or(divergence.Procedure, strings.Join(v.Sources, ", ")), divergence.Message)
+		p.Table("  ", 3, p.versionCopyRows(divergence.Copies)...)
 	}
 	for _, name := range v.Reworded {
 		p.Line("%s: %s", name, p.Say("same rules, but different titles, fees, legal sources or national statuses"))
 	}
+
 	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
 		p.Line("%s", p.Say("Identical: ")+p.Say("%d {procedure|procedures}", v.Procedures))
 	}
 	return p.String()
+}
+
+// versionCopyRows returns a row for each version and rules hash, with the places that have such a copy.
+func (p *Printer) versionCopyRows(copies []VersionCopy) (rows Table) {
+	for _, c := range copies {
+		if c.RulesHash == "" { // the database lacks this version
+			continue
+		}
+
+		version := fmt.Sprintf("%s %d", p.Say("version"), c.Version)
+		shortHash := c.RulesHash[:12]
+		where := c.Source + textIf(c.District != "", ": "+c.District)
+		i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == version && row[1] == shortHash })
+		if i < 0 {
+			rows.Row(version, shortHash, where)
+		} else {
+			rows[i][2] = truncate(rows[i][2]+", "+where, 100)
+		}
+	}
+	return rows
 }

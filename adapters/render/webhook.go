@@ -13,37 +13,46 @@ import (
 func webhookText(w webhook.Webhook, _ i18n.Lang) string { return w.Secret + "\n" }
 
 // webhooksText returns a table with one row per webhook, and below it what is wrong with any.
-func webhooksText(v webhook.Webhooks, lang i18n.Lang) string {
+func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	if len(v.Webhooks) == 0 {
+	if len(list.Webhooks) == 0 {
 		p.Line("%s", p.Say("There are no webhooks."))
 		return p.String()
 	}
+
 	rows := Table{{
-		p.Say("ID"), p.Say("Address"), p.Say("District"), p.Say("Procedures"),
-		p.Say("Added"), p.Say("Entries queued"), p.Say("Parked cases"),
-		p.Say("Rejected"),
+		p.Say("ID"), p.Say("Address"), p.Say("District"), p.Say("Procedures"), p.Say("Added"),
+		p.Say("Entries queued"), p.Say("Parked cases"), p.Say("Rejected"),
 	}}
-	for _, w := range v.Webhooks {
-		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("all"))
-		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, view.FormatTime(w.Added, w.Zone), strconv.FormatInt(w.Behind, 10), strconv.Itoa(w.Parked),
-			strconv.Itoa(w.Rejected))
+	for _, hook := range list.Webhooks {
+		procedures := strings.Join(hook.Procedures, ", ") + textIf(len(hook.Procedures) == 0, p.Say("all"))
+		rows.Row(
+			hook.ID, hook.URL, hook.DistrictTitle, procedures, view.FormatTime(hook.Added, hook.Zone),
+			strconv.FormatInt(hook.Behind, 10), strconv.Itoa(hook.Parked), strconv.Itoa(hook.Rejected),
+		)
 	}
 	p.Table("", len(rows[0]), rows...)
-	for _, w := range v.Webhooks {
-		if f := w.Rejection; f != nil {
-			p.Line("%s", p.Say("%s has rejected events since %s, which are posted again only on request: %s",
-				w.ID, view.FormatTime(f.Since, w.Zone), f.Error))
-		}
-		if w.IsSuspended {
-			p.Line("%s", p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", w.ID))
-		} else if f := w.Failure; f != nil {
-			p.Line("%s", p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s",
-				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error))
-		}
-		if w.IsPartial {
-			p.Line("%s", p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district", w.ID))
-		}
+
+	for i := range list.Webhooks {
+		p.writeWebhookProblems(&list.Webhooks[i])
 	}
 	return p.String()
+}
+
+func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
+	if rejection := hook.Rejection; rejection != nil {
+		p.Line("%s", p.Say("%s has rejected events since %s, which are posted again only on request: %s",
+			hook.ID, view.FormatTime(rejection.Since, hook.Zone), rejection.Error))
+	}
+
+	if hook.IsSuspended {
+		p.Line("%s", p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", hook.ID))
+	} else if failure := hook.Failure; failure != nil {
+		p.Line("%s", p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s",
+			hook.ID, view.FormatTime(failure.Since, hook.Zone), view.FormatTime(failure.NextTry, hook.Zone), failure.Error))
+	}
+
+	if hook.IsPartial {
+		p.Line("%s", p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district", hook.ID))
+	}
 }

@@ -20,7 +20,7 @@ type sheet struct {
 	bold map[int]bool // by index, the rows of totals
 }
 
-// sheetStyles are the styles of cells: 0 is plain, 1 bold, 2 a date, and 3 a heading.
+// sheetStyles is the style sheet of every workbook.
 const sheetStyles = `<styleSheet xmlns="` + sheetSchema + `"><numFmts><numFmt numFmtId="164" formatCode="dd/mm/yyyy"/></numFmts>` +
 	`<fonts><font><sz val="11"/><name val="Arial"/></font><font><b/><sz val="11"/><name val="Arial"/></font></fonts>` +
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills>` +
@@ -38,70 +38,106 @@ const (
 // writeWorkbook writes an .xlsx file (ECMA-376). Text is stored as inline strings, which are never read as
 // formulas.
 func writeWorkbook(out io.Writer, sheets ...sheet) error {
-	var types, names, links string
-	var parts [][2]string
-	for i, s := range sheets {
-		file := fmt.Sprintf("sheet%d.xml", i+1)
-		types += `<Override PartName="/xl/worksheets/` + file + `" ContentType="` + sheetType + `worksheet+xml"/>`
-		names += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, escape(s.name), i+1)
-		links += fmt.Sprintf(`<Relationship Id="r%d" Type="%s/worksheet" Target="worksheets/%s"/>`, i+1, officeSchema, file)
-		parts = append(parts, [2]string{"xl/worksheets/" + file, s.xml()})
-	}
-	const relationships = `<Relationships xmlns="` + packageSchema + `relationships">`
-	w := zip.NewWriter(out)
-	for _, part := range append([][2]string{
-		{"[Content_Types].xml", `<Types xmlns="` + packageSchema + `content-types">` +
-			`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
-			`<Override PartName="/xl/workbook.xml" ContentType="` + sheetType + `sheet.main+xml"/>` +
-			`<Override PartName="/xl/styles.xml" ContentType="` + sheetType + `styles+xml"/>` + types + `</Types>`},
-		{"_rels/.rels", relationships + `<Relationship Id="r1" Type="` + officeSchema + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
-		{"xl/workbook.xml", `<workbook xmlns="` + sheetSchema + `" xmlns:r="` + officeSchema + `"><sheets>` + names + `</sheets></workbook>`},
-		{"xl/_rels/workbook.xml.rels", relationships + links + `<Relationship Id="styles" Type="` + officeSchema + `/styles" Target="styles.xml"/></Relationships>`},
-		{"xl/styles.xml", sheetStyles},
-	}, parts...) {
-		file, err := w.Create(part[0])
+	archive := zip.NewWriter(out)
+	for _, part := range workbookParts(sheets) {
+		file, err := archive.Create(part.path)
 		if err != nil {
 			return err
 		}
-		_, err = io.WriteString(file, xml.Header+part[1])
-		if err != nil {
+		if _, err := io.WriteString(file, xml.Header+part.content); err != nil {
 			return err
 		}
 	}
-	return w.Close()
+	return archive.Close()
 }
 
+// workbookPart is one XML file in the zip archive of a workbook.
+type workbookPart struct{ path, content string }
+
+// workbookParts returns the files that describe a workbook, followed by one for each sheet.
+func workbookParts(sheets []sheet) []workbookPart {
+	var sheetTypes, sheetNames, sheetLinks string
+	var sheetParts []workbookPart
+	for i, s := range sheets {
+		id := i + 1
+		file := fmt.Sprintf("sheet%d.xml", id)
+		sheetTypes += `<Override PartName="/xl/worksheets/` + file + `" ContentType="` + sheetType + `worksheet+xml"/>`
+		sheetNames += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, escape(s.name), id)
+		sheetLinks += fmt.Sprintf(`<Relationship Id="r%d" Type="%s/worksheet" Target="worksheets/%s"/>`, id, officeSchema, file)
+		sheetParts = append(sheetParts, workbookPart{"xl/worksheets/" + file, s.xml()})
+	}
+
+	contentTypes := `<Types xmlns="` + packageSchema + `content-types">` +
+		`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
+		`<Override PartName="/xl/workbook.xml" ContentType="` + sheetType + `sheet.main+xml"/>` +
+		`<Override PartName="/xl/styles.xml" ContentType="` + sheetType + `styles+xml"/>` +
+		sheetTypes + `</Types>`
+	workbook := `<workbook xmlns="` + sheetSchema + `" xmlns:r="` + officeSchema + `">` +
+		`<sheets>` + sheetNames + `</sheets></workbook>`
+
+	const workbookLink = `<Relationship Id="r1" Type="` + officeSchema + `/officeDocument" Target="xl/workbook.xml"/>`
+	const stylesLink = `<Relationship Id="styles" Type="` + officeSchema + `/styles" Target="styles.xml"/>`
+	relationships := func(links string) string {
+		return `<Relationships xmlns="` + packageSchema + `relationships">` + links + `</Relationships>`
+	}
+
+	return append([]workbookPart{
+		{"[Content_Types].xml", contentTypes},
+		{"_rels/.rels", relationships(workbookLink)},
+		{"xl/workbook.xml", workbook},
+		{"xl/_rels/workbook.xml.rels", relationships(sheetLinks + stylesLink)},
+		{"xl/styles.xml", sheetStyles},
+	}, sheetParts...)
+}
+
+// xml returns the worksheet, with its heading frozen at the top.
 func (s *sheet) xml() string {
-	var b strings.Builder
-	b.WriteString(`<worksheet xmlns="` + sheetSchema + `"><sheetViews><sheetView workbookViewId="0">` +
+	var out strings.Builder
+	out.WriteString(`<worksheet xmlns="` + sheetSchema + `"><sheetViews><sheetView workbookViewId="0">` +
 		`<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>`)
 	for j := range s.rows[0] {
-		fmt.Fprintf(&b, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, s.width(j))
+		fmt.Fprintf(&out, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, j+1, s.width(j))
 	}
-	b.WriteString(`</cols><sheetData>`)
+	out.WriteString(`</cols><sheetData>`)
+
 	for i, row := range s.rows {
-		style := 0
+		style := plainCellStyle
 		if i == 0 {
-			style = 3
+			style = headingCellStyle
 		} else if s.bold[i] {
-			style = 1
+			style = boldCellStyle
 		}
-		fmt.Fprintf(&b, `<row r="%d">`, i+1)
+
+		fmt.Fprintf(&out, `<row r="%d">`, i+1)
 		for j, cell := range row {
-			switch cell := cell.(type) {
-			case string:
-				fmt.Fprintf(&b, `<c r="%c%d" s="%d" t="inlineStr"><is><t>%s</t></is></c>`, 'A'+j, i+1, style, escape(cell))
-			case calendar.Date:
-				if cell != 0 {
-					fmt.Fprintf(&b, `<c r="%c%d" s="2"><v>%d</v></c>`, 'A'+j, i+1, int(cell-calendar.DateOf(2000, time.January, 1))+serialOf2000)
-				}
-			default:
-				fmt.Fprintf(&b, `<c r="%c%d" s="%d"><v>%d</v></c>`, 'A'+j, i+1, style, cell)
-			}
+			writeSheetCell(&out, fmt.Sprintf("%c%d", 'A'+j, i+1), style, cell)
 		}
-		b.WriteString(`</row>`)
+		out.WriteString(`</row>`)
 	}
-	return b.String() + `</sheetData></worksheet>`
+	return out.String() + `</sheetData></worksheet>`
+}
+
+// The styles of cells, as indices into the cellXfs of sheetStyles.
+const (
+	plainCellStyle = iota
+	boldCellStyle
+	dateCellStyle
+	headingCellStyle
+)
+
+// writeSheetCell writes the cell at an address such as "B2". A zero date leaves the cell empty.
+func writeSheetCell(out *strings.Builder, address string, style int, cell any) {
+	switch cell := cell.(type) {
+	case string:
+		fmt.Fprintf(out, `<c r="%s" s="%d" t="inlineStr"><is><t>%s</t></is></c>`, address, style, escape(cell))
+	case calendar.Date:
+		if cell != 0 {
+			serial := serialOf2000 + int(cell-calendar.DateOf(2000, time.January, 1))
+			fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, dateCellStyle, serial)
+		}
+	default:
+		fmt.Fprintf(out, `<c r="%s" s="%d"><v>%d</v></c>`, address, style, cell)
+	}
 }
 
 // serialOf2000 is the number by which a spreadsheet stores 1 January 2000.
