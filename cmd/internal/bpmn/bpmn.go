@@ -56,6 +56,7 @@ type drawing struct {
 func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string {
 	g := &drawing{m: m, lang: lang, everywhere: d.Everywhere}
 	g.addColumns()
+	g.addLanes()
 	g.place()
 	return g.xml()
 }
@@ -63,10 +64,12 @@ func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string 
 // addColumns orders the states so that a move leads to the right unless it closes a circle.
 func (g *drawing) addColumns() {
 	seen := map[*procedure.State]bool{}
+
+	// visit returns c, followed by the columns of the unseen states that can be reached from it.
 	var visit func(c *column) []*column
 	visit = func(c *column) []*column {
 		var ways [][]*column
-		for _, back := range []bool{false, true} {
+		for _, back := range []bool{false, true} { // moves that send the case back come last
 			for _, e := range c.allExits() {
 				if e.back == back && !e.to.Final() && !seen[e.to] {
 					seen[e.to] = true
@@ -77,22 +80,22 @@ func (g *drawing) addColumns() {
 		slices.Reverse(ways) // a later way may join an earlier one, but not the other way round
 		return append([]*column{c}, slices.Concat(ways...)...)
 	}
+
 	g.columns = visit(&column{exits: g.exitsOf(g.m.Open)})
-	for _, s := range g.m.States { // those that only a move of everywhere leads to
-		if !s.Final() && !seen[s] {
-			seen[s] = true
-			g.columns = append(g.columns, visit(g.columnOf(s))...)
+
+	// The states still unseen are those to which only a move under "everywhere" leads.
+	for _, state := range g.m.States {
+		if !state.Final() && !seen[state] {
+			seen[state] = true
+			g.columns = append(g.columns, visit(g.columnOf(state))...)
 		}
 	}
+}
+
+// addLanes puts each column into the lane of its role. Lanes stand in the order in which their roles first appear.
+func (g *drawing) addLanes() {
 	for _, c := range g.columns {
-		role := g.m.Roles[0].Name
-		if c.state != nil {
-			role = c.state.Owner
-		} else if i := slices.IndexFunc(g.m.Open.By, func(by string) bool { return g.m.Role(by) != nil }); i >= 0 {
-			role = g.m.Open.By[i]
-		} else if len(g.columns) > 1 {
-			role = g.columns[1].state.Owner
-		}
+		role := g.roleOf(c)
 		i := slices.IndexFunc(g.lanes, func(l *lane) bool { return l.role == role })
 		if i < 0 {
 			i = len(g.lanes)
@@ -101,6 +104,29 @@ func (g *drawing) addColumns() {
 		c.lane = g.lanes[i]
 	}
 }
+
+// roleOf returns the role in whose lane a column stands.
+func (g *drawing) roleOf(c *column) string {
+	if c.state != nil {
+		return c.state.Owner
+	}
+
+	// The opening goes to the first role that may open a case. Others who may, such as the applicant, have no lane.
+	for _, by := range g.m.Open.By {
+		if g.m.Role(by) != nil {
+			return by
+		}
+	}
+	if len(g.columns) > 1 {
+		return g.columns[1].state.Owner
+	}
+	return g.m.Roles[0].Name
+}
+
+// xmlLines collects the lines of an XML document.
+type xmlLines struct{ strings.Builder }
+
+func (x *xmlLines) line(format string, args ...any) { fmt.Fprintf(x, format+"\n", args...) }
 
 func (c *column) allExits() []exit {
 	all := slices.Clone(c.exits)
@@ -164,55 +190,81 @@ func escape(s string) string {
 
 // xml writes the process, and then where each of its elements stands.
 func (g *drawing) xml() string {
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	title := escape(g.m.Title.In(g.lang))
-	line(xml.Header+`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI"`+
+	var out xmlLines
+	out.line(xml.Header+`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI"`+
 		` xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" xmlns:di="http://www.omg.org/spec/DD/20100524/DI"`+
 		` id="definitions" targetNamespace="urn:motcua:%s:%d" exporter="motcua">`, g.m.Name, g.m.Version)
-	line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
-	line(`  <process id="process" name="%s" isExecutable="false">`, title)
-	for _, k := range g.m.Clocks {
-		line(`    <documentation>%s: %s</documentation>`, escape(k.Title.In(g.lang)), escape(k.Within.Text().In(g.lang)))
+	g.writeProcess(&out)
+	g.writeDiagram(&out)
+	out.line(`</definitions>`)
+	return out.String()
+}
+
+// writeProcess writes the pool and its process: the lanes, the nodes and the flows between them.
+func (g *drawing) writeProcess(out *xmlLines) {
+	title := escape(g.m.Title.In(g.lang))
+	out.line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
+	out.line(`  <process id="process" name="%s" isExecutable="false">`, title)
+	for _, clock := range g.m.Clocks {
+		out.line(`    <documentation>%s: %s</documentation>`,
+			escape(clock.Title.In(g.lang)), escape(clock.Within.Text().In(g.lang)))
 	}
-	line(`    <laneSet id="lanes">`)
-	for _, l := range g.lanes {
-		line(`      <lane id="%s" name="%s">`, laneID(l.role), escape(cmp.Or(g.m.Role(l.role).Title.In(g.lang), l.role)))
-		for _, n := range g.nodes {
-			if n.lane == l {
-				line(`        <flowNodeRef>%s</flowNodeRef>`, n.id)
-			}
-		}
-		line(`      </lane>`)
-	}
-	line(`    </laneSet>`)
+
+	g.writeLanes(out)
 	for _, n := range g.nodes {
-		attached := ""
-		if n.on != nil {
-			attached = ` attachedToRef="` + n.on.id + `"`
-		}
-		line(`    <%s id="%s" name="%s"%s>`, n.kind, n.id, escape(n.name), attached)
-		if len(n.notes) > 0 {
-			line(`      <documentation>%s</documentation>`, escape(strings.Join(n.notes, "\n")))
-		}
-		for _, id := range n.incoming {
-			line(`      <incoming>%s</incoming>`, id)
-		}
-		for _, id := range n.outgoing {
-			line(`      <outgoing>%s</outgoing>`, id)
-		}
-		if n.on != nil {
-			line(`      <timerEventDefinition/>`)
-		}
-		line(`    </%s>`, n.kind)
+		n.write(out)
 	}
 	for _, f := range g.flows {
-		line(`    <sequenceFlow id="%s" name="%s" sourceRef="%s" targetRef="%s"/>`, f.id, escape(f.name), f.from.id, f.to.id)
+		out.line(`    <sequenceFlow id="%s" name="%s" sourceRef="%s" targetRef="%s"/>`, f.id, escape(f.name), f.from.id, f.to.id)
 	}
-	line("  </process>\n" + `  <bpmndi:BPMNDiagram id="diagram"><bpmndi:BPMNPlane id="plane" bpmnElement="collaboration">`)
+	out.line(`  </process>`)
+}
+
+func (g *drawing) writeLanes(out *xmlLines) {
+	out.line(`    <laneSet id="lanes">`)
+	for _, l := range g.lanes {
+		title := cmp.Or(g.m.Role(l.role).Title.In(g.lang), l.role)
+		out.line(`      <lane id="%s" name="%s">`, laneID(l.role), escape(title))
+		for _, n := range g.nodes {
+			if n.lane == l {
+				out.line(`        <flowNodeRef>%s</flowNodeRef>`, n.id)
+			}
+		}
+		out.line(`      </lane>`)
+	}
+	out.line(`    </laneSet>`)
+}
+
+func (n *node) write(out *xmlLines) {
+	isTimer := n.on != nil
+	attached := ""
+	if isTimer {
+		attached = ` attachedToRef="` + n.on.id + `"`
+	}
+	out.line(`    <%s id="%s" name="%s"%s>`, n.kind, n.id, escape(n.name), attached)
+
+	if len(n.notes) > 0 {
+		out.line(`      <documentation>%s</documentation>`, escape(strings.Join(n.notes, "\n")))
+	}
+	for _, id := range n.incoming {
+		out.line(`      <incoming>%s</incoming>`, id)
+	}
+	for _, id := range n.outgoing {
+		out.line(`      <outgoing>%s</outgoing>`, id)
+	}
+	if isTimer {
+		out.line(`      <timerEventDefinition/>`)
+	}
+	out.line(`    </%s>`, n.kind)
+}
+
+// writeDiagram writes where each element of the process stands.
+func (g *drawing) writeDiagram(out *xmlLines) {
+	out.line(`  <bpmndi:BPMNDiagram id="diagram"><bpmndi:BPMNPlane id="plane" bpmnElement="collaboration">`)
 	shape := func(id, attrs string, at, label box) {
-		line(`    <bpmndi:BPMNShape id="at_%s" bpmnElement="%[1]s"%s>%s%s</bpmndi:BPMNShape>`, id, attrs, at.xml(), label.labelXML())
+		out.line(`    <bpmndi:BPMNShape id="at_%s" bpmnElement="%[1]s"%s>%s%s</bpmndi:BPMNShape>`, id, attrs, at.xml(), label.labelXML())
 	}
+
 	last := g.lanes[len(g.lanes)-1]
 	shape("pool", ` isHorizontal="true"`, box{0, 0, g.width, last.y + last.height}, box{})
 	for _, l := range g.lanes {
@@ -225,15 +277,15 @@ func (g *drawing) xml() string {
 		}
 		shape(n.id, attrs, n.box, n.label)
 	}
+
 	for _, f := range g.flows {
 		points := ""
 		for _, p := range slices.Compact(f.points) {
 			points += fmt.Sprintf(`<di:waypoint x="%d" y="%d"/>`, p.x, p.y)
 		}
-		line(`    <bpmndi:BPMNEdge id="at_%s" bpmnElement="%[1]s">%s%s</bpmndi:BPMNEdge>`, f.id, points, f.label.labelXML())
+		out.line(`    <bpmndi:BPMNEdge id="at_%s" bpmnElement="%[1]s">%s%s</bpmndi:BPMNEdge>`, f.id, points, f.label.labelXML())
 	}
-	line("  </bpmndi:BPMNPlane></bpmndi:BPMNDiagram>\n</definitions>")
-	return b.String()
+	out.line(`  </bpmndi:BPMNPlane></bpmndi:BPMNDiagram>`)
 }
 
 func (b box) xml() string {

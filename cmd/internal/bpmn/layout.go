@@ -65,24 +65,31 @@ type flow struct {
 // drawn, so they are drawn twice.
 func (g *drawing) place() {
 	for range 2 {
-		y := 0
-		for _, l := range g.lanes {
-			top := max(l.level-l.y-taskHeight/2, 0)
-			below := max(l.height-top, taskHeight+margin)
-			top = 2*margin + l.tracks*gap
-			*l = lane{role: l.role, y: y, height: top + below, level: y + top + taskHeight/2}
-			y += l.height
-		}
+		g.stackLanes()
 		g.nodes = nil
 		g.flows = nil
 		g.width = 2*header + 2*margin
-		var distant []func()
+
+		var flowsToTasks []func()
 		for i := range g.columns {
-			distant = append(distant, g.placeColumn(i)...)
+			flowsToTasks = append(flowsToTasks, g.placeColumn(i)...)
 		}
-		for _, finish := range distant {
-			finish()
+		for _, draw := range flowsToTasks {
+			draw()
 		}
+	}
+}
+
+// stackLanes puts the lanes below each other. Each gets the room that it needed in the previous pass, if there was one,
+// above its tasks for tracks and below them for rows.
+func (g *drawing) stackLanes() {
+	y := 0
+	for _, l := range g.lanes {
+		previousAbove := max(l.level-l.y-taskHeight/2, 0)
+		fromTasksDown := max(l.height-previousAbove, taskHeight+margin)
+		above := 2*margin + l.tracks*gap
+		*l = lane{role: l.role, y: y, height: above + fromTasksDown, level: y + above + taskHeight/2}
+		y += l.height
 	}
 }
 
@@ -116,83 +123,145 @@ func (g *drawing) taskOf(s *procedure.State) *node {
 // flows to tasks, once those exist.
 func (g *drawing) placeColumn(i int) (later []func()) {
 	c := g.columns[i]
+	layout := &columnLayout{drawing: g, column: c, main: g.addMainNode(c), rowY: c.lane.level + margin}
+	if i+1 < len(g.columns) {
+		layout.next = g.columns[i+1].state
+	}
+
+	layout.forkX = layout.main.right().x + margin + gatewaySize/2
+	layout.labelX = layout.forkX + gatewaySize/2 + 6
+	layout.gutterX = layout.labelX + 2*labelWidth
+
+	// A single way to another task has no gateway, label or end event, so it needs no room.
+	endsCase := slices.ContainsFunc(c.exits, func(e exit) bool { return e.to.Final() })
+	if len(c.exits) < 2 && len(c.timers) == 0 && !endsCase {
+		layout.gutterX = layout.forkX
+	}
+
+	layout.drawExits()
+	layout.drawTimers()
+	g.width = layout.gutterX + margin
+	return layout.later
+}
+
+// addMainNode adds the task of a column, or the start event for the opening, at the right edge of the drawing.
+func (g *drawing) addMainNode(c *column) *node {
 	level := c.lane.level
-	var main *node
-	if s := c.state; s == nil {
-		main = g.addEvent(c, "startEvent", g.m.Open.Title.In(g.lang), point{g.width + eventSize/2, level})
-	} else {
-		main = g.addNode(c, "userTask", s.Title.In(g.lang), box{g.width, level - taskHeight/2, max(taskWidth, 50*len(c.timers)+70), taskHeight})
-		main.id, main.notes = "state_"+s.Name, c.notes
-	}
-	fork := main.right().x + margin + gatewaySize/2 // the middle of the gateways
-	text := fork + gatewaySize/2 + 6                // where the labels of flows begin
-	gutter := text + 2*labelWidth
-	if len(c.exits) < 2 && len(c.timers) == 0 && !slices.ContainsFunc(c.exits, func(e exit) bool { return e.to.Final() }) {
-		gutter = fork
+	if c.state == nil {
+		return g.addEvent(c, "startEvent", g.m.Open.Title.In(g.lang), point{g.width + eventSize/2, level})
 	}
 
-	// leave draws an exit that runs to the right at the last of the points.
-	leave := func(from *node, e exit, points ...point) {
-		y := points[len(points)-1].y
-		name := e.label
-		label := box{text, y - textHeight(e.label) - 4, labelWidth, textHeight(e.label)}
-		if from == main {
-			name, label = "", box{} // the task says it
-		}
-		c.lane.height = max(c.lane.height, y+margin-c.lane.y)
-		if e.to.Final() {
-			end := g.addEvent(c, "endEvent", e.to.Title.In(g.lang), point{text + labelWidth + 44, y})
-			g.connect(from, end, name, label, append(points, end.left())...)
-			return
-		}
-		x := gutter
-		gutter += gap
-		isNext := y == level && i+1 < len(g.columns) && g.columns[i+1].state == e.to
-		later = append(later, func() {
-			to := g.taskOf(e.to)
-			if isNext {
-				g.connect(from, to, name, label, append(points, point{x, y}, point{x, to.left().y}, to.left())...)
-				return
-			}
-			track := to.y - margin - to.lane.tracks*gap
-			entry := to.x + margin + min(len(to.incoming)*gap, to.w-2*margin)
-			to.lane.tracks++
-			g.connect(from, to, name, label, append(points, point{x, y}, point{x, track}, point{entry, track}, point{entry, to.y})...)
-		})
-	}
-	y := level + margin
-	nextRow := func(e exit) int {
-		y += max(textHeight(e.label)+margin, 80)
-		return y
-	}
-	// choose draws a gateway after from, with its first exit level and the others below.
-	choose := func(from *node, exits []exit, points ...point) {
-		if len(exits) == 1 {
-			leave(from, exits[0], points...)
-			return
-		}
-		gateway := g.addNode(c, "exclusiveGateway", "", around(point{fork, points[len(points)-1].y}, gatewaySize))
-		g.connect(from, gateway, "", box{}, append(points, gateway.left())...)
-		leave(gateway, exits[0], gateway.right())
-		for _, e := range exits[1:] {
-			leave(gateway, e, gateway.bottom(), point{fork, nextRow(e)})
-		}
+	width := max(taskWidth, 50*len(c.timers)+70) // its timers sit on its lower edge
+	task := g.addNode(c, "userTask", c.state.Title.In(g.lang), box{g.width, level - taskHeight/2, width, taskHeight})
+	task.id = "state_" + c.state.Name
+	task.notes = c.notes
+	return task
+}
+
+// columnLayout holds the state of one call of placeColumn.
+type columnLayout struct {
+	*drawing
+	column *column
+	main   *node            // the task, or the start event
+	next   *procedure.State // the state of the next column, or nil
+
+	forkX   int // the middle of the gateways
+	labelX  int // where the labels of flows begin
+	gutterX int // the first free line of the gutter
+	rowY    int // the latest row below the task
+
+	later []func() // each draws a flow to a task
+}
+
+// drawExits draws the ways out of the main node. The one to the next column comes first, so that it runs level.
+func (l *columnLayout) drawExits() {
+	exits := slices.Clone(l.column.exits)
+	if len(exits) == 0 {
+		return
 	}
 
-	if exits := slices.Clone(c.exits); len(exits) > 0 {
-		if at := slices.IndexFunc(exits, func(e exit) bool { return i+1 < len(g.columns) && e.to == g.columns[i+1].state }); at > 0 {
-			exits[0], exits[at] = exits[at], exits[0]
+	if i := slices.IndexFunc(exits, func(e exit) bool { return e.to == l.next }); i > 0 {
+		exits[0], exits[i] = exits[i], exits[0]
+	}
+	l.drawChoice(l.main, exits, l.main.right())
+}
+
+// drawTimers draws the timers on the lower edge of the task, from right to left, each with its exits in new rows.
+func (l *columnLayout) drawTimers() {
+	for i, t := range l.column.timers {
+		at := point{l.main.right().x - 30 - 50*i, l.main.bottom().y}
+		row := l.nextRow(t.exits[0].label + t.label)
+
+		event := l.addNode(l.column, "boundaryEvent", t.label, around(at, eventSize))
+		event.on = l.main
+		event.label = box{at.x - labelWidth - 4, row - textHeight(t.label), labelWidth, textHeight(t.label)}
+		l.drawChoice(event, t.exits, event.bottom(), point{at.x, row})
+	}
+}
+
+// nextRow adds a row that has room for a label above it, and returns its y.
+func (l *columnLayout) nextRow(label string) int {
+	l.rowY += max(textHeight(label)+margin, 80)
+	return l.rowY
+}
+
+// drawChoice draws the exits of from, which begin with the given points. Several exits get a gateway, with the first
+// exit level and the others below.
+func (l *columnLayout) drawChoice(from *node, exits []exit, points ...point) {
+	if len(exits) == 1 {
+		l.drawExit(from, exits[0], points...)
+		return
+	}
+
+	y := points[len(points)-1].y
+	gateway := l.addNode(l.column, "exclusiveGateway", "", around(point{l.forkX, y}, gatewaySize))
+	l.connect(from, gateway, "", box{}, append(points, gateway.left())...)
+	l.drawExit(gateway, exits[0], gateway.right())
+	for _, e := range exits[1:] {
+		l.drawExit(gateway, e, gateway.bottom(), point{l.forkX, l.nextRow(e.label)})
+	}
+}
+
+// drawExit draws an exit that runs to the right from the last of the points. A flow to a task is left for later,
+// because the task may not exist yet.
+func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
+	row := points[len(points)-1].y
+	lane := l.column.lane
+	lane.height = max(lane.height, row+margin-lane.y)
+
+	// The only exit of a task has no label, because the task says it.
+	var name string
+	var label box
+	if from != l.main {
+		name = way.label
+		label = box{l.labelX, row - textHeight(name) - 4, labelWidth, textHeight(name)}
+	}
+
+	if way.to.Final() {
+		end := l.addEvent(l.column, "endEvent", way.to.Title.In(l.lang), point{l.labelX + labelWidth + 44, row})
+		l.connect(from, end, name, label, append(points, end.left())...)
+		return
+	}
+
+	turn := point{l.gutterX, row}
+	l.gutterX += gap
+	isDirect := row == lane.level && way.to == l.next
+	l.later = append(l.later, func() {
+		task := l.taskOf(way.to)
+		route := append(points, turn)
+		if isDirect {
+			route = append(route, point{turn.x, task.left().y}, task.left())
+		} else {
+			route = append(route, takeTrack(turn.x, task)...)
 		}
-		choose(main, exits, main.right())
-	}
-	for n, t := range c.timers {
-		at := point{main.right().x - 30 - 50*n, main.bottom().y}
-		timer := g.addNode(c, "boundaryEvent", t.label, around(at, eventSize))
-		row := nextRow(exit{label: t.exits[0].label + t.label})
-		timer.on = main
-		timer.label = box{at.x - labelWidth - 4, row - textHeight(t.label), labelWidth, textHeight(t.label)}
-		choose(timer, t.exits, timer.bottom(), point{at.x, row})
-	}
-	g.width = gutter + margin
-	return later
+		l.connect(from, task, name, label, route...)
+	})
+}
+
+// takeTrack reserves a track above a task, and returns the points that lead along it from a gutter into the task's top.
+func takeTrack(gutterX int, task *node) []point {
+	trackY := task.y - margin - task.lane.tracks*gap
+	task.lane.tracks++
+	entryX := task.x + margin + min(len(task.incoming)*gap, task.w-2*margin)
+	return []point{{gutterX, trackY}, {entryX, trackY}, {entryX, task.y}}
 }
