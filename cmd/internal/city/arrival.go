@@ -11,26 +11,23 @@ import (
 
 // scheduleArrivals schedules the applications that a district receives, day by day.
 func (c *City) scheduleArrivals(d *district) {
-	var sites []site // each procedure, repeated by its frequency
-	for _, p := range d.file.Procedures {
-		m := c.models[p.Name]
-		for n := m.frequency(); m.isPlayed() && n > 0; n-- {
-			sites = append(sites, site{d, m})
-		}
-	}
+	sites := c.sitesByFrequency(d)
 	if d.quiet || len(sites) == 0 {
 		return
 	}
-	rush := c.between(0, c.Weeks-1) // the week with twice as many arrivals
+
+	rushWeek := c.between(0, c.Weeks-1) // the week with twice as many arrivals
 	for day := range 7 * c.Weeks {
 		midnight := Start.AddDate(0, 0, day)
+		isWorkingDay := d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0
 		count := c.between(0, 1)
-		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0 {
+		if isWorkingDay {
 			count = c.between(c.Daily-1, c.Daily+1)
 		}
-		if day/7 == rush {
+		if day/7 == rushWeek {
 			count *= 2
 		}
+
 		for range count {
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
@@ -39,6 +36,21 @@ func (c *City) scheduleArrivals(d *district) {
 			}
 		}
 	}
+}
+
+// sitesByFrequency returns the sites of a district at which people apply. Each is repeated by the frequency of its
+// procedure, so that a uniform draw from the list is weighted.
+func (c *City) sitesByFrequency(d *district) (sites []site) {
+	for _, p := range d.file.Procedures {
+		m := c.models[p.Name]
+		if !m.isPlayed() {
+			continue
+		}
+		for range m.frequency() {
+			sites = append(sites, site{d, m})
+		}
+	}
+	return sites
 }
 
 // drawScript draws a scenario for the next case, and a site where it is feasible. It returns false for a routine case.
@@ -89,27 +101,40 @@ type application struct {
 }
 
 // openCase opens a case and starts its process. If the engine refuses, it tries again with other values.
-func (c *City) openCase(at site, actor string, f application, script func(*process)) {
-	o := engine.Opening{
-		Procedure: at.Name, Applicant: f.applicant, Follows: f.follows,
-		Command: engine.Command{Actor: actor, At: c.now},
+func (c *City) openCase(at site, actor string, filed application, script func(*process)) {
+	opening := engine.Opening{
+		Procedure: at.Name,
+		Applicant: filed.applicant,
+		Follows:   filed.follows,
+		Command:   engine.Command{Actor: actor, At: c.now},
 	}
+	send := func() (engine.Result, error) { return at.client.OpenCase(c.ctx, opening) }
+
 	for range maxAttempts {
-		c.fillCommand(&o.Command, at, at.Open, at.target(at.Open, ""))
-		maps.Copy(o.Values, f.values)
+		c.fillCommand(&opening.Command, at, at.Open, at.target(at.Open, ""))
+		maps.Copy(opening.Values, filed.values)
 		if c.Live {
-			for _, n := range at.Open.Contact {
-				o.Values[n.Name] = contact(n.Name, c.applicants)
+			for _, need := range at.Open.Contact {
+				opening.Values[need.Name] = contact(need.Name, c.applicants)
 			}
 		}
-		result, refusal, err := c.sendWithRepairs(&o.Command, at, at.Open, func() (engine.Result, error) { return at.client.OpenCase(c.ctx, o) })
+
+		result, refusal, err := c.sendWithRepairs(&opening.Command, at, at.Open, send)
 		if err != nil {
 			c.err = err
 			return
 		}
-		if refusal == nil {
-			c.spawn(&process{site: at, id: result.Case, online: actor == engine.Applicant, applicant: f.applicant, values: o.Values}, script)
-			return
+		if refusal != nil {
+			continue
 		}
+
+		c.spawn(&process{
+			site:      at,
+			id:        result.Case,
+			online:    actor == engine.Applicant,
+			applicant: filed.applicant,
+			values:    opening.Values,
+		}, script)
+		return
 	}
 }

@@ -70,19 +70,28 @@ func correctOnce(p *process) {
 // demandRework has different units return the case to the same step, although it comes back complete each time.
 // Every round brings progress, so it is a control.
 func demandRework(p *process) {
-	last := ""
-	step := ""
+	lastReturner := ""
+	reworkedState := ""
+	anotherUnitCanReturn := func() bool {
+		if !p.isWorkDue() || !p.canMake(returnsCase) {
+			return false
+		}
+		isAnotherUnit := p.latest.Holder.Unit != lastReturner
+		return isAnotherUnit && (reworkedState == "" || p.returnTarget() == reworkedState)
+	}
+
 	since := p.activeSince
-	for n := range 3 {
-		p.advanceUntil(afterReading, p.addOptional, func() bool {
-			return p.isWorkDue() && p.canMake(returnsCase) && p.latest.Holder.Unit != last && (step == "" || p.returnTarget() == step)
-		})
-		if last, step = p.latest.Holder.Unit, p.returnTarget(); n == 0 {
+	for round := range 3 {
+		p.advanceUntil(afterReading, p.addOptional, anotherUnitCanReturn)
+		lastReturner = p.latest.Holder.Unit
+		reworkedState = p.returnTarget()
+		if round == 0 {
 			since = p.activeSince
 		}
 		p.mustWait(afterReading)
 		p.mustMake(returnsCase)
 	}
+
 	p.label(Label{Indicator: "ping-pong", From: since, Control: true})
 }
 
@@ -95,8 +104,11 @@ func (p *process) returnTarget() string {
 func returnUntilRefused(p *process) {
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
-		returner, since := p.latest.Holder.Unit, p.activeSince
-		if p.mustWait(afterReading); !p.tryMake(returnsCase) {
+		returner := p.latest.Holder.Unit
+		since := p.activeSince
+
+		p.mustWait(afterReading)
+		if !p.tryMake(returnsCase) {
 			p.labelSince("ping-pong", since, returner)
 			return
 		}
@@ -116,36 +128,50 @@ func breakLoop(p *process) {
 
 // disputeDraft has two officers of one unit send a draft back and forth.
 func disputeDraft(p *process) {
-	n := 0
-	drafter := ""
-	checker := ""
+	dispute := draftDispute{process: p}
 	since := p.activeSince
-	same := func(who *string) { // staff changes may replace an officer
-		p.require(n == 0 || p.latest.Holder.Officer == *who)
-		*who = p.latest.Holder.Officer
-	}
-	for n = range p.city.intParameter("ping-pong", "worked", 3) {
-		p.runUntil(func() bool {
-			if p.isWorkDue() && p.latest.Holder.Officer == "" {
-				p.assignee = p.chooseOfficer()
-				p.claim(p.assignee)
-			}
-			if p.isWorkDue() && p.returnsWithinUnit(p.current()) {
-				same(&checker)
-				return true
-			}
-			same(&drafter)
-			return false
-		})
-		if n == 0 {
+	for round := range p.city.intParameter("ping-pong", "worked", 3) {
+		dispute.round = round
+		p.runUntil(dispute.reachChecker)
+		if round == 0 {
 			since = p.activeSince
 		}
 		p.spend(10, 30)
 		p.mustMake(returnsCase)
 	}
-	p.claim(drafter)
-	same(&drafter)
+
+	p.claim(dispute.drafter)
+	dispute.requireHolder(&dispute.drafter)
 	p.labelSince("ping-pong", since, p.latest.Holder.Unit)
+}
+
+// draftDispute is the state of disputeDraft. Its two officers are those who hold the case in the first round.
+type draftDispute struct {
+	*process
+	round            int
+	drafter, checker string
+}
+
+// reachChecker has an officer claim the case if nobody has, and reports whether the holder may now return the draft.
+func (d *draftDispute) reachChecker() bool {
+	if d.isWorkDue() && d.latest.Holder.Officer == "" {
+		d.assignee = d.chooseOfficer()
+		d.claim(d.assignee)
+	}
+
+	if d.isWorkDue() && d.returnsWithinUnit(d.current()) {
+		d.requireHolder(&d.checker)
+		return true
+	}
+	d.requireHolder(&d.drafter)
+	return false
+}
+
+// requireHolder records the holder as one of the two officers in the first round. In later rounds it aborts the script
+// if somebody else holds the case, because a staff change may replace an officer.
+func (d *draftDispute) requireHolder(officer *string) {
+	d.require(d.round == 0 || d.latest.Holder.Officer == *officer)
+	*officer = d.latest.Holder.Officer
 }
 
 // changeHands has two officers of a unit claim and release a case in turn.
@@ -161,7 +187,8 @@ func changeHands(p *process) {
 	}
 }
 
-// passThrough advances a case that has just arrived, without any work. The procedure prescribes the move, so it is a control.
+// passThrough advances a case that has just arrived, without any work. The procedure prescribes the move, so it is a
+// control.
 func passThrough(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	p.advanceWithoutWork()

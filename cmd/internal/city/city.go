@@ -107,53 +107,101 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	if config.Procedures == nil {
 		config.Procedures = procedures.Load
 	}
-	c := &City{Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{}, stats: Stats{Refused: map[casefile.Code]int{}}}
-	var err error
-	if c.framework, err = report.Framework(""); err != nil {
-		return nil, err
-	}
-	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
-	c.Engine, err = engine.Open(ctx, engine.Config{
-		Store: c.Store, Attachments: c.Attachments, Random: &lockedReader{from: rand.NewChaCha8(key)},
-		Procedures: c.Procedures, Calendars: procedures.Calendar, Plugins: []engine.Plugin{audit.New()},
-	})
+	framework, err := report.Framework("")
 	if err != nil {
 		return nil, err
 	}
-	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
-	if err := c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour)); err != nil {
+
+	town := &City{
+		Config:    config,
+		framework: framework,
+		rng:       newRand(config.Seed, 0),
+		models:    map[string]*model{},
+		stats:     Stats{Refused: map[casefile.Code]int{}},
+	}
+	if err := town.openEngine(ctx); err != nil {
 		return nil, err
 	}
+
+	parsed, err := town.publishProcedures(ctx, files)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, file := range files {
+		if town.Live && parsed[i].Code == "" { // visitors expect numbers of the official form
+			file.Text = fmt.Appendf(slices.Clip(file.Text), "code: H99.12.%02d\n", i+1)
+		}
+		if err := town.addDistrict(ctx, file, parsed[i]); err != nil {
+			return nil, err
+		}
+	}
+	return town, nil
+}
+
+// openEngine opens c.Engine, and moves its clock to the Friday before Start.
+func (c *City) openEngine(ctx context.Context) (err error) {
+	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
+	c.Engine, err = engine.Open(ctx, engine.Config{
+		Store:       c.Store,
+		Attachments: c.Attachments,
+		Random:      &lockedReader{from: rand.NewChaCha8(key)},
+		Procedures:  c.Procedures,
+		Calendars:   procedures.Calendar,
+		Plugins:     []engine.Plugin{audit.New()},
+	})
+	if err != nil {
+		return err
+	}
+
+	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
+	return c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour))
+}
+
+// publishProcedures publishes the procedures that some district files name. It returns the parsed files, in order.
+func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisation.File, error) {
 	parsed := make([]*organisation.File, len(files))
-	for i, f := range files {
-		d := source.District(f.Name, f.Text)
+	for i, file := range files {
+		d := source.District(file.Name, file.Text)
 		if err := d.Faults().Err(); err != nil {
 			return nil, err
 		}
 		parsed[i] = d.File
-		for _, p := range parsed[i].Procedures {
+
+		for _, p := range d.File.Procedures {
 			if err := c.publish(ctx, p.Name); err != nil {
 				return nil, err
 			}
 		}
 	}
-	for i, f := range files {
-		if c.Live && parsed[i].Code == "" { // visitors expect numbers of the official form
-			f.Text = fmt.Appendf(slices.Clip(f.Text), "code: H99.12.%02d\n", i+1)
-		}
-		if _, err := admin.For(c.Engine.Operator()).LoadDistrict(ctx, engine.File{Name: f.Name, Text: f.Text}, admin.LoadOptions{}); err != nil {
-			return nil, err
-		}
-		if len(parsed[i].Procedures) == 0 {
-			continue // it has no work to simulate
-		}
-		d := &district{city: c, name: parsed[i].District, quiet: f.Quiet, role: f.role, setUp: f.setUp, text: string(f.Text), file: parsed[i]}
-		if err := d.refresh(ctx); err != nil {
-			return nil, err
-		}
-		c.districts = append(c.districts, d)
+	return parsed, nil
+}
+
+// addDistrict loads a district into the engine and, if it runs any procedure, adds it to the simulation.
+func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.File) error {
+	operator := admin.For(c.Engine.Operator())
+	_, err := operator.LoadDistrict(ctx, engine.File{Name: file.Name, Text: file.Text}, admin.LoadOptions{})
+	if err != nil {
+		return err
 	}
-	return c, nil
+	if len(parsed.Procedures) == 0 {
+		return nil
+	}
+
+	d := &district{
+		city:  c,
+		name:  parsed.District,
+		quiet: file.Quiet,
+		role:  file.role,
+		setUp: file.setUp,
+		text:  string(file.Text),
+		file:  parsed,
+	}
+	if err := d.refresh(ctx); err != nil {
+		return err
+	}
+	c.districts = append(c.districts, d)
+	return nil
 }
 
 // End returns when the simulation ends: the last Friday at 15:00 local time.
@@ -172,6 +220,24 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 			p.stop()
 		}
 	}()
+
+	c.scheduleInitialEvents()
+	for c.err == nil && c.queue.Len() > 0 {
+		next := heap.Pop(&c.queue).(event)
+		if next.at.After(c.End()) {
+			break
+		}
+		c.runEvent(next)
+	}
+
+	if c.err != nil {
+		return c.stats, c.err
+	}
+	return c.stats, c.finish()
+}
+
+// scheduleInitialEvents schedules everything that is known before the run. These events schedule all the others.
+func (c *City) scheduleInitialEvents() {
 	shared := c.rng
 	for i, d := range c.districts {
 		if d.setUp != nil {
@@ -185,6 +251,7 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 			c.scheduleStaffChanges(d)
 		}
 	}
+
 	if c.Live {
 		c.scheduleQuarrel()
 		c.scheduleLists()
@@ -195,40 +262,44 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	if !c.StoryAt.IsZero() {
 		c.scheduleStory()
 	}
-	for c.err == nil && c.queue.Len() > 0 {
-		next := heap.Pop(&c.queue).(event)
-		if next.at.After(c.End()) {
-			break
-		}
-		c.now = calendar.Later(c.now, next.at)
-		if c.Progress != nil {
-			c.Progress(int(c.now.Sub(Start) / (24 * time.Hour)))
-		}
-		c.rng = next.rng
-		if c.Pace != nil {
-			c.err = c.Pace(ctx, c.now)
-		}
-		if c.err == nil && c.now.Sub(c.lastSweep) >= sweepInterval {
-			c.err = c.sweep()
-		}
-		if c.err == nil && c.Live {
-			c.runLive(next.run)
-		} else if c.err == nil {
-			next.run()
+}
+
+// runEvent moves the simulation to the time of an event, and runs the event. It leaves any failure in c.err.
+func (c *City) runEvent(next event) {
+	c.now = calendar.Later(c.now, next.at) // reload may have moved the time past the event
+	if c.Progress != nil {
+		c.Progress(int(c.now.Sub(Start) / (24 * time.Hour)))
+	}
+	c.rng = next.rng
+
+	if c.Pace != nil {
+		c.err = c.Pace(c.ctx, c.now)
+		if c.err != nil {
+			return
 		}
 	}
-	if c.err != nil {
-		return c.stats, c.err
+	if c.now.Sub(c.lastSweep) >= sweepInterval {
+		c.err = c.sweep()
+		if c.err != nil {
+			return
+		}
 	}
-	return c.stats, c.finish()
+
+	if c.Live {
+		c.runLive(next.run)
+	} else {
+		next.run()
+	}
 }
 
 // finish moves the clock to the end and wakes every sleeping process, so that each labels the wait that it was in.
 func (c *City) finish() error {
-	c.now, c.closing = c.End(), true
+	c.now = c.End()
+	c.closing = true
 	if err := c.sweep(); err != nil {
 		return err
 	}
+
 	for _, p := range c.processes {
 		p.next()
 	}

@@ -32,26 +32,38 @@ func closeAhead(p *process) {
 // script unless the day is more than 20 days after the previous closure.
 func (p *process) declareClosure(day calendar.Date) {
 	c, d := p.city, p.district
+	isWorkingDay := len(d.cal.Hours(day)) > 0
 	p.require(!c.Live) // the district's file lacks what visitors have changed
-	p.require(len(d.cal.Hours(day)) > 0 && (d.lastClosure == 0 || day > d.lastClosure+20))
+	p.require(isWorkingDay && (d.lastClosure == 0 || day > d.lastClosure+20))
+
 	p.must(c.sweep())
-	late := c.overdueTimers(d)
+	overdueBefore := c.overdueTimers(d)
+
 	d.lastClosure = day
 	d.correctedAt = c.now
 	d.oldCal = d.cal
 	d.text = addListItem(d.text, "closures", stormClosure(day))
 	p.must(c.reload(d))
 	p.must(c.sweep()) // recounts the cases that have ended
-	stillOverdue := c.overdueTimers(d)
-	for _, l := range late {
-		l.relabel(slices.ContainsFunc(stillOverdue, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
+
+	overdueAfter := c.overdueTimers(d)
+	for _, timer := range overdueBefore {
+		timer.relabel(slices.ContainsFunc(overdueAfter, timer.isSameTimer))
 	}
-	for i := range c.labels { // a dossier cannot be entered on a closed day
-		if l := &c.labels[i]; l.District == d.name && l.Indicator == "due-moved" && l.Correction == engine.ReceivedEarlier && !l.Control && passes(d.cal.Midnight(day), l.From, l.To) {
-			l.Ambiguous = closedAfterwards
+	c.excuseLateEntries(d, day)
+	p.observe()
+}
+
+// excuseLateEntries marks a late entry of a dossier as ambiguous if a day of the delay has been declared closed,
+// because a dossier cannot be entered on a closed day.
+func (c *City) excuseLateEntries(d *district, closed calendar.Date) {
+	for i := range c.labels {
+		label := &c.labels[i]
+		isLateEntry := label.Indicator == "due-moved" && label.Correction == engine.ReceivedEarlier && !label.Control
+		if isLateEntry && label.District == d.name && passes(d.cal.Midnight(closed), label.From, label.To) {
+			label.Ambiguous = closedAfterwards
 		}
 	}
-	p.observe()
 }
 
 // stormClosure returns a closure as an item of a district file.
@@ -66,26 +78,34 @@ type overdueTimer struct {
 	due   time.Time
 }
 
+// overdueTimers returns the overdue timers of all cases of a district. It leaves a failure in c.err.
 func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 	for _, p := range c.processes {
 		if p.district != d {
 			continue
 		}
-		v, err := p.read()
+		seen, err := p.read()
 		if err != nil {
 			c.err = err
 			return nil
 		}
-		for _, k := range v.Clocks {
-			if k.Expired && (k.Active || k.Stopped.After(k.Due)) {
-				list = append(list, overdueTimer{p, k.Name, k.Due})
+
+		for _, clock := range seen.Clocks {
+			if clock.Expired && (clock.Active || clock.Stopped.After(clock.Due)) {
+				list = append(list, overdueTimer{p, clock.Name, clock.Due})
 			}
 		}
-		if v.WaitsFor == "" && !v.Due.IsZero() && v.Due.Before(c.now) {
-			list = append(list, overdueTimer{p, procedure.VisitClock, v.Due})
+		isStepOverdue := seen.WaitsFor == "" && !seen.Due.IsZero() && seen.Due.Before(c.now)
+		if isStepOverdue {
+			list = append(list, overdueTimer{p, procedure.VisitClock, seen.Due})
 		}
 	}
 	return list
+}
+
+// isSameTimer reports whether other is the same clock of the same case, whatever its due instant.
+func (l overdueTimer) isSameTimer(other overdueTimer) bool {
+	return other.process == l.process && other.clock == l.clock
 }
 
 // relabel corrects the labels of a timer after a closure has moved its due instant. If the timer is no longer overdue,

@@ -32,44 +32,60 @@ func (p *process) do(cmd engine.Command) bool {
 }
 
 // move makes a move and reports whether it was accepted. The inputs are random; edits may change them.
-func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
-	c := p.city
-	cmd := engine.Command{Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
-	to := p.target(o.Move, p.latest.State)
-	c.fillCommand(&cmd, p.site, o.Move, to)
+func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
+	cmd := engine.Command{Event: option.Event, Actor: actor, For: onBehalfOf, At: p.city.now}
+	to := p.target(option.Move, p.latest.State)
+	p.city.fillCommand(&cmd, p.site, option.Move, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
 		cmd.Unit = "" // the unit that held it before gets it again
 	}
-	for _, change := range edits {
-		change(&cmd)
+	for _, edit := range edits {
+		edit(&cmd)
 	}
+
 	before := p.latest
-	result, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Result, error) { return p.client.Do(c.ctx, p.id, cmd) })
+	send := func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) }
+	result, refusal, err := p.city.sendWithRepairs(&cmd, p.site, option.Move, send)
 	p.must(err)
 	if refusal != nil {
 		return false
 	}
+
+	entry := &result.Entry
+	p.noteMove(option, &cmd, entry)
+	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
+		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once
+	}
+	if entry.Kind == casefile.Stayed {
+		p.hasWorked = true
+	}
+
+	p.observe()
+	p.labelStoppedClock(&before, entry)
+	return true
+}
+
+// noteMove records what later choices and labels need to know about an accepted move. p.latest must still be the case
+// before the move.
+func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *casefile.Entry) {
 	p.failures = 0
-	p.touchedAt = c.now
-	p.movesMade[o.Event] = true
-	p.noteActor(&cmd)
-	if o.Move.Branches[max(result.Entry.Branch, 1)-1].SendsBack {
+	p.touchedAt = p.city.now
+	p.movesMade[option.Event] = true
+	p.noteActor(cmd)
+
+	branch := &option.Move.Branches[max(entry.Branch, 1)-1]
+	if branch.SendsBack {
 		p.returns++
 	}
-	if slices.Contains(result.Entry.Issued, procedure.SupplementRequest) {
+	if slices.Contains(entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
 	}
-	p.apologised = p.apologised || slices.Contains(result.Entry.Issued, procedure.Apology)
-	if result.Entry.To != "" {
+	if slices.Contains(entry.Issued, procedure.Apology) {
+		p.apologised = true
+	}
+	if entry.To != "" {
 		p.lastAssignee[p.visitKey()] = p.assignee
 	}
-	if len(result.Entry.ChildRequests) > 0 || result.Entry.Outcome != "" {
-		p.must(c.sweep())
-	}
-	p.hasWorked = p.hasWorked || result.Entry.Kind == casefile.Stayed
-	p.observe()
-	p.labelStoppedClock(&before, &result.Entry)
-	return true
 }
 
 // noteActor records the unit for which a command is given: the holding unit, unless the officer serves only elsewhere.
@@ -91,22 +107,25 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 	cmd.Lacks = nil
 	cmd.Unit = ""
 	cmd.ChildUnits = map[string]string{}
-	for _, n := range mv.Needs {
-		if f := at.Field(n.Name); f != nil && f.FromParent {
+
+	for _, need := range mv.Needs {
+		if field := at.Field(need.Name); field != nil && field.FromParent {
 			continue
 		}
-		if !n.Optional || n.Name == procedure.NeedReason || c.chance(50) {
-			c.addInput(cmd, at, n.Name)
+		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
+		if isAlwaysGiven || c.chance(50) {
+			c.addInput(cmd, at, need.Name)
 		}
 	}
 	if to == "" {
-		return
+		return // the case stays in its state
 	}
-	s := at.State(to)
-	if units := at.unitsOf(s.Owner); len(units) > 1 && c.chance(30) {
+
+	next := at.State(to)
+	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Unit = pick(c, units)
 	}
-	for _, child := range s.Opens {
+	for _, child := range next.Opens {
 		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
 			cmd.ChildUnits[child.Name] = pick(c, units)
 		}
@@ -132,45 +151,71 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	}
 }
 
-// sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it.
-func (c *City) sendWithRepairs(cmd *engine.Command, at site, mv *procedure.Move, send sender) (engine.Result, *casefile.Refusal, error) {
-	result, refusal, err := c.send(send)
-	for range maxAttempts {
-		if refusal == nil || err != nil || !c.repair(cmd, at, mv, refusal) {
-			break
+// sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it, up to
+// maxAttempts times. send must send *cmd as it is at the time of the call.
+func (c *City) sendWithRepairs(
+	cmd *engine.Command, at site, mv *procedure.Move, send sender,
+) (engine.Result, *casefile.Refusal, error) {
+	for repairs := 0; ; repairs++ {
+		result, refusal, err := c.send(send)
+		if err != nil {
+			return result, nil, err
 		}
-		result, refusal, err = c.send(send)
+		if refusal == nil {
+			return result, nil, nil
+		}
+		if repairs == maxAttempts || !c.repair(cmd, at, mv, refusal) {
+			return result, refusal, nil
+		}
 	}
-	return result, refusal, err
 }
 
 // repair changes a command as its refusal suggests, and reports whether it could.
-func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, r *casefile.Refusal) bool {
-	switch {
-	case r.Code == casefile.CodeNeeds:
-		before := len(cmd.Values) + len(cmd.Documents) + len(cmd.Lacks)
-		for _, name := range r.Names {
+func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal *casefile.Refusal) bool {
+	switch refusal.Code {
+	case casefile.CodeNeeds:
+		countInputs := func() int { return len(cmd.Values) + len(cmd.Documents) + len(cmd.Lacks) }
+		before := countInputs()
+		for _, name := range refusal.Names {
 			c.addInput(cmd, at, name)
 		}
-		return len(cmd.Values)+len(cmd.Documents)+len(cmd.Lacks) > before
-	case r.Code == casefile.CodeNameTheUnit && cmd.Unit == "" && len(r.Names) > 0:
-		cmd.Unit = pick(c, r.Names)
-		return true
-	case r.Code == casefile.CodeNameTheUnit && (cmd.Unit != "" || len(cmd.ChildUnits) > 0):
-		cmd.Unit, cmd.ChildUnits = "", nil
-		return true
-	case r.Code == casefile.CodeGuard &&
-		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return at.Field(n.Name) != nil }) && c.chance(80):
-		for _, n := range mv.Needs { // other values may pass the guard
-			if f := at.Field(n.Name); f != nil && cmd.Values[n.Name] != "" {
-				for before := cmd.Values[n.Name]; cmd.Values[n.Name] == before && (len(f.Values) > 1 || f.Type == procedure.Boolean); {
-					c.addInput(cmd, at, n.Name)
-				}
-			}
+		return countInputs() > before
+
+	case casefile.CodeNameTheUnit:
+		if cmd.Unit == "" && len(refusal.Names) > 0 {
+			cmd.Unit = pick(c, refusal.Names)
+			return true
 		}
-		return true
+		if cmd.Unit != "" || len(cmd.ChildUnits) > 0 { // the units that were named may be the wrong ones
+			cmd.Unit = ""
+			cmd.ChildUnits = nil
+			return true
+		}
+
+	case casefile.CodeGuard:
+		isField := func(need procedure.Need) bool { return at.Field(need.Name) != nil }
+		if slices.ContainsFunc(mv.Needs, isField) && c.chance(80) {
+			c.redrawChoices(cmd, at, mv) // other values may pass the guard
+			return true
+		}
 	}
 	return false
+}
+
+// redrawChoices gives another value to each field of a command that is a boolean or a choice among several values.
+func (c *City) redrawChoices(cmd *engine.Command, at site, mv *procedure.Move) {
+	for _, need := range mv.Needs {
+		field := at.Field(need.Name)
+		before := cmd.Values[need.Name]
+		if field == nil || before == "" {
+			continue
+		}
+
+		hasAlternative := len(field.Values) > 1 || field.Type == procedure.Boolean
+		for hasAlternative && cmd.Values[need.Name] == before {
+			c.addInput(cmd, at, need.Name)
+		}
+	}
 }
 
 // omitOptional removes the optional inputs from a command.

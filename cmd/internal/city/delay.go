@@ -55,29 +55,35 @@ func (p *process) labelOverdue(r *idlePeriod, k *casefile.Timer, until time.Time
 // slowestUnit returns the unit that went furthest over one limit of a step between two instants. If none went over, it
 // returns the unit that owed work longest.
 func (p *process) slowestUnit(from, to time.Time) (unit string, isOver bool) {
-	used := map[step]int{}
-	allowed := map[step]int{}
-	total := map[string]int{}
-	for _, x := range p.owed {
-		minutes := p.staffedMinutes(x.unit, calendar.Later(x.from, from), calendar.Sooner(x.to, to))
-		total[x.unit] += minutes
-		if x.unit != "" && x.allowed > 0 {
-			used[x.step] += minutes
-			allowed[x.step] = max(allowed[x.step], x.allowed)
+	usedInStep := map[step]int{}
+	allowedInStep := map[step]int{}
+	usedByUnit := map[string]int{}
+	for _, period := range p.owed {
+		minutes := p.staffedMinutes(period.unit, calendar.Later(period.from, from), calendar.Sooner(period.to, to))
+		usedByUnit[period.unit] += minutes
+		if period.unit != "" && period.allowed > 0 {
+			usedInStep[period.step] += minutes
+			allowedInStep[period.step] = max(allowedInStep[period.step], period.allowed)
 		}
 	}
-	most := 0
-	for _, x := range p.owed {
-		if over := used[x.step] - allowed[x.step]; over > most {
-			unit, most = x.unit, over
+
+	// Both searches range over p.owed and not over the maps, so that a tie has the same winner in every run.
+	worstOverrun := 0
+	for _, period := range p.owed {
+		if overrun := usedInStep[period.step] - allowedInStep[period.step]; overrun > worstOverrun {
+			unit = period.unit
+			worstOverrun = overrun
 		}
 	}
-	if most > 0 {
+	if worstOverrun > 0 {
 		return unit, true
 	}
-	for _, x := range p.owed {
-		if total[x.unit] > most {
-			unit, most = x.unit, total[x.unit]
+
+	longest := 0
+	for _, period := range p.owed {
+		if usedByUnit[period.unit] > longest {
+			unit = period.unit
+			longest = usedByUnit[period.unit]
 		}
 	}
 	return unit, false
@@ -108,25 +114,30 @@ func mergeDelays(labels []Label) []Label {
 	isDelay := func(l Label) bool {
 		return (l.Indicator == "overdue" || l.Indicator == "idle") && len(l.Units) > 0
 	}
+
 	merged := slices.DeleteFunc(slices.Clone(labels), isDelay)
-	for _, l := range labels {
-		if !isDelay(l) || slices.ContainsFunc(labels, l.liesInside) {
+	for _, label := range labels {
+		if !isDelay(label) || slices.ContainsFunc(labels, label.liesInside) {
 			continue
 		}
-		i := slices.IndexFunc(merged, func(o Label) bool {
-			return o.Case == l.Case && isDelay(o) && o.run.Equal(l.run) && slices.Equal(o.Units, l.Units)
+
+		i := slices.IndexFunc(merged, func(other Label) bool {
+			isSameRun := other.Case == label.Case && other.run.Equal(label.run)
+			return isSameRun && isDelay(other) && slices.Equal(other.Units, label.Units)
 		})
 		if i < 0 {
-			merged = append(merged, l)
+			merged = append(merged, label)
 			continue
 		}
+
+		// An episode is overdue if any part of it is, and ambiguous only if all parts are.
 		episode := &merged[i]
-		episode.From = calendar.Sooner(episode.From, l.From)
-		episode.To = calendar.Later(episode.To, l.To)
-		if l.Indicator == "overdue" {
-			episode.Indicator = l.Indicator
+		episode.From = calendar.Sooner(episode.From, label.From)
+		episode.To = calendar.Later(episode.To, label.To)
+		if label.Indicator == "overdue" {
+			episode.Indicator = label.Indicator
 		}
-		if l.Ambiguous == "" {
+		if label.Ambiguous == "" {
 			episode.Ambiguous = ""
 		}
 	}

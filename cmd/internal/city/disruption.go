@@ -98,62 +98,95 @@ func (w *workload) merge() {
 // unite merges two wards, and two offices of each, overnight. The new ward has the officers of both and receives all
 // new cases. Open cases go on in the old wards.
 func (w *workload) unite() {
-	both := w.neighbours()
-	name := "phuong-hop-nhat"
-	heading := "district: " + name + "\ncontinues: [" + both[0].name + ", " + both[1].name + "]"
-	text := strings.Replace(mergeOffices(both[0].text), "district: "+both[0].name, heading, 1)
+	const name = "phuong-hop-nhat"
+	oldWards := w.neighbours()
+	first, second := oldWards[0], oldWards[1]
+
+	heading := "district: " + name + "\ncontinues: [" + first.name + ", " + second.name + "]"
+	text := strings.Replace(mergeOffices(first.text), "district: "+first.name, heading, 1)
 	for _, role := range []string{"writer", "signer"} {
-		joined := "" // the neighbour's officers, inserted before the ward's first
-		for _, p := range postPattern.FindAllString(both[1].text, -1) {
-			if strings.Contains(p, role) {
-				joined += p + ", "
-			}
-		}
-		at := postPattern.FindAllStringIndex(text, -1)
-		i := slices.IndexFunc(at, func(at []int) bool { return strings.Contains(text[at[0]:at[1]], role) })
-		text = text[:at[i][0]] + joined + text[at[i][0]:]
+		text = copyOfficers(text, second.text, role)
 	}
-	ward := &district{city: w.City, name: name, quiet: true, disruptedAt: w.now, text: text, file: source.District(name, []byte(text)).File}
-	w.districts = append(w.districts, ward)
-	w.err = w.reload(ward)
-	for _, d := range both {
-		if d.successor = ward; w.err == nil {
-			w.err = d.refresh(w.ctx)
+
+	newWard := &district{
+		city:        w.City,
+		name:        name,
+		quiet:       true,
+		disruptedAt: w.now,
+		text:        text,
+		file:        source.District(name, []byte(text)).File,
+	}
+	w.districts = append(w.districts, newWard)
+	w.err = w.reload(newWard)
+
+	for _, old := range oldWards {
+		old.successor = newWard
+		if w.err == nil {
+			w.err = old.refresh(w.ctx)
 		}
 	}
+}
+
+// copyOfficers returns a district file with the officers who have a role in another file. They are inserted before the
+// file's own first officer of that role.
+func copyOfficers(text, otherText, role string) string {
+	copied := ""
+	for _, post := range postPattern.FindAllString(otherText, -1) {
+		if strings.Contains(post, role) {
+			copied += post + ", "
+		}
+	}
+
+	posts := postPattern.FindAllStringIndex(text, -1)
+	first := slices.IndexFunc(posts, func(bounds []int) bool { return strings.Contains(text[bounds[0]:bounds[1]], role) })
+	offset := posts[first][0]
+	return text[:offset] + copied + text[offset:]
 }
 
 // mergeOffices merges the two offices that write letters in a district file.
 func mergeOffices(text string) string {
-	var people, gone []string
-	var rest []string
+	var oldUnits, writers, keptLines []string
 	for line := range strings.Lines(text) {
-		before, officers, found := strings.Cut(line, "officers: {")
-		id, _, _ := strings.Cut(strings.TrimSpace(before), ":")
-		if !found || !strings.Contains(officers, "[writer]") {
-			rest = append(rest, line)
+		before, officers, isUnit := strings.Cut(line, "officers: {")
+		if !isUnit || !strings.Contains(officers, "[writer]") {
+			keptLines = append(keptLines, line)
 			continue
 		}
-		gone = append(gone, id)
-		people = append(people, strings.TrimSuffix(officers, "}}\n"))
+		id, _, _ := strings.Cut(strings.TrimSpace(before), ":")
+		oldUnits = append(oldUnits, id)
+		writers = append(writers, strings.TrimSuffix(officers, "}}\n"))
 	}
-	all := strings.Join(gone, ", ")
-	bound := "writer: [" + strings.Join(gone, ", ") + "]"
-	unit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, "+
-		"succeeds: [%s], officers: {%s}}\nroles:\n", all, strings.Join(people, ", "))
-	return strings.NewReplacer("roles:\n", unit, bound, "writer: [hop-nhat]").Replace(strings.Join(rest, ""))
+
+	// The new unit becomes the last one before the roles, and takes over the role of writer.
+	oldIDs := strings.Join(oldUnits, ", ")
+	newUnit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, "+
+		"succeeds: [%s], officers: {%s}}\nroles:\n", oldIDs, strings.Join(writers, ", "))
+	edits := strings.NewReplacer(
+		"roles:\n", newUnit,
+		"writer: ["+oldIDs+"]", "writer: [hop-nhat]",
+	)
+	return edits.Replace(strings.Join(keptLines, ""))
 }
 
 // vacate removes all officers who may sign. New ones are appointed two weeks later.
 func (w *workload) vacate() {
-	before := w.text
-	w.text = strings.NewReplacer("head: an, officers: {an: [signer], binh: [signer]}", "officers: {}", ", head: an}", "}").Replace(w.text)
+	staffed := w.text
+	removeSigners := strings.NewReplacer(
+		"head: an, officers: {an: [signer], binh: [signer]}", "officers: {}",
+		", head: an}", "}",
+	)
+	w.text = removeSigners.Replace(staffed)
 	w.err = w.reload(w.district)
-	from, until := w.now, w.now.AddDate(0, 0, 14)
-	w.markVacant("lanh-dao", from, until)
+
+	until := w.now.AddDate(0, 0, 14)
+	w.markVacant("lanh-dao", w.now, until)
 	w.schedule(until, func() {
-		w.text = strings.NewReplacer("an: [signer]", "lan: [signer]", "binh: [signer]", "minh: [signer]",
-			"head: an", "head: lan").Replace(before)
+		appointOthers := strings.NewReplacer(
+			"an: [signer]", "lan: [signer]",
+			"binh: [signer]", "minh: [signer]",
+			"head: an", "head: lan",
+		)
+		w.text = appointOthers.Replace(staffed)
 		w.err = w.reload(w.district)
 	})
 }

@@ -106,11 +106,13 @@ func (d *district) actorFor(officer string, now time.Time) (actor, onBehalfOf st
 // leaveOf returns the leave that an officer is on, or nil.
 func (d *district) leaveOf(officer string, now time.Time) *organisation.Leave {
 	today := d.cal.DateOf(now)
-	i := slices.IndexFunc(d.file.Leave, func(l organisation.Leave) bool { return l.Officer == officer && l.From <= today && today <= l.To })
-	if i < 0 {
-		return nil
+	for i := range d.file.Leave {
+		leave := &d.file.Leave[i]
+		if leave.Officer == officer && leave.From <= today && today <= leave.To {
+			return leave
+		}
 	}
-	return &d.file.Leave[i]
+	return nil
 }
 
 // markVacant records that nobody works in a unit during a period.
@@ -123,7 +125,9 @@ func (d *district) markVacant(unit string, from, to time.Time) {
 
 // isVacant reports whether nobody worked in a unit at an instant.
 func (d *district) isVacant(unit string, at time.Time) bool {
-	return slices.ContainsFunc(d.vacancies[unit], func(p calendar.Pause) bool { return !at.Before(p.From) && !at.After(p.To) })
+	return slices.ContainsFunc(d.vacancies[unit], func(vacancy calendar.Pause) bool {
+		return !at.Before(vacancy.From) && !at.After(vacancy.To)
+	})
 }
 
 // dueAfterVacancy returns a due instant of a unit. If it falls in a vacancy, the unit gets back the time that it lost
@@ -149,10 +153,13 @@ func (d *district) addWorkingMinutes(from time.Time, minutes int) (time.Time, er
 func (d *district) addWorkingDays(date calendar.Date, days int) calendar.Date {
 	step := calendar.Date(1)
 	if days < 0 {
-		step, days = -1, -days
+		step = -1
+		days = -days
 	}
+
 	for days > 0 && d.cal.Covers(date) {
-		if date += step; len(d.cal.Hours(date)) > 0 {
+		date += step
+		if isWorkingDay := len(d.cal.Hours(date)) > 0; isWorkingDay {
 			days--
 		}
 	}
@@ -198,77 +205,106 @@ func (c *City) scheduleStaffChanges(d *district) {
 // grantLeave sends an officer on leave from tomorrow for up to 13 days, with a colleague of the same roles as
 // substitute.
 func (c *City) grantLeave(d *district) {
-	var pairs []organisation.Leave
+	candidates := c.possibleLeaves(d)
+	if len(candidates) == 0 {
+		return
+	}
+
+	leave := pick(c, candidates)
+	leave.From = d.cal.DateOf(c.now) + 1
+	leave.To = leave.From + calendar.Date(c.between(1, 12))
+
+	item := fmt.Sprintf("{officer: %s, from: %q, to: %q, substitute: %s}",
+		leave.Officer, leave.From, leave.To, leave.Substitute)
+	d.file.Leave = append(d.file.Leave, leave)
+	d.text = addListItem(d.text, "leave", item)
+	c.err = c.reload(d)
+}
+
+// possibleLeaves returns a leave without dates for each officer and each colleague who could be the substitute.
+func (c *City) possibleLeaves(d *district) (leaves []organisation.Leave) {
 	for i := range d.units {
-		u := &d.units[i]
-		if len(u.Officers) < 3 && c.reviewsItself(d, u.ID) {
+		unit := &d.units[i]
+		if len(unit.Officers) < 3 && c.reviewsItself(d, unit.ID) {
 			continue // nobody would be left to review the other's work
 		}
-		for _, o := range u.Officers {
-			for _, s := range u.Officers {
-				if o.ID != s.ID && slices.Equal(o.Roles, s.Roles) && !d.hasLeavePlans(o.ID) && !d.hasLeavePlans(s.ID) {
-					pairs = append(pairs, organisation.Leave{Officer: o.ID, Substitute: s.ID})
+
+		for _, officer := range unit.Officers {
+			for _, colleague := range unit.Officers {
+				canSubstitute := officer.ID != colleague.ID && slices.Equal(officer.Roles, colleague.Roles)
+				if canSubstitute && !d.hasLeavePlans(officer.ID) && !d.hasLeavePlans(colleague.ID) {
+					leaves = append(leaves, organisation.Leave{Officer: officer.ID, Substitute: colleague.ID})
 				}
 			}
 		}
 	}
-	if len(pairs) == 0 {
-		return
-	}
-	l := pick(c, pairs)
-	l.From = d.cal.DateOf(c.now) + 1
-	l.To = l.From + calendar.Date(c.between(1, 12))
-	d.file.Leave = append(d.file.Leave, l)
-	d.text = addListItem(d.text, "leave", fmt.Sprintf("{officer: %s, from: %q, to: %q, substitute: %s}", l.Officer, l.From, l.To, l.Substitute))
-	c.err = c.reload(d)
+	return leaves
 }
 
 // reviewsItself reports whether a unit holds both a review step and a working step of one procedure.
 func (c *City) reviewsItself(d *district, unit string) bool {
 	return slices.ContainsFunc(d.file.Procedures, func(p organisation.Procedure) bool {
-		looks, does := false, false
-		for _, s := range c.models[p.Name].States {
-			if slices.Contains(d.timeline.Latest().BoundUnits(p.Name, s.Owner), unit) {
-				looks, does = looks || isReview(s), does || !isReview(s)
+		var reviews, works bool
+		for _, state := range c.models[p.Name].States {
+			if !slices.Contains(d.timeline.Latest().BoundUnits(p.Name, state.Owner), unit) {
+				continue
+			}
+			if isReview(state) {
+				reviews = true
+			} else {
+				works = true
 			}
 		}
-		return looks && does
+		return reviews && works
 	})
 }
 
 // hasLeavePlans reports whether an officer appears in any leave, as the absentee or as the substitute.
 func (d *district) hasLeavePlans(officer string) bool {
-	return slices.ContainsFunc(d.file.Leave, func(l organisation.Leave) bool { return l.Officer == officer || l.Substitute == officer })
+	return slices.ContainsFunc(d.file.Leave, func(leave organisation.Leave) bool {
+		return leave.Officer == officer || leave.Substitute == officer
+	})
 }
 
 // replaceOfficer replaces an officer with a newcomer who has the same roles. The head of the unit reassigns the
 // officer's cases.
 func (c *City) replaceOfficer(d *district) {
-	var leavers []string
+	candidates := d.possibleLeavers()
+	if len(candidates) == 0 {
+		return
+	}
+
+	i := slices.IndexFunc(newcomers, func(o organisation.Officer) bool { return !strings.Contains(d.text, o.ID+": ") })
+	if i < 0 {
+		return // the district has hired them all
+	}
+	newcomer := &newcomers[i]
+	leaver := pick(c, candidates)
+
+	// The file lists an officer either with roles only, or with a name and a login.
+	post := regexp.MustCompile(`[ {]` + leaver + `: (?:\[|\{name: [^,]+, login: [^,]+,)`)
+	d.text = post.ReplaceAllStringFunc(d.text, func(match string) string {
+		delimiter := match[:1]
+		if strings.HasSuffix(match, "[") {
+			return delimiter + newcomer.ID + ": ["
+		}
+		return delimiter + newcomer.ID + ": {name: " + newcomer.Name + ", login: " + newcomer.ID + ","
+	})
+	c.err = c.reload(d)
+}
+
+// possibleLeavers returns the officers who may be replaced: those in units of three or more who are not the head and
+// appear in no leave.
+func (d *district) possibleLeavers() (officers []string) {
 	for i := range d.units {
-		u := &d.units[i]
-		for _, o := range u.Officers {
-			if len(u.Officers) > 2 && o.ID != u.Head && !d.hasLeavePlans(o.ID) {
-				leavers = append(leavers, o.ID)
+		unit := &d.units[i]
+		for _, officer := range unit.Officers {
+			if len(unit.Officers) > 2 && officer.ID != unit.Head && !d.hasLeavePlans(officer.ID) {
+				officers = append(officers, officer.ID)
 			}
 		}
 	}
-	if len(leavers) == 0 {
-		return
-	}
-	i := slices.IndexFunc(newcomers, func(o organisation.Officer) bool { return !strings.Contains(d.text, o.ID+": ") })
-	if i < 0 {
-		return
-	}
-	who, next := pick(c, leavers), &newcomers[i]
-	post := regexp.MustCompile(`[ {]` + who + `: (?:\[|\{name: [^,]+, login: [^,]+,)`) // an officer with roles only, or with a name
-	d.text = post.ReplaceAllStringFunc(d.text, func(s string) string {
-		if strings.HasSuffix(s, "[") {
-			return s[:1] + next.ID + ": ["
-		}
-		return s[:1] + next.ID + ": {name: " + next.Name + ", login: " + next.ID + ","
-	})
-	c.err = c.reload(d)
+	return officers
 }
 
 // addListItem adds an item to a top-level list in a district file, creating the list if necessary.
@@ -280,47 +316,76 @@ func addListItem(text, list, item string) string {
 	return strings.Replace(text, "\nunits:\n", "\n"+list+":\n"+item+"units:\n", 1)
 }
 
-// reload loads the edited district file into the engine.
+// reload loads the edited district file into the engine, and reassigns the cases whose officer has left.
 func (c *City) reload(d *district) error {
 	if err := c.sweep(); err != nil {
 		return err
 	}
-	loaded, err := admin.For(c.Engine.Operator()).LoadDistrict(c.ctx, engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}, admin.LoadOptions{})
+
+	file := engine.File{Name: d.name + ".yaml", Text: []byte(d.text)}
+	loaded, err := admin.For(c.Engine.Operator()).LoadDistrict(c.ctx, file, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}
 	c.now = c.now.Add(time.Second) // a register record applies only to later instants
-	if err := d.refresh(c.ctx); err != nil || !d.disruptedAt.IsZero() {
-		return err // a disruption is announced, so it excuses nothing here
+	if err := d.refresh(c.ctx); err != nil {
+		return err
 	}
-	for _, r := range loaded.Districts[0].Reorganised {
-		// The case's officer has left. The unit may now do quicker work first, and without a head the case may lie unclaimed.
-		ambiguous := Label{
-			District: d.name, Indicator: "easy-first", Units: []string{r.To.Unit},
-			From: c.now, To: Start.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service",
-		}
-		c.labels = append(c.labels, ambiguous)
-		switch isAssigned, err := d.reassign(r.Case, r.To.Unit); {
-		case err != nil:
+
+	if !d.disruptedAt.IsZero() {
+		return nil // a disruption is announced, so it excuses nothing here
+	}
+	for _, moved := range loaded.Districts[0].Reorganised {
+		if err := c.handOverLeaversCase(d, moved.Case, moved.To.Unit); err != nil {
 			return err
-		case !isAssigned:
-			ambiguous.Case = r.Case
-			ambiguous.Indicator = "idle"
-			ambiguous.Units = nil
-			c.labels = append(c.labels, ambiguous)
 		}
 	}
 	return nil
 }
 
+// handOverLeaversCase reassigns a case whose officer has left. It labels the possible side effects as ambiguous: the
+// unit may now do quicker work first, and without a head the case may lie unclaimed.
+func (c *City) handOverLeaversCase(d *district, id, unit string) error {
+	label := Label{
+		District:  d.name,
+		Indicator: "easy-first",
+		Units:     []string{unit},
+		From:      c.now,
+		To:        Start.AddDate(0, 0, 7*c.Weeks+90),
+		Ambiguous: "who had it left the service",
+	}
+	c.labels = append(c.labels, label)
+
+	isAssigned, err := d.reassign(id, unit)
+	if err != nil {
+		return err
+	}
+	if !isAssigned {
+		label.Case = id
+		label.Indicator = "idle"
+		label.Units = nil
+		c.labels = append(c.labels, label)
+	}
+	return nil
+}
+
 // reassign has the head of a unit assign a case to the last officer who can take it, and reports whether that worked.
-func (d *district) reassign(id, unit string) (bool, error) {
-	c, u := d.city, d.unit(unit)
-	actor, onBehalfOf := d.actorFor(u.Head, c.now)
-	for i := len(u.Officers) - 1; i >= 0 && actor != ""; i-- {
-		cmd := engine.Command{Event: engine.Assign, Actor: actor, For: onBehalfOf, Officer: u.Officers[i].ID, At: c.now}
-		if _, refusal, err := c.send(func() (engine.Result, error) { return d.client.Do(c.ctx, id, cmd) }); refusal == nil {
-			return err == nil, err
+func (d *district) reassign(id, unitID string) (bool, error) {
+	c := d.city
+	unit := d.unit(unitID)
+	actor, onBehalfOf := d.actorFor(unit.Head, c.now)
+	if actor == "" {
+		return false, nil // the unit has no head, or nobody stands in for an absent one
+	}
+
+	for _, officer := range slices.Backward(unit.Officers) {
+		cmd := engine.Command{Event: engine.Assign, Actor: actor, For: onBehalfOf, Officer: officer.ID, At: c.now}
+		_, refusal, err := c.send(func() (engine.Result, error) { return d.client.Do(c.ctx, id, cmd) })
+		if err != nil {
+			return false, err
+		}
+		if refusal == nil {
+			return true, nil
 		}
 	}
 	return false, nil

@@ -11,7 +11,8 @@
 // Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 //
 // Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those
-// in world/, and so does the scripted case of the demos. The same Config and files give the same journals, byte for byte.
+// in world/, and so does the scripted case of the demos. The same Config and files give the same journals, byte
+// for byte.
 //
 //	files, err := city.SampleDistricts(3)
 //	town, err := city.New(ctx, city.Config{Store: st, Seed: 1, Weeks: 6, Rate: 20}, files)

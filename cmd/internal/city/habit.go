@@ -46,25 +46,29 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 // schedule schedules the misconduct and the control in alternating periods. If there is only one, it has the
 // misconduct.
 func (h habit) schedule(all *workload) {
-	c, starts := all.City, h.periodStarts(all)
+	town := all.City
+	starts := h.periodStarts(all)
 	isControl := all.chance(50) && len(starts) > 1
+
 	for _, from := range starts {
-		w := &workload{all.site, c, from}
-		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks)}
-		l.Control = isControl || c.Rate == 0
-		if l.Control {
-			h.control(w)
+		period := &workload{all.site, town, from}
+		label := Label{District: period.name, Indicator: h.indicator, From: from, To: from.AddDate(0, 0, 7*h.weeks)}
+		if isControl || town.Rate == 0 {
+			h.control(period)
+			label.Control = true
 		} else {
-			h.misconduct(w)
-			l.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits // see voidOld
+			h.misconduct(period)
+			label.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits // see voidOld
 			if h.unit != "" {
-				l.Units = []string{h.unit}
+				label.Units = []string{h.unit}
 			}
 		}
-		c.labels = append(c.labels, l)
+
+		town.labels = append(town.labels, label)
 		isControl = !isControl
 	}
-	c.scheduleStaffChanges(all.district)
+
+	town.scheduleStaffChanges(all.district)
 }
 
 // periodStarts returns the Mondays on which the periods begin. Habits are judged by quarter, so no period spans two.
@@ -273,6 +277,10 @@ func (p *process) draftAndSign(drafted, signed int) {
 
 // idleUntilDue takes a letter on and leaves it until the given working minutes before it is due.
 func (p *process) idleUntilDue(left int) {
-	at, err := p.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, p.firstClockDue()())
-	p.require(err == nil && p.takeOn() && p.waitUntil(at))
+	due := p.firstClockDue()
+	at, err := p.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, due())
+	p.require(err == nil)
+
+	p.require(p.takeOn())
+	p.require(p.waitUntil(at))
 }

@@ -25,7 +25,8 @@ var integrityScenarios = []scenario{
 // runUntilCanAsk runs the case until its unit may request papers for the first time.
 func (p *process) runUntilCanAsk() {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && !p.askedForDocuments && p.hasDays() && p.canMake(requestsSupplement) && p.takeOn()
+		canAsk := p.isWorkDue() && !p.askedForDocuments && p.hasDays() && p.canMake(requestsSupplement)
+		return canAsk && p.takeOn()
 	})
 }
 
@@ -56,10 +57,16 @@ func askAtDeadline(p *process) {
 func (p *process) askFor(document string) {
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
 	p.mustWait(delay{200, 900})
-	p.mustMake(answersRequest, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) })
+	p.mustMake(answersRequest, p.omitOptional, p.attach(document))
+
 	p.mainPathOnly = true
 	p.takeOnWhere(requestsSupplement)
 	p.mustWait(afterReading)
+}
+
+// attach returns an edit that uploads a document and adds it to a command.
+func (p *process) attach(document string) func(*engine.Command) {
+	return func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) }
 }
 
 // requestableDocuments returns the documents that the applicant may supply on request, in random order. It needs two.

@@ -60,57 +60,70 @@ func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous st
 }
 
 // label completes and records a label. Continued misconduct updates its earlier label.
-func (p *process) label(l Label) {
+func (p *process) label(label Label) {
 	c := p.city
-	if c.framework.Indicator(l.Indicator) == nil {
+	if c.framework.Indicator(label.Indicator) == nil {
 		return // the framework has no such indicator
 	}
-	l.District = p.district.name
-	l.Case = p.id
-	l.To = c.now
-	l.run = p.currentRun()
-	l.Correction = p.correction
+
+	label.District = p.district.name
+	label.Case = p.id
+	label.To = c.now
+	label.run = p.currentRun()
+	label.Correction = p.correction
+
 	for i := len(c.labels) - 1; i >= 0; i-- {
-		o := &c.labels[i]
-		if o.Case == l.Case && o.Indicator == l.Indicator && o.From.Equal(l.From) && slices.Equal(o.Units, l.Units) {
-			*o = l
+		earlier := &c.labels[i]
+		isSameSubject := earlier.Case == label.Case && earlier.Indicator == label.Indicator
+		if isSameSubject && earlier.From.Equal(label.From) && slices.Equal(earlier.Units, label.Units) {
+			*earlier = label
 			return
 		}
 	}
-	c.labels = append(c.labels, l)
+	c.labels = append(c.labels, label)
 }
 
 // The functions below label side effects, which count whatever the script intended.
 
 // labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
-func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
-	p.noteOwed(r, until)
-	for i := range r.Clocks {
-		if k := &r.Clocks[i]; k.Active && !k.Expired && passes(k.Due, r.from, until) {
-			p.labelOverdue(r, k, until)
-			p.labelMissingApology(r, k.Due)
+func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
+	p.noteOwed(idle, until)
+	for i := range idle.Clocks {
+		clock := &idle.Clocks[i]
+		if clock.Active && !clock.Expired && passes(clock.Due, idle.from, until) {
+			p.labelOverdue(idle, clock, until)
+			p.labelMissingApology(idle, clock.Due)
 		}
 	}
-	if !r.isWorkDue() {
+	if !idle.isWorkDue() {
 		return
 	}
-	unit := r.Holder.Unit
-	isLimitOfRequest := p.file.Parent.Case != "" && len(r.Clocks) == 0
-	if isLimitOfRequest && passes(r.Due, r.from, until) && !p.isVacant(unit, r.Due) {
-		p.labelSince("overdue", r.from, unit)
+
+	// In a child case without clocks, the limit of the step is the limit for the answer.
+	unit := idle.Holder.Unit
+	isLimitOfRequest := p.file.Parent.Case != "" && len(idle.Clocks) == 0
+	if isLimitOfRequest && passes(idle.Due, idle.from, until) && !p.isVacant(unit, idle.Due) {
+		p.labelSince("overdue", idle.from, unit)
 	}
-	switch answered := p.hasSupplement(&r.observation); {
-	case answered && r.touchedAt.Equal(r.activeSince):
-		p.labelInactivity("urgent", r.activeSince, time.Time{}, until, unit)
+
+	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, to a
+	// reminder, and to an unclaimed case that several officers could take. "after" applies to other inactivity.
+	hasSupplement := p.hasSupplement(&idle.observation)
+	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) {
+		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
 		return
-	case answered || !r.Due.IsZero() && r.Due.Before(until):
-		p.labelInactivity("after", r.touchedAt, r.Due, until, unit)
 	}
-	if warned, ok := p.firstReminder(r, until); ok {
-		p.labelInactivity("urgent", warned, r.Due, until, unit)
+	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until)
+	if hasSupplement || isStepOverdue {
+		p.labelInactivity("after", idle.touchedAt, idle.Due, until, unit)
 	}
-	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
-		p.labelInactivity("urgent", r.activeSince, time.Time{}, until, unit)
+
+	if remindedAt, ok := p.firstReminder(idle, until); ok {
+		p.labelInactivity("urgent", remindedAt, idle.Due, until, unit)
+	}
+	isUnclaimed := idle.Holder.Officer == ""
+	if isUnclaimed && max(idle.officers, len(p.officers(unit, idle.Holder.Role))) > 1 {
+		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
 	}
 }
 
@@ -167,39 +180,47 @@ func (p *process) inactivityLabel(threshold string, since, due, until time.Time,
 
 // withCalendar returns a copy of the process that measures time by another calendar.
 func (p *process) withCalendar(cal *calendar.Calendar) *process {
-	d, y := *p.district, *p
-	d.cal, y.district = cal, &d
-	return &y
+	districtCopy := *p.district
+	districtCopy.cal = cal
+
+	processCopy := *p
+	processCopy.district = &districtCopy
+	return &processCopy
 }
 
-// firstReminder returns the first reminder since the case was last touched, if the case has been idle for a working day.
-func (p *process) firstReminder(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
-	if p.workingMinutes(r.touchedAt, until) < workingDay {
-		return at, false
+// firstReminder returns the first reminder since the case was last touched, if the case has been idle for a working
+// day.
+func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time, ok bool) {
+	if p.workingMinutes(idle.touchedAt, until) < workingDay {
+		return time.Time{}, false
 	}
-	for _, warned := range p.reminders {
-		if !warned.Before(r.touchedAt) && warned.Before(until) {
-			return warned, true
+
+	for _, remindedAt := range p.reminders {
+		if passes(remindedAt, idle.touchedAt, until) {
+			return remindedAt, true
 		}
 	}
-	return at, false
+	return time.Time{}, false
 }
 
 // isShelved reports whether the holder has overrun the step's limit without any work. The holder must have received
 // about a quarter of a clock or more, and have used up about four fifths of that.
 func (p *process) isShelved() bool {
-	if !p.isWorkDue() || !p.latest.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
+	isStepOverdue := p.isWorkDue() && p.latest.Due.Before(p.city.now)
+	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
 		return false
 	}
-	return slices.ContainsFunc(p.latest.Clocks, func(k casefile.Timer) bool {
-		if !k.Active || !k.Due.After(p.heldSince) {
+
+	return slices.ContainsFunc(p.latest.Clocks, func(clock casefile.Timer) bool {
+		if !clock.Active || !clock.Due.After(p.heldSince) {
 			return false
 		}
-		r := p.runs[k.Name]
-		had := max(1, p.clockMinutes(r, p.heldSince, k.Due))
-		kept := 100 * p.clockMinutes(r, p.heldSince, p.city.now) / had
-		part := 100 * had / max(1, p.clockMinutes(r, r.started, k.Due))
-		return kept >= 80-percentMargin && part >= 25-percentMargin
+
+		run := p.runs[clock.Name]
+		minutesReceived := max(1, p.clockMinutes(run, p.heldSince, clock.Due))
+		percentUsed := 100 * p.clockMinutes(run, p.heldSince, p.city.now) / minutesReceived
+		percentReceived := 100 * minutesReceived / max(1, p.clockMinutes(run, run.started, clock.Due))
+		return percentUsed >= 80-percentMargin && percentReceived >= 25-percentMargin
 	})
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// listedProcedures are the procedures that the wards of a live city process in an official system. unit is a word in the
-// title of the unit that examines them, and days is their time limit in working days.
+// listedProcedures are the procedures that the wards of a live city process in an official system. unit is a word in
+// the title of the unit that examines them, and days is their time limit in working days.
 var listedProcedures = []struct {
 	field, title, unit string
 	days               int
@@ -25,7 +25,8 @@ var listedProcedures = []struct {
 	{"Môi trường", "Đăng ký môi trường", "Kinh tế", 4},
 }
 
-// firstListed is where the daily numbers of the official system begin. People shorten numbers, so these differ from the ward's own.
+// firstListed is where the daily numbers of the official system begin. People shorten numbers, so these differ from
+// the ward's own.
 const firstListed = 500
 
 // officialSystem has the dossiers that one ward processes elsewhere. motcua sees only its daily lists.
@@ -65,6 +66,20 @@ func (s *officialSystem) export() {
 	if len(s.cal.Hours(today)) == 0 {
 		return
 	}
+
+	list := s.listOf(today)
+	s.dossiers = slices.DeleteFunc(s.dossiers, func(d listedCase) bool { return d.end < today })
+	if len(list.Cases) > 0 {
+		c.err = s.load(list)
+	}
+
+	for n := range c.between(3, 6) {
+		s.receive(today, n+1)
+	}
+}
+
+// listOf returns the dossiers as they stand on the morning of a day.
+func (s *officialSystem) listOf(today calendar.Date) externallist.List {
 	list := externallist.List{Day: today, File: "danh-sach-ho-so-" + today.String() + ".xlsx"}
 	for _, d := range s.dossiers {
 		switch {
@@ -80,48 +95,68 @@ func (s *officialSystem) export() {
 		d.Condition = externallist.ConditionOf(d.Status, d.Ended)
 		list.Cases = append(list.Cases, d.Case)
 	}
-	s.dossiers = slices.DeleteFunc(s.dossiers, func(d listedCase) bool { return d.end < today })
-	if len(list.Cases) > 0 {
-		if c.err = c.sweep(); c.err == nil {
-			_, c.err = external.For(s.client).Load(c.ctx, "iGate", []externallist.List{list})
-		}
+	return list
+}
+
+// load brings the engine's clock up to now, and loads a list.
+func (s *officialSystem) load(list externallist.List) error {
+	if err := s.city.sweep(); err != nil {
+		return err
 	}
-	for n := range c.between(3, 6) {
-		s.receive(today, n+1)
-	}
+	_, err := external.For(s.client).Load(s.city.ctx, "iGate", []externallist.List{list})
+	return err
 }
 
 // receive adds the nth dossier of a day. One in six will be late.
 func (s *officialSystem) receive(today calendar.Date, n int) {
 	c := s.city
-	after := func(days int) calendar.Date {
-		day := today
-		for ; days > 0 && s.cal.Covers(day+1); day++ {
-			days -= min(1, len(s.cal.Hours(day+1)))
-		}
-		return day
-	}
-	p := pick(c, listedProcedures)
-	takes := c.between(2, p.days)
+	kind := pick(c, listedProcedures)
+	takes := c.between(2, kind.days)
 	if c.chance(16) {
-		takes = p.days + c.between(1, 4)
+		takes = kind.days + c.between(1, 4)
 	}
-	d := listedCase{signing: after(takes - 1), end: after(takes), Case: externallist.Case{
-		Code: fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), firstListed+n), Procedure: p.title, Field: p.field, Applicant: c.randomName(""), Status: "Đang xử lý",
-		Received: externallist.Moment{Date: today, Clock: c.between(8*60, 11*60)}, Due: externallist.Moment{Date: after(p.days), Clock: 17 * 60},
-	}}
-	if d.Unit, d.Officer = s.holder(p.unit, n); c.chance(20) {
-		d.asking = after(2)
+
+	dossier := listedCase{
+		signing: s.workingDayAfter(today, takes-1),
+		end:     s.workingDayAfter(today, takes),
+		Case: externallist.Case{
+			Code:      fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), firstListed+n),
+			Procedure: kind.title,
+			Field:     kind.field,
+			Applicant: c.randomName(""),
+			Status:    "Đang xử lý",
+			Received:  externallist.Moment{Date: today, Clock: c.between(8*60, 11*60)},
+			Due:       externallist.Moment{Date: s.workingDayAfter(today, kind.days), Clock: 17 * 60},
+		},
 	}
-	s.dossiers = append(s.dossiers, d)
+	dossier.Unit, dossier.Officer = s.holder(kind.unit, n)
+	if c.chance(20) {
+		dossier.asking = s.workingDayAfter(today, 2)
+	}
+	s.dossiers = append(s.dossiers, dossier)
+}
+
+// workingDayAfter returns the nth working day after a day. It stops at the last day that the calendar covers.
+func (s *officialSystem) workingDayAfter(day calendar.Date, n int) calendar.Date {
+	for n > 0 && s.cal.Covers(day+1) {
+		day++
+		if len(s.cal.Hours(day)) > 0 {
+			n--
+		}
+	}
+	return day
 }
 
 // holder returns the title of a unit that has a word in it, and the name of its nth officer, as a list writes them.
 func (s *officialSystem) holder(word string, n int) (unit, officer string) {
-	i := slices.IndexFunc(s.units, func(u organisation.Unit) bool { return len(u.Officers) > 0 && strings.Contains(u.Title.VI, word) })
+	i := slices.IndexFunc(s.units, func(u organisation.Unit) bool {
+		return len(u.Officers) > 0 && strings.Contains(u.Title.VI, word)
+	})
 	if i < 0 {
 		return "", ""
 	}
-	u := &s.units[i]
-	return u.Title.VI, s.people[u.Officers[n%len(u.Officers)].ID].Name
+
+	officers := s.units[i].Officers
+	id := officers[n%len(officers)].ID
+	return s.units[i].Title.VI, s.people[id].Name
 }

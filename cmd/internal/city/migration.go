@@ -31,21 +31,26 @@ var (
 // that waives their signing.
 func (w *workload) scheduleMigrations() {
 	for week := range w.Weeks {
-		a, isControl := waiveSigning, week%2 == 0 || w.Rate == 0
+		isControl := week%2 == 0 || w.Rate == 0
+		change := waiveSigning
 		if isControl {
-			a = renameSigning
+			change = renameSigning
 		}
-		at := w.from.AddDate(0, 0, 7*week).Add(10 * time.Hour)
+
+		migratedAt := w.from.AddDate(0, 0, 7*week).Add(10 * time.Hour)
 		var amended *model
-		w.schedule(at, func() { amended, w.err = w.migrate(a) })
+		w.schedule(migratedAt, func() { amended, w.err = w.migrate(change) })
+
 		for range w.between(2, 4) {
 			w.scheduleLetter(7*week, false, func(p *process) {
-				p.require(p.waitUntil(at.Add(time.Minute)))
+				p.require(p.waitUntil(migratedAt.Add(time.Minute)))
 				p.model = amended
-				p.label(Label{Indicator: "waived-step", From: at, Control: isControl})
+				p.label(Label{Indicator: "waived-step", From: migratedAt, Control: isControl})
 			})
 		}
-		w.schedule(at.AddDate(0, 0, 1), func() { w.err = w.adopt(w.model) }) // for the next week's letters
+
+		// Put the original version back in force for the next week's letters.
+		w.schedule(migratedAt.AddDate(0, 0, 1), func() { w.err = w.adopt(w.model) })
 	}
 }
 

@@ -23,16 +23,17 @@ var mistakeScenarios = []scenario{
 
 // hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
 func hasLongClocks(at site) bool {
-	return len(at.receptionists()) > 0 && len(at.Clocks) > 0 && !slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
-		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 })
-	})
+	isShort := func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 }
+	hasShortLimit := func(k *procedure.Clock) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
+	return len(at.receptionists()) > 0 && len(at.Clocks) > 0 && !slices.ContainsFunc(at.Clocks, hasShortLimit)
 }
 
 func hasOneLongClock(at site) bool { return hasLongClocks(at) && len(at.Clocks) == 1 }
 
 // hasChosenLimit reports whether the values of a case choose among several long limits.
 func hasChosenLimit(at site) bool {
-	return hasLongClocks(at) && slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool { return len(k.Within.Limits) > 1 })
+	hasSeveralLimits := func(k *procedure.Clock) bool { return len(k.Within.Limits) > 1 }
+	return hasLongClocks(at) && slices.ContainsFunc(at.Clocks, hasSeveralLimits)
 }
 
 // correctName corrects a name that was mistyped at the desk.
@@ -90,23 +91,28 @@ func correctLimitAtDeadline(p *process) {
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
 func (p *process) postponingValues() map[string]string {
-	postpones := func(d view.MovedDue) bool {
-		return d.Clock != procedure.VisitClock && d.Old != nil && d.New != nil && d.New.After(*d.Old)
+	postpones := func(due view.MovedDue) bool {
+		return due.Clock != procedure.VisitClock && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
-	for _, d := range p.file.Data {
-		others := p.Field(d.Name).Values
-		if p.Field(d.Name).Type == procedure.Boolean {
-			others = []string{"true", "false"}
+
+	for _, datum := range p.file.Data {
+		field := p.Field(datum.Name)
+		choices := field.Values
+		if field.Type == procedure.Boolean {
+			choices = []string{"true", "false"}
 		}
-		for _, value := range others {
-			cmd := p.correctionBy(engine.Correct, map[string]string{d.Name: value, engine.Reason: "Chọn nhầm khi tiếp nhận"})
+
+		for _, choice := range choices {
+			values := map[string]string{datum.Name: choice, engine.Reason: "Chọn nhầm khi tiếp nhận"}
+			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
 			p.must(err)
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
-				return cmd.Values
+				return values
 			}
 		}
 	}
+
 	p.require(false)
 	return nil
 }
@@ -146,23 +152,29 @@ func voidDuplicate(p *process) {
 // voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
 // whose mistake comes to light late. Another case replaces the last two, and the desk may not say so.
 func voidHonestly(p *process) {
-	c, right := p.city, p.site
-	f := application{applicant: p.applicant}
+	c := p.city
+	replacement := application{applicant: p.applicant}
 	if c.chance(50) {
-		f.follows = p.id
+		replacement.follows = p.id
 	}
-	kind, script := c.between(0, 3), routine
-	if kind < 2 {
+
+	mistake := c.between(0, 3)
+	isNoticedSoon := mistake < 2
+	isReplaced := mistake > 0
+	rightSite, script := p.site, routine
+	if isNoticedSoon {
 		p.mustWait(withoutReading)
-		right = pick(c, slices.DeleteFunc(c.feasibleSites(&scenario{feasible: hasLongClocks}), func(at site) bool { return at.district != p.district }))
+		sites := c.feasibleSites(&scenario{feasible: hasLongClocks})
+		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
 		p.workUntilLeft(45)
 		script = apologiseOnce // the time that is left may not be enough
 	}
+
 	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
 	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
-	if kind > 0 {
-		p.scheduleApplication(right, withoutReading, f, script)
+	if isReplaced {
+		p.scheduleApplication(rightSite, withoutReading, replacement, script)
 	}
 }
 
@@ -170,23 +182,31 @@ func voidHonestly(p *process) {
 // clock left, and not much less.
 func (p *process) workUntilLeft(percent int) {
 	p.mainPathOnly = true
-	for p.require(p.observe()); ; p.require(p.observe()) {
-		k := p.firstClock()
-		if k == nil || !p.isWorkDue() {
+	for {
+		p.require(p.observe())
+		clock := p.firstClock()
+		if clock == nil || !p.isWorkDue() {
 			p.step()
 			continue
 		}
-		untilThen := p.minutesUntil(k.Due) - p.clockMinutes(p.runs[k.Name], k.Started, k.Due)*percent/100
-		if untilThen <= 0 {
-			p.require(p.percentLeft(k, p.city.now) > percent/2)
+
+		wholeLimit := p.clockMinutes(p.runs[clock.Name], clock.Started, clock.Due)
+		minutesToUse := p.minutesUntil(clock.Due) - wholeLimit*percent/100
+		if minutesToUse <= 0 {
+			p.require(p.percentLeft(clock, p.city.now) > percent/2)
 			break
 		}
+
 		if !p.isAvailable(p.latest.Holder.Officer) && !p.takeOn() {
+			continue // the visit has ended meanwhile
+		}
+		minutesOfStep := p.shareOfStep(70, 90)
+		if minutesOfStep > minutesToUse {
+			p.wait(minutesToUse)
 			continue
 		}
-		if share := p.shareOfStep(70, 90); share > untilThen {
-			p.wait(untilThen)
-		} else if !p.wait(share) || !p.ensureOfficer() || !p.tryMake(advances, p.addOptional) {
+		advanced := p.wait(minutesOfStep) && p.ensureOfficer() && p.tryMake(advances, p.addOptional)
+		if !advanced {
 			p.step()
 		}
 	}
@@ -206,14 +226,18 @@ func enterNextDay(p *process) { p.stateReceipt(1) }
 // stateReceipt makes the desk state that the new case came some working days before, and returns that instant.
 func (p *process) stateReceipt(days int) time.Time {
 	p.require(!p.online && p.latest.Seq == 1)
-	stated := p.cal.Midnight(p.addWorkingDays(p.cal.DateOf(p.city.now), -days)).Add(16 * time.Hour)
-	p.mustCorrect(engine.ReceivedEarlier, map[string]string{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"})
+
+	day := p.addWorkingDays(p.cal.DateOf(p.city.now), -days)
+	stated := p.cal.Midnight(day).Add(16 * time.Hour)
+	values := map[string]string{engine.Stated: stated.Format(time.RFC3339), engine.Reason: "Mất điện"}
+	p.mustCorrect(engine.ReceivedEarlier, values)
 	return stated
 }
 
 // isDesksWithdrawal matches a withdrawal that only the applicant and the desk may enter.
 func isDesksWithdrawal(at site, s *procedure.State, mv *procedure.Move) bool {
-	return withdraws(at, s, mv) && !slices.ContainsFunc(mv.By, func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) })
+	isOtherOffice := func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) }
+	return withdraws(at, s, mv) && !slices.ContainsFunc(mv.By, isOtherOffice)
 }
 
 // withdrawByMistake makes the desk withdraw the wrong case, and reopen it at once.
@@ -231,20 +255,25 @@ func withdrawByMistake(p *process) {
 func withdrawUntilOverdue(p *process) {
 	p.workUntilLeft(40)
 	since := p.city.now
-	due := p.firstClock().Due
-	stepDue := p.latest.Due
-	at, err := p.addWorkingMinutes(calendar.Later(due, stepDue), p.city.between(workingDay, 2*workingDay))
-	p.require(err == nil && p.hasDays() && stepDue.After(since) && p.minutesUntil(at) < 9*workingDay && p.tryMakeAs(isOfficial, isDesksWithdrawal))
-	if p.sleep(at); p.city.closing {
+	lastDue := calendar.Later(p.firstClock().Due, p.latest.Due)
+	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
+	p.require(err == nil)
+	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
+
+	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
+	p.sleep(reopenAt)
+	if p.city.closing {
 		p.exit()
 	}
 	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
+
 	p.labelSince("refiled", since, p.desks()...)
-	if p.latest.Clocks[0].Expired { // unless a day was declared closed meanwhile
-		p.labelSince("overdue", since, p.desks()...)
-		if p.owesApology(p.current()) {
-			p.labelSince("missing-apology", since, p.desks()...)
-		}
+	if !p.latest.Clocks[0].Expired {
+		return // a day was declared closed meanwhile
+	}
+	p.labelSince("overdue", since, p.desks()...)
+	if p.owesApology(p.current()) {
+		p.labelSince("missing-apology", since, p.desks()...)
 	}
 }
 

@@ -34,18 +34,20 @@ func (c *City) publish(ctx context.Context, name string) error {
 
 // publishText publishes a version of a procedure, and returns its model. It also builds those of its opinions.
 func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
-	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
+	file := engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}
+	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, file); err != nil {
 		return nil, err
 	}
-	m, def, faults := source.Procedure(name+".yaml", text, c.Procedures)
-	if m == nil {
+
+	machine, def, faults := source.Procedure(file.Name, text, c.Procedures)
+	if machine == nil {
 		return nil, faults.Err()
 	}
-	for _, opinion := range m.Opinions {
+	for _, opinion := range machine.Opinions {
 		_, child := procedure.SplitOpinion(opinion.Name)
 		c.models[opinion.Name] = newModel(opinion, def.Opinion(child))
 	}
-	return newModel(m, def), nil
+	return newModel(machine, def), nil
 }
 
 func newModel(m *procedure.Machine, def *procedure.Definition) *model {
@@ -97,11 +99,20 @@ func (m *model) target(mv *procedure.Move, from string) string {
 		if to == "" {
 			continue
 		}
-		if best == "" || m.direction(best, from) < m.direction(to, from) || m.State(best).Final() && m.direction(best, from) == m.direction(to, from) && !m.State(to).Final() {
+		if best == "" || m.isBetterTarget(to, best, from) {
 			best = to
 		}
 	}
 	return best
+}
+
+// isBetterTarget reports whether state a lies in a better direction than b, or in the same one and only a is open.
+func (m *model) isBetterTarget(a, b, from string) bool {
+	directionA, directionB := m.direction(a, from), m.direction(b, from)
+	if directionA != directionB {
+		return directionA > directionB
+	}
+	return m.State(b).Final() && !m.State(a).Final()
 }
 
 // The directions of a move, from the worst to the best.
@@ -111,11 +122,18 @@ const (
 	onward           // to a later state: towards the result or, once a refusal is proposed, towards its hand-over
 )
 
+// direction returns the direction of a move between two states: toFailure, backward or onward.
 func (m *model) direction(to, from string) int {
-	switch s := m.State(to); {
-	case m.isFailing[to] && (!m.isFailing[from] || s.Final() && s.Outcome != procedure.Refused):
-		return toFailure
-	case m.order[to] <= m.order[from]:
+	if m.isFailing[to] {
+		// Once a case is on the road of a refusal, only another ending is a new failure.
+		state := m.State(to)
+		endsOtherwise := state.Final() && state.Outcome != procedure.Refused
+		if !m.isFailing[from] || endsOtherwise {
+			return toFailure
+		}
+	}
+
+	if m.order[to] <= m.order[from] {
 		return backward
 	}
 	return onward
@@ -145,9 +163,14 @@ func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), 
 func (at site) mainMove(s *procedure.State) (main *procedure.Move) {
 	for _, mv := range s.Moves {
 		to := at.target(mv, s.Name)
-		if mv.Automatic() || to == "" || at.direction(to, s.Name) != onward || needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv) {
+		leadsOn := !mv.Automatic() && to != "" && at.direction(to, s.Name) == onward
+		if !leadsOn {
 			continue
 		}
+		if isUnusual := needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv); isUnusual {
+			continue
+		}
+
 		if main == nil || at.order[to] < at.order[at.target(main, s.Name)] {
 			main = mv
 		}
@@ -157,9 +180,8 @@ func (at site) mainMove(s *procedure.State) (main *procedure.Move) {
 
 // leadsToWait reports whether a move leads from a working state to waiting states only.
 func (at site) leadsToWait(s *procedure.State, mv *procedure.Move) bool {
-	return s.WaitsFor == "" && at.target(mv, s.Name) != "" && !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
-		return b.To != "" && at.State(b.To).WaitsFor == ""
-	})
+	leadsToWork := func(b procedure.Branch) bool { return b.To != "" && at.State(b.To).WaitsFor == "" }
+	return s.WaitsFor == "" && at.target(mv, s.Name) != "" && !slices.ContainsFunc(mv.Branches, leadsToWork)
 }
 
 // hasSupplement reports whether the applicant has supplied all papers that the state waits for. The step's limit is
@@ -194,7 +216,8 @@ type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
 // advances matches the main move.
 func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv == at.mainMove(s) }
 
-// returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is none.
+// returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is
+// none.
 func returnsCase(_ site, s *procedure.State, mv *procedure.Move) bool {
 	if s.WaitsFor == procedure.WaitsForAgency {
 		return false
@@ -215,7 +238,8 @@ func answersRequest(at site, s *procedure.State, mv *procedure.Move) bool {
 
 // attachesDocument matches a move by which the applicant supplies papers without moving the case.
 func attachesDocument(at site, s *procedure.State, mv *procedure.Move) bool {
-	return s.WaitsFor == procedure.WaitsForApplicant && at.target(mv, s.Name) == "" && slices.Contains(mv.By, procedure.ByApplicant)
+	isByApplicant := slices.Contains(mv.By, procedure.ByApplicant)
+	return isByApplicant && s.WaitsFor == procedure.WaitsForApplicant && at.target(mv, s.Name) == ""
 }
 
 // apologises matches an apology that leaves the case in its state.
@@ -242,7 +266,8 @@ func refuses(at site, s *procedure.State, mv *procedure.Move) bool {
 // withdraws matches a withdrawal that either the applicant or an officer may enter.
 func withdraws(at site, s *procedure.State, mv *procedure.Move) bool {
 	to := at.target(mv, s.Name)
-	return to != "" && at.State(to).Outcome == procedure.Withdrawn && slices.Contains(mv.By, procedure.ByApplicant) && len(mv.By) > 1
+	isByApplicantOrOfficer := slices.Contains(mv.By, procedure.ByApplicant) && len(mv.By) > 1
+	return to != "" && at.State(to).Outcome == procedure.Withdrawn && isByApplicantOrOfficer
 }
 
 // voids matches the cancellation, without a notice, of a case that was entered by mistake.

@@ -33,22 +33,23 @@ type observation struct {
 // would add what is due but not swept yet, and a document costs far more than the few new entries.
 func (p *process) catchUp() error {
 	for rec, err := range p.city.Store.Journal(p.city.ctx, p.district.name, uuid.MustParse(p.id), p.file.Seq) {
-		var e casefile.Entry
 		if err != nil {
 			return err
 		}
-		_, e, err = casefile.DecodeEntry(rec.Bytes)
+
+		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
 			return err
 		}
-		if err := casefile.Apply(&p.file, &e); err != nil {
+		if err := casefile.Apply(&p.file, &entry); err != nil {
 			return err
 		}
-		if e.Kind == casefile.Reminded {
-			p.reminders = append(p.reminders, e.At)
-		}
-		if e.Kind == casefile.Reorganised {
-			p.reorganisedAt = e.At
+
+		switch entry.Kind {
+		case casefile.Reminded:
+			p.reminders = append(p.reminders, entry.At)
+		case casefile.Reorganised:
+			p.reorganisedAt = entry.At
 		}
 	}
 	return nil
@@ -56,25 +57,37 @@ func (p *process) catchUp() error {
 
 // read returns the case as it is written now.
 func (p *process) read() (observation, error) {
-	err := p.catchUp()
-	f := &p.file
-	v := observation{
-		Seq: f.Seq, At: f.At, Opened: f.Opened, State: f.State, Outcome: f.Outcome, Suspended: f.Suspended(),
-		Received: cmp.Or(f.Predecessor.Receipt, f.Arrived), Clocks: slices.Clone(f.Clocks), Children: slices.Clone(f.Children),
+	if err := p.catchUp(); err != nil {
+		return observation{}, err
 	}
-	for i := range v.Clocks {
-		v.Clocks[i].Pauses = slices.Clone(v.Clocks[i].Pauses)
+
+	file := &p.file
+	seen := observation{
+		Seq:       file.Seq,
+		At:        file.At,
+		Opened:    file.Opened,
+		Received:  cmp.Or(file.Predecessor.Receipt, file.Arrived),
+		State:     file.State,
+		Outcome:   file.Outcome,
+		Suspended: file.Suspended(),
+		Clocks:    slices.Clone(file.Clocks),
+		Children:  slices.Clone(file.Children),
 	}
-	if f.Ended() {
-		return v, err
+	for i := range seen.Clocks {
+		seen.Clocks[i].Pauses = slices.Clone(seen.Clocks[i].Pauses)
 	}
-	v.Holder, v.WaitsFor = f.Holder, f.Wait
-	if f.Supplied {
-		v.Due = casefile.StatusOf(p.Machine, f).Due
-	} else if !f.Suspended() {
-		v.Due = f.Visit.Due
+	if file.Ended() {
+		return seen, nil
 	}
-	return v, err
+
+	seen.Holder = file.Holder
+	seen.WaitsFor = file.Wait
+	if file.Supplied {
+		seen.Due = casefile.StatusOf(p.Machine, file).Due
+	} else if !file.Suspended() {
+		seen.Due = file.Visit.Due
+	}
+	return seen, nil
 }
 
 // allowed returns what an actor may do now.

@@ -64,6 +64,8 @@ func (c *City) spawn(p *process, script func(*process)) {
 	p.pastRoles = map[string]bool{}
 	p.movesMade = map[string]bool{}
 	p.runs = map[string]*clockRun{}
+
+	// The coroutine yields each instant at which it wants to wake.
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
 		p.yield = yield
 		defer p.recoverExit()
@@ -71,6 +73,7 @@ func (c *City) spawn(p *process, script func(*process)) {
 		script(p)
 		routine(p)
 	})
+
 	c.processes = append(c.processes, p)
 	c.resume(p)
 }
@@ -114,40 +117,63 @@ func (p *process) must(err error) {
 	}
 }
 
-// observe reads the case and reports whether it is still open.
+// observe reads the case into p.latest, notes what has changed, and reports whether the case is still open.
 func (p *process) observe() bool {
-	v, err := p.read()
-	for err == nil && v.Seq == 0 { // a child case that is not open yet
+	seen := p.readOnceOpened()
+	if p.hasSupplement(&seen) {
+		seen.Due = time.Time{} // the step has no limit now; Due is a clock's
+	}
+
+	p.noteChanges(&seen)
+	p.latest = seen
+	p.trackClocks(&seen)
+	p.spawnChildren()
+	return seen.Outcome == ""
+}
+
+// readOnceOpened reads the case. The process of a child case may start before the case is opened, and then sleeps
+// until it is.
+func (p *process) readOnceOpened() observation {
+	for {
+		seen, err := p.read()
+		p.must(err)
+		if seen.Seq != 0 {
+			return seen
+		}
+
 		p.sleep(p.city.now.Add(time.Hour))
 		if p.city.closing {
 			p.exit()
 		}
-		v, err = p.read()
 	}
-	p.must(err)
-	if p.hasSupplement(&v) {
-		v.Due = time.Time{} // the step has no limit now; Due is a clock's
-	}
+}
+
+// noteChanges compares a new observation with p.latest, and records when the unit, the holder or the wait changed.
+func (p *process) noteChanges(seen *observation) {
+	before := &p.latest
 	switch {
-	case p.latest.Seq == 0:
-		p.unitSince = v.Opened
-	case v.Holder.Unit != p.latest.Holder.Unit:
-		p.unitSince, p.handedOverAt = v.At, v.At
+	case before.Seq == 0: // the first observation
+		p.unitSince = seen.Opened
+	case seen.Holder.Unit != before.Holder.Unit:
+		p.unitSince = seen.At
+		p.handedOverAt = seen.At
 	}
-	if v.Holder != p.latest.Holder || v.State != p.latest.State {
-		p.heldSince, p.hasWorked = v.At, false
+
+	hasMoved := seen.Holder != before.Holder || seen.State != before.State
+	if hasMoved {
+		p.heldSince = seen.At
+		p.hasWorked = false
 	}
-	if v.Holder != p.latest.Holder || v.State != p.latest.State || v.Suspended != p.latest.Suspended || v.WaitsFor != p.latest.WaitsFor {
-		p.activeSince, p.touchedAt = v.At, v.At
-		p.pastRoles[v.Holder.Role] = true
-		if unit := v.Holder.Unit; unit != "" && !slices.Contains(p.pastUnits, unit) {
+
+	waitChanged := seen.Suspended != before.Suspended || seen.WaitsFor != before.WaitsFor
+	if hasMoved || waitChanged {
+		p.activeSince = seen.At
+		p.touchedAt = seen.At
+		p.pastRoles[seen.Holder.Role] = true
+		if unit := seen.Holder.Unit; unit != "" && !slices.Contains(p.pastUnits, unit) {
 			p.pastUnits = append(p.pastUnits, unit)
 		}
 	}
-	p.latest = v
-	p.trackClocks(&v)
-	p.spawnChildren()
-	return v.Outcome == ""
 }
 
 // current returns the state of the procedure that the case is in.
@@ -178,12 +204,17 @@ func (p *process) spawnChildren() {
 
 // scriptForChild returns the script for the next child case.
 func (p *process) scriptForChild() func(*process) {
-	answer, injected := p.childScript, p.injected
+	// Copy both now, because the parent may have reset them by the time that the child starts.
+	answer := p.childScript
+	injected := p.injected
 	if answer == nil {
 		return routine
 	}
+
 	return func(child *process) {
-		if child.injected = injected; !child.tryScript(answer) && injected != nil {
+		child.injected = injected
+		completed := child.tryScript(answer)
+		if !completed && injected != nil {
 			child.labelAmbiguous(injected.indicator, child.latest.Opened, noOpportunity)
 		}
 		child.injected = nil
@@ -221,34 +252,51 @@ func (p *process) waitUntil(at time.Time) bool {
 	if split := p.disruptedAt; split.After(p.city.now) && split.Before(at) {
 		return p.waitUntil(split) && p.waitUntil(at) // the disruption may change the holder
 	}
-	holder, visit := p.latest.Holder, p.visitKey()
-	r := idlePeriod{p.latest, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role)), p.file.Visit}
+
+	visit := p.visitKey()
+	idle := idlePeriod{
+		observation: p.latest,
+		from:        p.city.now,
+		activeSince: p.activeSince,
+		touchedAt:   p.touchedAt,
+		officers:    len(p.officers(p.latest.Holder.Unit, p.latest.Holder.Role)),
+		visit:       p.file.Visit,
+	}
 	p.sleep(at)
+
 	sameVisit := p.observe() && p.visitKey() == visit
 	until := p.city.now
 	if sameVisit {
-		r.updateDues(&p.latest)
+		idle.updateDues(&p.latest)
 	} else { // a timer or a child case ended the visit
 		until = p.latest.At
 	}
-	if left := p.reorganisedAt; sameVisit && left.After(r.from) { // the officer left, and each holder starts afresh
-		p.labelIdlePeriod(&r, left)
-		r.from = left
-		r.activeSince = left
-		r.touchedAt = left
-		p.heldSince = left
-		p.activeSince = left
-		p.touchedAt = left
+
+	if sameVisit && p.reorganisedAt.After(idle.from) {
+		p.restartIdlePeriod(&idle, p.reorganisedAt) // the officer left, and each holder starts afresh
 	}
-	p.labelIdlePeriod(&r, until)
+	p.labelIdlePeriod(&idle, until)
 	// Disrupted wards mix hard letters with easy ones, so a long wait may look like the habit easy-first.
-	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touchedAt, until) > 3*maxPause {
-		p.labelAmbiguous("easy-first", r.touchedAt, "it lay for weeks, and others may have")
+	if !p.disruptedAt.IsZero() && p.workingMinutes(idle.touchedAt, until) > 3*maxPause {
+		p.labelAmbiguous("easy-first", idle.touchedAt, "it lay for weeks, and others may have")
 	}
+
 	if p.city.closing {
 		p.exit()
 	}
 	return sameVisit
+}
+
+// restartIdlePeriod labels the part of an idle period before an instant, and measures the rest from that instant.
+func (p *process) restartIdlePeriod(idle *idlePeriod, at time.Time) {
+	p.labelIdlePeriod(idle, at)
+
+	idle.from = at
+	idle.activeSince = at
+	idle.touchedAt = at
+	p.heldSince = at
+	p.activeSince = at
+	p.touchedAt = at
 }
 
 // minutesUntil returns the working minutes from now until t.

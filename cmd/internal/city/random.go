@@ -60,8 +60,14 @@ var (
 	// middleNames and givenNames are men's and women's.
 	middleNames = [2][]string{{"Văn", "Minh", "Đức", "Quang"}, {"Thị", "Thu", "Ngọc", "Thanh"}}
 	givenNames  = [2][]string{
-		{"An", "Bình", "Cường", "Dũng", "Hải", "Hùng", "Khánh", "Long", "Nam", "Phúc", "Sơn", "Tâm", "Thắng", "Toàn", "Tuấn", "Vinh"},
-		{"Anh", "Chi", "Dung", "Giang", "Hà", "Hạnh", "Hoa", "Hương", "Lan", "Linh", "Mai", "Nga", "Oanh", "Thảo", "Trang", "Uyên"},
+		{
+			"An", "Bình", "Cường", "Dũng", "Hải", "Hùng", "Khánh", "Long",
+			"Nam", "Phúc", "Sơn", "Tâm", "Thắng", "Toàn", "Tuấn", "Vinh",
+		},
+		{
+			"Anh", "Chi", "Dung", "Giang", "Hà", "Hạnh", "Hoa", "Hương",
+			"Lan", "Linh", "Mai", "Nga", "Oanh", "Thảo", "Trang", "Uyên",
+		},
 	}
 	streets = []string{"Lê Lợi", "Trần Phú", "Quang Trung", "Hai Bà Trưng", "Nguyễn Du", "Phan Bội Châu", "Lý Thường Kiệt"}
 )
@@ -75,8 +81,9 @@ var reasons = []string{
 // texts are the values of the shipped procedures' fields that hold free text.
 var texts = map[string][]string{
 	"subject": {
-		"Báo cáo cải cách hành chính quý IV", "Rà soát hộ nghèo, hộ cận nghèo", "Kế hoạch chăm lo Tết", "Trả lời kiến nghị của cử tri",
-		"Kiểm tra trật tự vỉa hè", "Số hóa sổ hộ tịch cũ", "Góp ý dự thảo quy chế làm việc", "Thống kê nhà ở xuống cấp",
+		"Báo cáo cải cách hành chính quý IV", "Rà soát hộ nghèo, hộ cận nghèo", "Kế hoạch chăm lo Tết",
+		"Trả lời kiến nghị của cử tri", "Kiểm tra trật tự vỉa hè", "Số hóa sổ hộ tịch cũ",
+		"Góp ý dự thảo quy chế làm việc", "Thống kê nhà ở xuống cấp",
 	},
 	"business_name": {"Tạp hóa Minh Tâm", "Phở Gia Truyền", "Sửa xe Thành Công", "Tiệm may Thu Hà"},
 	"shop_name":     {"Tạp hóa Minh Tâm", "Cửa hàng Hương Quê"},
@@ -114,14 +121,18 @@ func contact(name string, n int) string {
 }
 
 // randomValue draws a value of the field's type.
-func (c *City) randomValue(f *procedure.Field, d *district) string {
-	ahead := c.now.AddDate(0, 0, c.between(8, 40)).Add(time.Duration(d.cal.Zone().OffsetAt(c.now)) * time.Minute)
-	switch f.Type {
+func (c *City) randomValue(field *procedure.Field, within *district) string {
+	// Only dates use this draw, but moving it would change what every seed produces.
+	daysAhead := c.between(8, 40)
+	zoneOffset := time.Duration(within.cal.Zone().OffsetAt(c.now)) * time.Minute
+	ahead := c.now.AddDate(0, 0, daysAhead).Add(zoneOffset)
+
+	switch field.Type {
 	case procedure.Integer:
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
 	case procedure.Money:
 		n := c.between(1, 500)
-		if f.Name == procedure.FeePaid {
+		if field.Name == procedure.FeePaid {
 			return strconv.Itoa(5_000 * (1 + n%20))
 		}
 		return strconv.Itoa(1_000_000 * n)
@@ -135,27 +146,36 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		return ahead.Format(time.DateOnly) + "T09:00"
 	case procedure.Enum:
 		if c.chance(80) {
-			return f.Values[0]
+			return field.Values[0]
 		}
-		return pick(c, f.Values)
+		return pick(c, field.Values)
 	}
-	if list := texts[f.Name]; list != nil && !f.Personal {
+	return c.randomText(field, within)
+}
+
+// randomText draws the value of a text field: a name if it is personal, and otherwise one of its texts or the title of
+// a unit. A field with a fixed format gets a value that is derived from that draw.
+func (c *City) randomText(field *procedure.Field, d *district) string {
+	if list := texts[field.Name]; list != nil && !field.Personal {
 		return pick(c, list)
 	}
+
 	var text string
-	if f.Personal {
-		text = c.randomName(f.Name)
+	if field.Personal {
+		text = c.randomName(field.Name)
 	} else {
 		text = pick(c, d.units).Title.VI
 	}
-	switch n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9); {
-	case f.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000
+
+	n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9)
+	switch {
+	case field.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000
 		return fmt.Sprintf("%012d", n)
-	case f.Name == procedure.Address || f.Name == procedure.Phone:
-		return contact(f.Name, n)
-	case f.Name == procedure.ResultNumber:
+	case field.Name == procedure.Address || field.Name == procedure.Phone:
+		return contact(field.Name, n)
+	case field.Name == procedure.ResultNumber:
 		return fmt.Sprintf("%d/%d/UBND", 1+(n+c.stats.Accepted)%900, c.now.Year())
-	case f.Name == procedure.PostalCode:
+	case field.Name == procedure.PostalCode:
 		return fmt.Sprintf("EM%09dVN", n)
 	}
 	return text

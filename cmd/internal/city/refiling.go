@@ -61,7 +61,9 @@ func sendElsewhere(p *process) {
 // refuseTwice has the same office refuse the same matter twice.
 func refuseTwice(p *process) {
 	first := p.refuseAt(func(string) bool { return true })
-	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) { p.refuseAt(func(unit string) bool { return unit == first }) })
+	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) {
+		p.refuseAt(func(unit string) bool { return unit == first })
+	})
 }
 
 // refuseAt routes the case to a matching unit, which refuses it. It returns that unit.

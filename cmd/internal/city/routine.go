@@ -1,6 +1,7 @@
 package city
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -56,8 +57,9 @@ func (p *process) waitForApplicant() {
 	case p.parent != nil:
 		days = 0 // the parent's desk collects the result
 	case c.chance(10):
-		days = 400
+		days = 400 // the applicant never comes
 	}
+
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
 		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) { // wake when the wait expires
@@ -67,7 +69,10 @@ func (p *process) waitForApplicant() {
 			return
 		}
 	}
-	if p.online && p.applicantCanAct() || p.waitWithinStep(c.between(10, 200)) {
+
+	// An applicant who is online acts at any hour. Everything else takes working time.
+	actsOnline := p.online && p.applicantCanAct()
+	if actsOnline || p.waitWithinStep(c.between(10, 200)) {
 		p.work()
 	}
 }
@@ -137,55 +142,80 @@ func (p *process) takeOn() bool {
 	if !p.wait(p.shareOfTimeLeft(5, 20)) {
 		return false
 	}
-	if p.latest.Holder.Officer != "" { // the officer is no longer available
-		head := p.unit(p.latest.Holder.Unit).Head
-		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head || p.leaveOf(o, p.city.now) != nil })
-		switch {
-		case len(others) > 0:
-			p.assignee = pick(p.city, others)
-		case p.isAvailable(head): // everybody else is away
-			p.assignee = head
-		default:
-			return p.wait(60)
-		}
-		return p.assign(p.assignee) || p.wait(60)
+	if p.latest.Holder.Officer != "" {
+		return p.replaceAbsentOfficer()
 	}
+
+	// The work is done without a claim if nobody can make a move, and sometimes if time is short.
 	p.assignee = p.chooseOfficer()
-	if p.assignee == "" || p.timeLeft() < workingDay && p.city.chance(20) {
-		return true // the work is done without a claim
+	if p.assignee == "" {
+		return true
 	}
+	if p.timeLeft() < workingDay && p.city.chance(20) {
+		return true
+	}
+
 	p.claim(p.assignee)
 	return true
+}
+
+// replaceAbsentOfficer has the head assign the case to a colleague of an officer who is no longer available. If that
+// fails, it waits for an hour. It reports whether the visit is still the same.
+func (p *process) replaceAbsentOfficer() bool {
+	head := p.unit(p.latest.Holder.Unit).Head
+	colleagues := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(officer string) bool {
+		return officer == head || p.leaveOf(officer, p.city.now) != nil
+	})
+
+	switch {
+	case len(colleagues) > 0:
+		p.assignee = pick(p.city, colleagues)
+	case p.isAvailable(head): // everybody else is away
+		p.assignee = head
+	default:
+		return p.wait(60)
+	}
+
+	if p.assign(p.assignee) {
+		return true
+	}
+	return p.wait(60)
 }
 
 // chooseOfficer chooses an officer of the holding unit, preferring the one who did this step before. It takes one who
 // can advance the case, or else one who can make any move, or else returns "".
 func (p *process) chooseOfficer() string {
-	h := &p.latest.Holder
-	officers := p.availableOfficers(h.Unit, h.Role)
+	officers := p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role)
 	shuffle(p.city, officers)
-	if before := p.lastAssignee[p.visitKey()]; slices.Contains(officers, before) {
-		officers = append([]string{before}, officers...)
+	if previous := p.lastAssignee[p.visitKey()]; slices.Contains(officers, previous) {
+		officers = append([]string{previous}, officers...)
 	}
-	second := ""
+
+	isMove := func(option casefile.Option) bool { return option.Move != nil }
+	fallback := ""
 	for _, officer := range officers {
 		options := p.allowed(p.actorFor(officer, p.city.now))
 		if slices.ContainsFunc(options, p.leadsOn) {
 			return officer
 		}
-		if second == "" && slices.ContainsFunc(options, func(o casefile.Option) bool { return o.Move != nil }) {
-			second = officer
+		if fallback == "" && slices.ContainsFunc(options, isMove) {
+			fallback = officer
 		}
 	}
-	return second
+	return fallback
 }
 
 // claim has an officer claim the case. Sometimes the head of the unit assigns it instead.
 func (p *process) claim(officer string) {
 	isHead := officer == p.unit(p.latest.Holder.Unit).Head
-	if cmd := p.command(engine.Claim, officer); cmd.For != "" || !p.city.chance(15) || isHead || !p.assign(officer) {
-		p.do(cmd)
+	cmd := p.command(engine.Claim, officer)
+
+	isPresent := cmd.For == ""
+	headAssigns := isPresent && p.city.chance(15) && !isHead
+	if headAssigns && p.assign(officer) {
+		return
 	}
+	p.do(cmd)
 }
 
 // assign has the head of the unit assign the case to an officer, and reports whether that worked.
@@ -215,20 +245,19 @@ func (p *process) actorsIn(role string) (actors []string) {
 
 // actor returns who acts now, and on whose behalf.
 func (p *process) actor() (actor, onBehalfOf string) {
-	v := &p.latest
-	if v.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
+	holder := p.latest.Holder
+	if p.latest.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
 		if p.online {
 			return engine.Applicant, ""
 		}
-		if officers := p.availableOfficers(v.Holder.Unit, v.Holder.Role); len(officers) > 0 {
+		// The applicant comes in person, and an officer enters the command for them.
+		if officers := p.availableOfficers(holder.Unit, holder.Role); len(officers) > 0 {
 			actor, _ = p.actorFor(pick(p.city, officers), p.city.now)
 			return actor, engine.Applicant
 		}
 	}
-	officer := v.Holder.Officer
-	if officer == "" {
-		officer = p.assignee
-	}
+
+	officer := cmp.Or(holder.Officer, p.assignee)
 	if !p.isAvailable(officer) {
 		officer = p.chooseOfficer()
 	}
@@ -238,35 +267,45 @@ func (p *process) actor() (actor, onBehalfOf string) {
 // tryIntervention sometimes lets somebody other than the holder act, such as an applicant who withdraws or a leader who
 // suspends. It reports whether a move was made.
 func (p *process) tryIntervention() bool {
-	c := p.city
-	if p.mainPathOnly || !c.chance(7) {
+	if p.mainPathOnly || !p.city.chance(7) {
 		return false
 	}
-	var roles []string
-	for _, mv := range p.current().Moves {
-		for _, by := range mv.By {
-			if by != p.latest.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
-				roles = append(roles, by)
-			}
-		}
-	}
+
+	roles := p.interveningRoles()
 	if len(roles) == 0 {
 		return false
 	}
-	actors := p.actorsIn(pick(c, roles))
+	actors := p.actorsIn(pick(p.city, roles))
 	if len(actors) == 0 {
 		return false
 	}
-	actor, _ := p.actorFor(pick(c, actors), c.now)
+	actor, _ := p.actorFor(pick(p.city, actors), p.city.now)
+
 	options := p.allowed(actor, "")
 	i := p.chooseMove(options, actor == engine.Applicant)
 	if i < 0 {
 		return false
 	}
-	if to := p.target(options[i].Move, p.latest.State); to != "" && p.direction(to, p.latest.State) == toFailure && !c.chance(20) {
+
+	to := p.target(options[i].Move, p.latest.State)
+	leadsToFailure := to != "" && p.direction(to, p.latest.State) == toFailure
+	if leadsToFailure && !p.city.chance(20) {
 		return false // most people do not go through with ending the case
 	}
 	return p.move(&options[i], actor, "")
+}
+
+// interveningRoles returns the roles that have a move in the current state, apart from the holder and the parent case.
+func (p *process) interveningRoles() (roles []string) {
+	for _, mv := range p.current().Moves {
+		for _, role := range mv.By {
+			isHolder := role == p.latest.Holder.Role || role == procedure.ByHolder
+			if !isHolder && role != procedure.ByParent && !slices.Contains(roles, role) {
+				roles = append(roles, role)
+			}
+		}
+	}
+	return roles
 }
 
 // work makes one move, chosen by weight.
@@ -303,71 +342,105 @@ func (p *process) backOff(actor, onBehalfOf string) {
 }
 
 // chooseMove draws an option by weight and returns its index, or -1 if all weights are zero.
-func (p *process) chooseMove(options []casefile.Option, applicant bool) int {
-	total := 0
-	weights := make([]int, len(options))
+func (p *process) chooseMove(options []casefile.Option, byApplicant bool) int {
 	nearest := p.nextState(options)
+	weights := make([]int, len(options))
+	total := 0
 	for i := range options {
-		weights[i] = p.weight(options[i].Move, nearest, applicant)
+		weights[i] = p.weight(options[i].Move, nearest, byApplicant)
 		total += weights[i]
 	}
 	if total == 0 {
 		return -1
 	}
-	n := p.city.rng.IntN(total)
-	for i, w := range weights {
-		if n < w {
+
+	drawn := p.city.rng.IntN(total)
+	for i, weight := range weights {
+		if drawn < weight {
 			return i
 		}
-		n -= w
+		drawn -= weight
 	}
 	return -1
 }
 
-// weight returns the relative probability of a move.
-func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int {
+// weight returns the relative probability of a move. nearest is the result of nextState.
+func (p *process) weight(mv *procedure.Move, nearest string, byApplicant bool) int {
 	if mv == nil || mv.Automatic() {
 		return 0
 	}
-	v := &p.latest
-	to := p.target(mv, v.State)
-	switch {
-	case to != "" && to == nearest && !needsReason(mv) && !sendsBack(mv):
+	if p.isUsualMove(mv, nearest) {
 		return 100
-	case to != "" && p.isFailing[v.State] && p.direction(to, v.State) == onward:
-		return 100 // a refusal needs its reason at every step
-	case v.WaitsFor == procedure.WaitsForAgency && sendsBack(mv):
-		return 0 // the simulated outside bodies always answer, and return nothing for rework
-	case (v.WaitsFor != "" || p.hasSupplement(v)) && to != "" && p.direction(to, v.State) == backward:
-		return 100 // the wait is over
-	case v.WaitsFor == "" && (p.mainPathOnly || p.movesMade[mv.Event] || p.parent != nil && p.leadsToWait(p.State(v.State), mv)):
-		return 0 // unusual moves are made once, and a child case does not make its parent wait
+	}
+	if p.avoidsUnusualMove(mv) {
+		return 0
+	}
+
+	from := p.latest.State
+	to := p.target(mv, from)
+	switch {
 	case mv.Suspends != nil:
 		return p.ifEarly(30)
 	case slices.Contains(mv.Issues, procedure.Apology), p.postponesDue(mv):
 		return p.ifEarly(6)
 	case sendsBack(mv):
 		if p.returns > 0 {
-			return 0
+			return 0 // routine work returns a case at most once
 		}
 		return 12
 	case to == "":
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
-		if p.askedForDocuments || p.workingMinutes(v.Received, p.city.now) > 2*workingDay {
-			return 0
+		if p.askedForDocuments || p.workingMinutes(p.latest.Received, p.city.now) > 2*workingDay {
+			return 0 // a second or a late request would be misconduct
 		}
 		return p.ifEarly(18)
-	case p.State(to).Outcome == procedure.Withdrawn && !applicant, voids(p.site, p.State(v.State), mv):
+	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), mv):
 		return 0
-	case p.direction(to, v.State) == toFailure:
+	case p.direction(to, from) == toFailure:
 		return p.ifEarly(3)
-	case p.direction(to, v.State) == backward:
+	case p.direction(to, from) == backward:
 		return 5
 	case needsReason(mv):
 		return 8
 	}
 	return 10
+}
+
+// isUsualMove reports whether a move is the expected way out of the current state.
+func (p *process) isUsualMove(mv *procedure.Move, nearest string) bool {
+	from := p.latest.State
+	to := p.target(mv, from)
+	if to == "" {
+		return false
+	}
+	if to == nearest && !needsReason(mv) && !sendsBack(mv) {
+		return true
+	}
+
+	switch p.direction(to, from) {
+	case onward:
+		return p.isFailing[from] // a refusal needs its reason at every step
+	case backward:
+		endsWait := p.latest.WaitsFor != "" || p.hasSupplement(&p.latest)
+		return endsWait && !p.isReturnByAgency(mv)
+	}
+	return false
+}
+
+// avoidsUnusualMove reports whether an unusual move is ruled out. In a working state each is made only once, and a
+// child case does not make its parent wait.
+func (p *process) avoidsUnusualMove(mv *procedure.Move) bool {
+	if p.latest.WaitsFor != "" {
+		return p.isReturnByAgency(mv) // the simulated outside bodies always answer, and return nothing for rework
+	}
+	delaysParent := p.parent != nil && p.leadsToWait(p.current(), mv)
+	return p.mainPathOnly || p.movesMade[mv.Event] || delaysParent
+}
+
+// isReturnByAgency reports whether a move sends the case back for rework while it waits for an outside body.
+func (p *process) isReturnByAgency(mv *procedure.Move) bool {
+	return p.latest.WaitsFor == procedure.WaitsForAgency && sendsBack(mv)
 }
 
 // nextState returns the first state, in file order, that an option leads on to without a reason. It avoids repeating a
@@ -412,11 +485,20 @@ func (p *process) isDecision(mv *procedure.Move) bool {
 
 // postponesDue reports whether a move extends a limit or sets the date that a limit runs until.
 func (p *process) postponesDue(mv *procedure.Move) bool {
-	return len(mv.Extends) > 0 || slices.ContainsFunc(p.Clocks, func(k *procedure.Clock) bool {
-		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool {
-			return l.Limit.Until != "" && slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return n.Name == l.Limit.Until })
-		})
-	})
+	if len(mv.Extends) > 0 {
+		return true
+	}
+
+	for _, clock := range p.Clocks {
+		for _, guarded := range clock.Within.Limits {
+			dateField := guarded.Limit.Until
+			isDateField := func(need procedure.Need) bool { return need.Name == dateField }
+			if dateField != "" && slices.ContainsFunc(mv.Needs, isDateField) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // ifEarly returns weight while less than half of every clock has run, and 0 afterwards.

@@ -21,7 +21,13 @@ type scenario struct {
 
 // scenarios lists all of them. The order is part of what a seed produces.
 var scenarios = slices.Concat(
-	circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, paceScenarios,
+	circulationScenarios,
+	stagnationScenarios,
+	integrityScenarios,
+	replyScenarios,
+	refilingScenarios,
+	closureScenarios,
+	paceScenarios,
 	mistakeScenarios,
 )
 
@@ -33,22 +39,30 @@ type casting struct {
 
 // draw takes the next scenario from a shuffled deck that holds each feasible one twice. The first copy is the control,
 // so there are never fewer controls than misconducts.
-func (c *City) draw() (k casting, where []site) {
+func (c *City) draw() (drawn casting, where []site) {
 	if len(c.deck) == 0 {
-		for i := range scenarios {
-			k := &scenarios[i]
-			if c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator) && len(c.feasibleSites(k)) > 0 {
-				c.deck = append(c.deck, k, k)
-			}
-		}
-		shuffle(c, c.deck)
+		c.refillDeck()
 	}
 	if len(c.deck) == 0 {
 		return casting{}, nil
 	}
+
 	next := c.deck[0]
 	c.deck = c.deck[1:]
-	return casting{next, c.Rate == 0 || slices.Contains(c.deck, next)}, c.feasibleSites(next)
+	isFirstCopy := slices.Contains(c.deck, next)
+	return casting{scenario: next, isControl: c.Rate == 0 || isFirstCopy}, c.feasibleSites(next)
+}
+
+// refillDeck fills the empty deck with two copies of each scenario that is wanted and feasible, and shuffles it.
+func (c *City) refillDeck() {
+	for i := range scenarios {
+		k := &scenarios[i]
+		isWanted := c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator)
+		if isWanted && len(c.feasibleSites(k)) > 0 {
+			c.deck = append(c.deck, k, k)
+		}
+	}
+	shuffle(c, c.deck)
 }
 
 func (c *City) feasibleSites(k *scenario) (list []site) {
@@ -160,22 +174,28 @@ func sharesRefusal(at site) bool {
 // sharesStep matches sites where at least n units may hold the same step.
 func sharesStep(n int) func(site) bool {
 	return func(at site) bool {
-		return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return s.WaitsFor == "" && len(at.unitsOf(s.Owner)) >= n })
+		return slices.ContainsFunc(at.States, func(s *procedure.State) bool {
+			return s.WaitsFor == "" && len(at.unitsOf(s.Owner)) >= n
+		})
 	}
 }
 
 // spansDivisions reports whether two divisions each have two units that may hold the same step.
 func spansDivisions(at site) bool {
 	return slices.ContainsFunc(at.States, func(s *procedure.State) bool {
-		units, divisions := map[string]int{}, 0
+		unitsInDivision := map[string]int{}
+		divisionsWithTwo := 0
 		for _, id := range at.unitsOf(s.Owner) {
-			if u := at.unit(id); u != nil {
-				if units[u.Division]++; units[u.Division] == 2 {
-					divisions++
-				}
+			unit := at.unit(id)
+			if unit == nil {
+				continue
+			}
+			unitsInDivision[unit.Division]++
+			if unitsInDivision[unit.Division] == 2 {
+				divisionsWithTwo++
 			}
 		}
-		return s.WaitsFor == "" && divisions > 1
+		return s.WaitsFor == "" && divisionsWithTwo > 1
 	})
 }
 
@@ -191,8 +211,9 @@ func acceptsLooseDocuments(at site) bool {
 
 // hasLongClock reports whether a clock runs for more than two working days.
 func hasLongClock(at site) bool {
+	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 }
 	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
-		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 })
+		return slices.ContainsFunc(k.Within.Limits, isLong)
 	})
 }
 
@@ -211,10 +232,16 @@ func minWorkingDays(l procedure.Limit) int64 {
 
 // hasSkippableStep reports whether a step of several days may pass to another unit either with or without inputs.
 func hasSkippableStep(at site) bool {
+	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 }
 	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-		isLong := slices.ContainsFunc(s.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 })
-		return isLong && s.WaitsFor == "" && !isReview(s) && advances(at, s, mv) && len(mv.Needs) > 0 && needsNothing(mv) &&
-			!at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
+		isLongWork := slices.ContainsFunc(s.Within.Limits, isLong) && s.WaitsFor == "" && !isReview(s)
+		if !isLongWork || !advances(at, s, mv) {
+			return false
+		}
+
+		hasOnlyOptionalInputs := len(mv.Needs) > 0 && needsNothing(mv)
+		next := at.State(at.target(mv, s.Name))
+		return hasOnlyOptionalInputs && !at.sameUnits(s.Owner, next.Owner)
 	})
 }
 
@@ -222,14 +249,20 @@ func hasSkippableStep(at site) bool {
 func canConsult(matches func(*model) bool) func(site) bool {
 	return func(at site) bool {
 		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-			return !mv.Automatic() && consults(at, s, mv) && matches(at.city.models[at.State(at.target(mv, s.Name)).Opens[0].Procedure])
+			if mv.Automatic() || !consults(at, s, mv) {
+				return false
+			}
+			child := at.State(at.target(mv, s.Name)).Opens[0]
+			return matches(at.city.models[child.Procedure])
 		})
 	}
 }
 
 // endsOnSilence reports whether a one-step procedure moves on by itself if the unit does not answer.
 func endsOnSilence(m *model) bool {
-	return m.isOneStep() && m.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return s.WaitsFor == "" && mv.Automatic() })
+	return m.isOneStep() && m.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+		return s.WaitsFor == "" && mv.Automatic()
+	})
 }
 
 func waitsForAnswer(m *model) bool { return m.isOneStep() && !endsOnSilence(m) }

@@ -52,8 +52,16 @@ func (p *process) takeOnWhere(matches moveFilter) {
 // takeOnSomewhere takes the case on in a random visit that matches. A nil condition matches every working visit.
 func (p *process) takeOnSomewhere(matches func() bool) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && (matches == nil || matches()) && p.city.chance(50) && p.takeOn() && p.isWorkDue() &&
-			len(p.actorsIn(procedure.ByHolder)) > 0 // at a vacant desk nobody has taken it on
+		isCandidate := p.isWorkDue() && (matches == nil || matches())
+		if !isCandidate || !p.city.chance(50) {
+			return false
+		}
+		if !p.takeOn() {
+			return false
+		}
+
+		// takeOn also succeeds at a vacant desk, where nobody has taken the case on.
+		return p.isWorkDue() && len(p.actorsIn(procedure.ByHolder)) > 0
 	})
 }
 
@@ -71,7 +79,8 @@ func (p *process) hasDays() bool {
 
 // justArrived reports whether the case has just come from another unit for a working step of more than a day.
 func (p *process) justArrived() bool {
-	return p.isWorkDue() && p.handedOverAt.Equal(p.latest.At) && !isReview(p.current()) && p.minutesUntil(p.latest.Due) > 9*60
+	isNewInUnit := p.handedOverAt.Equal(p.latest.At)
+	return p.isWorkDue() && isNewInUnit && !isReview(p.current()) && p.minutesUntil(p.latest.Due) > 9*60
 }
 
 // handsOver reports whether the main move leads to another unit.
@@ -209,9 +218,10 @@ func (p *process) stepDue() time.Time { return p.latest.Due }
 // firstClock returns the running clock that expires first, or nil.
 func (p *process) firstClock() (first *casefile.Timer) {
 	for i := range p.latest.Clocks {
-		k := &p.latest.Clocks[i]
-		if k.Active && !k.Expired && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
-			first = k
+		clock := &p.latest.Clocks[i]
+		isRunning := clock.Active && !clock.Expired && !clock.Due.IsZero()
+		if isRunning && (first == nil || clock.Due.Before(first.Due)) {
+			first = clock
 		}
 	}
 	return first
@@ -235,8 +245,12 @@ func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...ca
 	if err != nil {
 		return time.Time{}, false
 	}
+
 	at, _, err := p.cal.Due(limit, since, pauses)
-	return at, err == nil
+	if err != nil {
+		return at, false
+	}
+	return at, true
 }
 
 // thresholdFrom returns a function that gives the instant by which both a threshold of idle and the step's limit

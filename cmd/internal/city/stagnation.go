@@ -54,8 +54,9 @@ func (p *process) bringDocuments() {
 	document := p.requestableDocuments()[0]
 	p.mustWait(afterReading)
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
+
 	p.mustWait(delay{200, 900})
-	p.mustMake(attachesDocument, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[document] = p.city.newAttachment(document) })
+	p.mustMake(attachesDocument, p.omitOptional, p.attach(document))
 	p.require(p.hasSupplement(&p.latest))
 }
 
@@ -129,33 +130,48 @@ func passOnInTime(p *process) {
 
 // parkClock suspends a case just before it is late, or repeatedly, or for too long.
 func parkClock(p *process) {
-	stop := func() (unit string, since time.Time) {
-		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
-		p.mustMake(suspends)
-		return p.actorUnit, p.city.now
-	}
 	switch p.city.between(0, 2) {
 	case 0:
-		p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(suspends) })
-		p.idleUntilDeadline()
-		unit, since := stop()
-		p.labelSince("clock-stopped", since, unit)
+		p.suspendAtDeadline()
 	case 1:
-		for n := range p.city.intParameter("clock-stopped", "times", 3) {
-			unit, since := stop()
-			if n > 1 {
-				p.labelSince("clock-stopped", since, unit)
-			}
-			p.mustWait(delay{100, 900})
-			p.endSuspension()
-		}
+		p.suspendRepeatedly()
 	default:
-		unit, since := stop()
-		limitEnd, ok := p.limitEnd("clock-stopped", "longest", since)
-		p.require(ok)
-		p.idlePast(func() time.Time { return limitEnd }, 10, 40)
-		p.labelSince("clock-stopped", since, unit)
+		p.suspendTooLong()
 	}
+}
+
+func (p *process) suspendAtDeadline() {
+	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(suspends) })
+	p.idleUntilDeadline()
+	unit, since := p.mustSuspend()
+	p.labelSince("clock-stopped", since, unit)
+}
+
+// suspendRepeatedly labels the suspensions from the third on.
+func (p *process) suspendRepeatedly() {
+	for n := range p.city.intParameter("clock-stopped", "times", 3) {
+		unit, since := p.mustSuspend()
+		if n > 1 {
+			p.labelSince("clock-stopped", since, unit)
+		}
+		p.mustWait(delay{100, 900})
+		p.endSuspension()
+	}
+}
+
+func (p *process) suspendTooLong() {
+	unit, since := p.mustSuspend()
+	limitEnd, ok := p.limitEnd("clock-stopped", "longest", since)
+	p.require(ok)
+	p.idlePast(func() time.Time { return limitEnd }, 10, 40)
+	p.labelSince("clock-stopped", since, unit)
+}
+
+// mustSuspend suspends the case at the first opportunity, and returns which unit did so and when.
+func (p *process) mustSuspend() (unit string, at time.Time) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
+	p.mustMake(suspends)
+	return p.actorUnit, p.city.now
 }
 
 // pauseProperly suspends a case once, early, and resumes it in time.

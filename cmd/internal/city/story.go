@@ -25,6 +25,7 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 	if len(looping) > 0 {
 		return slices.MaxFunc(looping, func(a, b *render.Story) int { return cmp.Compare(a.Returns(), b.Returns()) }), nil
 	}
+
 	overdue, err := overdueStories(ctx, client, engine.Query{Own: true, Overdue: true})
 	if err != nil {
 		return nil, err
@@ -32,14 +33,18 @@ func ChooseStory(ctx context.Context, client *engine.Client) (*render.Story, err
 	if len(overdue) > 0 {
 		return overdue[0], nil
 	}
+
 	open, err := client.Cases(ctx, engine.Query{Own: true, Open: true, Order: view.ByOpening})
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range open.Cases {
 		story, err := readStory(ctx, client, c.ID)
-		if story != nil || err != nil {
-			return story, err
+		if err != nil {
+			return nil, err
+		}
+		if story != nil {
+			return story, nil
 		}
 	}
 	return nil, nil
@@ -51,6 +56,7 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 	if err != nil {
 		return nil, err
 	}
+
 	var stories []*render.Story
 	for _, c := range list.Cases {
 		if !c.ResultOverdue {
@@ -64,21 +70,32 @@ func overdueStories(ctx context.Context, client *engine.Client, q engine.Query) 
 			stories = append(stories, story)
 		}
 	}
-	slices.SortStableFunc(stories, func(a, b *render.Story) int { return view.CompareUrgency(&a.Case, &b.Case, list.AsOf.At) })
+
+	slices.SortStableFunc(stories, func(a, b *render.Story) int {
+		return view.CompareUrgency(&a.Case, &b.Case, list.AsOf.At)
+	})
 	return stories, nil
 }
 
 // readStory returns nil for a child case, a confidential case, or one that has ended since it was listed.
 func readStory(ctx context.Context, client *engine.Client, id string) (*render.Story, error) {
-	c, err := client.Case(ctx, id)
-	if err != nil || c.Parent != nil || c.Holder == nil {
+	detail, err := client.Case(ctx, id)
+	if err != nil {
 		return nil, err
 	}
-	definition, err := client.Procedure(ctx, c.Procedure, c.Version)
-	if err != nil || definition.Confidential {
+	hasEnded := detail.Holder == nil
+	if detail.Parent != nil || hasEnded {
+		return nil, nil
+	}
+
+	definition, err := client.Procedure(ctx, detail.Procedure, detail.Version)
+	if err != nil {
 		return nil, err
 	}
-	return &render.Story{CaseDetail: c}, nil
+	if definition.Confidential {
+		return nil, nil
+	}
+	return &render.Story{CaseDetail: detail}, nil
 }
 
 // storyMove is one move of the scripted case.
@@ -145,11 +162,14 @@ func (m storyMove) play(p *process) {
 	p.wait(15)
 	p.claimIfUnclaimed()
 	p.waitUntil(m.timeIn(p.district))
+
 	actor, onBehalfOf := p.actor()
 	options := p.allowed(actor, onBehalfOf)
 	i := slices.IndexFunc(options, func(o casefile.Option) bool { return o.Event == m.event })
 	p.require(i >= 0)
-	p.require(p.move(&options[i], actor, onBehalfOf, p.omitOptional, func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) }))
+
+	setValues := func(cmd *engine.Command) { maps.Copy(cmd.Values, m.values) }
+	p.require(p.move(&options[i], actor, onBehalfOf, p.omitOptional, setValues))
 }
 
 // claimIfUnclaimed gives the case to the last available officer of its role, because units list their heads first.

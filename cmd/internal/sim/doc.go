@@ -1,10 +1,10 @@
 // Package sim tests all features of motcua together. It has only tests.
 //
 // A run drives a whole server, with three districts in a SQLite file, on a virtual clock. From a seed it enables a
-// random subset of the actions, and draws a script of steps that concern a few cases. The steps mix the work of officers
-// and administrators with restarts, restores, lost files, failing peers, and writes that are prepared early but sent
-// late. After each step, the invariants are checked from outside: through public interfaces, through the peers, and in
-// the stored bytes. Some invariants play the script again with one difference, which is a paired run.
+// random subset of the actions, and draws a script of steps that concern a few cases. The steps mix the work of
+// officers and administrators with restarts, restores, lost files, failing peers, and writes that are prepared early
+// but sent late. After each step, the invariants are checked from outside: through public interfaces, through the
+// peers, and in the stored bytes. Some invariants play the script again with one difference, which is a paired run.
 //
 // # Running it
 //
@@ -37,13 +37,14 @@
 //
 // # Adding a feature
 //
-// Joining is compulsory. testdata/operations.txt must name an action, or a reason why there is none, for each operation of
-// the library, each route and each command. A new GET route, move or built-in event takes part by itself. Write an action
-// as a user would act, and never for one bug. If the feature makes a promise that no invariant covers, add one.
+// Joining is compulsory. testdata/operations.txt must name an action, or a reason why there is none, for each
+// operation of the library, each route and each command. A new GET route, move or built-in event takes part by itself.
+// Write an action as a user would act, and never for one bug. If the feature makes a promise that no invariant covers,
+// add one.
 //
 // # Limits
 //
-// Nothing runs concurrently, so the simulation finds no races; engine/internal/chaos does. It uses neither PostgreSQL, TLS
-// nor the system clock. Only [TestChangedCells] copies a database to PostgreSQL. It restores whole
-// databases, and transfers no single district.
+// Nothing runs concurrently, so the simulation finds no races; engine/internal/chaos does. It uses neither PostgreSQL,
+// TLS nor the system clock. Only [TestChangedCells] copies a database to PostgreSQL. It restores whole databases, and
+// transfers no single district.
 package sim
