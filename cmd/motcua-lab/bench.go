@@ -14,16 +14,11 @@ import (
 	"github.com/motcua/motcua/cmd/motcua-lab/internal/bench"
 )
 
-func benchCmd(a *cli.App) *cobra.Command {
-	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Sealed: 10_000_000}
-	stores := "sqlite,postgres"
-	districts := "1,20,200"
-	callers := "1,16,64,256"
-	var timers bool
-	c := &cobra.Command{
+func benchCmd(app *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: a.Say("Measure the engine's speed against the database's own limit"),
-		Long: a.Say(`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
+		Short: app.Say("Measure the engine's speed against the database's own limit"),
+		Long: app.Say(`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
 
@@ -44,74 +39,138 @@ or --callers. The same goes for --wards.`),
 			"  motcua-lab bench --city 6000000 --program ./motcua",
 		Args: cobra.NoArgs,
 	}
-	f := a.Flags(c)
-	f.Add(&stores, "--store NAME,...", "Measure these stores: sqlite, postgres")
-	f.Add(&districts, "--districts N,...", "Spread the load over these numbers of districts")
-	f.Add(&callers, "--callers N,...", "Measure with these numbers of concurrent callers")
-	f.Add(&o.Time, "--time DURATION", "Run each contender for this long in each round")
-	f.Range(&o.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
-	f.Range(&o.Cases, 512, cli.Unlimited, "--cases N", "Spread the moves over N cases")
-	f.Range(&o.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
-	f.Add(&o.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
-	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
-	f.Add(&o.Program, "--program FILE", "With --city, --wards or --years, start this motcua program")
-	f.Range(&o.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
-	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
-	f.Add(&o.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
-	f.Add(&timers, "--timers", "Also measure timers")
-	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
-	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
-	f.Range(&o.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
-	f.Range(&o.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year") // the calendar begins in 2020
-	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
-		var err error
-		given := c.Flags().Changed
-		if o.City > 0 && !given("callers") {
-			callers = "4" // callers never pause, so four exceed the load of a city
-		}
-		if o.Years > 0 && given("db") {
-			return cli.BadInput("--years starts two databases of its own; leave out --db")
-		}
-		if o.Years > 0 && !given("cases") {
-			o.Cases = 5000
-		}
-		serves := o.City > 0 || o.Wards > 0 || o.Years > 0
-		if !serves && o.Audit == 0 && !o.Subscriber || given("districts") {
-			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
-				return err
-			}
-		}
-		if o.Callers, err = parseNumbers("--callers", callers, 1, 4096); err != nil {
+
+	flags := defaultBenchFlags()
+	flags.declare(app.Flags(cmd))
+	cmd.RunE = cli.Interruptible(func(cmd *cobra.Command, _ []string) error {
+		if err := flags.resolve(app, cmd.Flags().Changed); err != nil {
 			return err
 		}
-		if o.Stores, err = parseStores(a, given("store"), given("db"), stores); err != nil {
+		if err := flags.check(); err != nil {
 			return err
 		}
-		if given("db") {
-			o.URL = a.DB
-		}
-		if !timers {
-			o.Pending = 0
-		}
-		if o.Time < 10*time.Millisecond || o.City != 0 && o.City < 120 {
-			return cli.BadInput("--time must be at least 10ms, and --city 0 or at least 120")
-		}
-		if serves { // fail now, not after minutes of filling the database
-			if _, err := exec.LookPath(o.Program); err != nil {
-				return cli.BadInput("program %q not found; run go build ./cmd/motcua and pass --program ./motcua", o.Program)
-			}
-		}
-		return runBench(c.Context(), a, o)
+		return runBench(cmd.Context(), app, flags.Options)
 	})
-	return c
+	return cmd
 }
+
+// benchFlags holds the flags of `motcua-lab bench`. Most set an option directly, and resolve converts the others.
+type benchFlags struct {
+	bench.Options
+	storeList, districtList, callerList string // comma-separated
+	withTimers                          bool
+}
+
+func defaultBenchFlags() *benchFlags {
+	return &benchFlags{
+		Options: bench.Options{
+			Time:    time.Second,
+			Rounds:  3,
+			Cases:   9000,
+			Program: "motcua",
+			Pending: 1_000_000,
+			Storm:   100_000,
+			Sealed:  10_000_000,
+		},
+		storeList:    "sqlite,postgres",
+		districtList: "1,20,200",
+		callerList:   "1,16,64,256",
+	}
+}
+
+func (b *benchFlags) declare(flags cli.Flags) {
+	flags.Add(&b.storeList, "--store NAME,...", "Measure these stores: sqlite, postgres")
+	flags.Add(&b.districtList, "--districts N,...", "Spread the load over these numbers of districts")
+	flags.Add(&b.callerList, "--callers N,...", "Measure with these numbers of concurrent callers")
+	flags.Add(&b.Time, "--time DURATION", "Run each contender for this long in each round")
+	flags.Range(&b.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
+	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the moves over N cases")
+	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
+
+	flags.Add(&b.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
+	flags.Range(&b.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
+	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, start this motcua program")
+
+	// The upper bound is there because a district has 9,999 case numbers a day.
+	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal")
+	flags.Range(&b.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
+	flags.Add(&b.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
+
+	flags.Add(&b.withTimers, "--timers", "Also measure timers")
+	flags.Range(&b.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
+	flags.Range(&b.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
+
+	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
+	// The upper bound is there because the calendar begins in 2020.
+	flags.Range(&b.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year")
+}
+
+// resolve completes b.Options: it parses the lists, and applies the defaults that depend on other flags. given reports
+// whether a flag is on the command line.
+func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err error) {
+	if b.City > 0 && !given("callers") {
+		b.callerList = "4" // callers never pause, so four exceed the load of a city
+	}
+	if b.Years > 0 && given("db") {
+		return cli.BadInput("--years starts two databases of its own; leave out --db")
+	}
+	if b.Years > 0 && !given("cases") {
+		b.Cases = 5000
+	}
+
+	// These benchmarks replace the comparison with the ceiling, unless --districts asks for it.
+	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber
+	if !hasOtherBenchmark || given("districts") {
+		if b.Districts, err = parseNumbers("--districts", b.districtList, 1, 1000); err != nil {
+			return err
+		}
+	}
+	if b.Callers, err = parseNumbers("--callers", b.callerList, 1, 4096); err != nil {
+		return err
+	}
+	if b.Stores, err = parseStores(app, given("store"), given("db"), b.storeList); err != nil {
+		return err
+	}
+
+	if given("db") {
+		b.URL = app.DB
+	}
+	if !b.withTimers {
+		b.Pending = 0
+	}
+	return nil
+}
+
+// check refuses the options that the ranges of the flags let through.
+func (b *benchFlags) check() error {
+	isCityTooSmall := b.City != 0 && b.City < 120
+	if b.Time < 10*time.Millisecond || isCityTooSmall {
+		return cli.BadInput("--time must be at least 10ms, and --city 0 or at least 120")
+	}
+
+	if b.startsServer() { // fail now, not after minutes of filling the database
+		if _, err := exec.LookPath(b.Program); err != nil {
+			return cli.BadInput("program %q not found; run go build ./cmd/motcua and pass --program ./motcua", b.Program)
+		}
+	}
+	return nil
+}
+
+// startsServer reports whether a selected benchmark runs `motcua serve`.
+func (b *benchFlags) startsServer() bool { return b.City > 0 || b.Wards > 0 || b.Years > 0 }
 
 // parseNumbers parses the comma-separated numbers of a flag.
 func parseNumbers(flag, list string, least, most int) (all []int, err error) {
+	errInvalid := cli.BadInput("%s must be a comma-separated list of numbers from %d to %d, not %q",
+		flag, least, most, list)
+
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
-		if err != nil || n < least || n > most {
-			return nil, cli.BadInput("%s must be a comma-separated list of numbers from %d to %d, not %q", flag, least, most, list)
+		if err != nil {
+			return nil, errInvalid
+		}
+		if n < least || n > most {
+			return nil, errInvalid
 		}
 		all = append(all, n)
 	}

@@ -44,44 +44,57 @@ type scorecard struct {
 }
 
 // scoreFindings compares findings with labels. Ambiguous labels count neither way.
-func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (v scorecard) {
+func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (card scorecard) {
 	for _, id := range indicators {
-		s := indicatorScore{Indicator: id}
-		right := map[int]bool{}
-		for i := range labels {
-			l := &labels[i]
-			if l.Indicator != id {
-				continue
-			}
-			seen := false
-			for j := range found {
-				if matches(l, &found[j]) {
-					seen, right[j] = true, true
-				}
-			}
-			switch {
-			case l.Control:
-				s.Controls++
-			case l.Ambiguous != "":
-				s.Ambiguous++
-			case seen:
-				s.Planted, s.TruePositives = s.Planted+1, s.TruePositives+1
-			default:
-				s.Planted = s.Planted + 1
-				s.FalseNegatives = s.FalseNegatives + 1
-				v.missed = append(v.missed, *l)
-			}
-		}
-		for j := range found {
-			if found[j].Indicator == id && !right[j] && !isCoincidence(&found[j], labels) {
-				s.FalsePositives++
-				v.wrong = append(v.wrong, found[j])
-			}
-		}
-		s.computeRates()
-		v.scores = append(v.scores, s)
+		card.scoreIndicator(id, labels, found)
 	}
-	return v
+	return card
+}
+
+// scoreIndicator appends the score of one indicator, and the mistakes behind it.
+func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseFinding) {
+	score := indicatorScore{Indicator: id}
+	isMatched := make([]bool, len(found))
+	for i := range labels {
+		label := &labels[i]
+		if label.Indicator != id {
+			continue
+		}
+
+		isFound := false
+		for j := range found {
+			if matches(label, &found[j]) {
+				isFound = true
+				isMatched[j] = true
+			}
+		}
+
+		switch {
+		case label.Control:
+			score.Controls++
+		case label.Ambiguous != "":
+			score.Ambiguous++
+		case isFound:
+			score.Planted++
+			score.TruePositives++
+		default:
+			score.Planted++
+			score.FalseNegatives++
+			v.missed = append(v.missed, *label)
+		}
+	}
+
+	// A finding that matches only an ambiguous label is not wrong. A finding about a control is, because no finding
+	// matches a control.
+	for j := range found {
+		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
+			score.FalsePositives++
+			v.wrong = append(v.wrong, found[j])
+		}
+	}
+
+	score.computeRates()
+	v.scores = append(v.scores, score)
 }
 
 // isCoincidence reports whether every case that a finding about an office cites has an ambiguous label for it. Their
@@ -98,21 +111,29 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 
 // matches reports whether a finding is about the misconduct of a label: their periods overlap, and the finding blames
 // one of the label's units, or nobody if the label has none. Any blame matches an ambiguous label.
-func matches(l *city.Label, f *caseFinding) bool {
-	isSameSubject := l.Indicator == f.Indicator && l.Case == f.Case && (l.Case != "" || l.District == f.District)
-	isDisjoint := f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From)
-	if l.Control || !isSameSubject || isDisjoint {
+func matches(label *city.Label, found *caseFinding) bool {
+	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)
+	if label.Control || label.Indicator != found.Indicator || !isSameCase {
 		return false
 	}
-	nobody := true
-	for _, p := range f.Parties {
-		if p.Part != finding.Routed {
-			if nobody = false; slices.Contains(l.Units, p.Unit) {
-				return true
-			}
-		}
+
+	endsBeforeLabel := found.At.Before(label.From) && found.To.Before(label.From)
+	startsAfterLabel := label.To.Before(found.At) && label.To.Before(found.From)
+	if endsBeforeLabel || startsAfterLabel {
+		return false
 	}
-	return l.Ambiguous != "" || nobody && len(l.Units) == 0
+
+	blamesNobody := true
+	for _, party := range found.Parties {
+		if party.Part == finding.Routed {
+			continue
+		}
+		if slices.Contains(label.Units, party.Unit) {
+			return true
+		}
+		blamesNobody = false
+	}
+	return label.Ambiguous != "" || (blamesNobody && len(label.Units) == 0)
 }
 
 // add adds the scores of another city, for the same indicators.

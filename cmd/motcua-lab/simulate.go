@@ -27,8 +27,7 @@ type simulate struct {
 }
 
 func simulateCmd(a *cli.App) *cobra.Command {
-	s := &simulate{a: a, seed: 1, weeks: 8, daily: 6, rate: 20, runs: 1}
-	c := &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "simulate",
 		Short: a.Say("Simulate a city with planted delays and loops, and score what is found"),
 		Long: a.Say(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
@@ -44,30 +43,36 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 			"  motcua-lab simulate --seed 7 --db city.db && motcua report findings --db city.db",
 		Args: cobra.NoArgs,
 	}
-	f := a.Flags(c)
-	f.Add(&s.seed, "--seed N", "Seed the simulation with N")
-	f.Range(&s.weeks, 2, 52, "--weeks N", "Simulate N weeks")
-	f.Range(&s.daily, 1, 100, "--daily N", "Give each district N new cases a day on average")
-	f.Range(&s.rate, 0, 50, "--rate N", "Plant misconduct in N per cent of cases")
-	f.Add(&s.only, "--only INDICATOR", "Plant only what this indicator looks for")
-	f.Add(&s.score, "--score", "Compare what was planted with what was found")
-	f.Range(&s.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
-	f.Add(&s.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")
-	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
-		s.keep = c.Flags().Changed("db")
-		if err := s.check(); err != nil {
+
+	sim := &simulate{a: a, seed: 1, weeks: 8, daily: 6, rate: 20, runs: 1}
+	flags := a.Flags(cmd)
+	flags.Add(&sim.seed, "--seed N", "Seed the simulation with N")
+	flags.Range(&sim.weeks, 2, 52, "--weeks N", "Simulate N weeks")
+	flags.Range(&sim.daily, 1, 100, "--daily N", "Give each district N new cases a day on average")
+	flags.Range(&sim.rate, 0, 50, "--rate N", "Plant misconduct in N per cent of cases")
+	flags.Add(&sim.only, "--only INDICATOR", "Plant only what this indicator looks for")
+	flags.Add(&sim.score, "--score", "Compare what was planted with what was found")
+	flags.Range(&sim.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
+	flags.Add(&sim.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")
+	_ = cmd.RegisterFlagCompletionFunc("only", completeIndicator) // fails only for an unknown flag
+
+	cmd.RunE = cli.Interruptible(func(cmd *cobra.Command, _ []string) error {
+		sim.keep = cmd.Flags().Changed("db")
+		if err := sim.check(); err != nil {
 			return err
 		}
-		return s.run(c.Context())
+		return sim.run(cmd.Context())
 	})
-	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		framework, err := report.Framework("")
-		if err != nil {
-			return nil, cobra.ShellCompDirectiveError
-		}
-		return scorableIndicators(framework), cobra.ShellCompDirectiveNoFileComp
-	}) // fails only for an unknown flag
-	return c
+	return cmd
+}
+
+// completeIndicator gives the shell the values of --only.
+func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	framework, err := report.Framework("")
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	return scorableIndicators(framework), cobra.ShellCompDirectiveNoFileComp
 }
 
 func (s *simulate) check() (err error) {

@@ -51,7 +51,9 @@ func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one
 }
 
 // runDistricts simulates a city of the given districts and scores its findings.
-func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uint64, day func(int)) (one outcome, err error) {
+func (s *simulate) runDistricts(
+	ctx context.Context, files []city.File, seed uint64, onDay func(int),
+) (one outcome, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	if s.keep {
 		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
@@ -59,24 +61,36 @@ func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uin
 		}
 	}
 	defer st.Close()
+
 	town, err := city.New(ctx, city.Config{
-		Store: st, Procedures: city.World, Seed: seed, Weeks: s.weeks,
-		Rate: s.rate, ControlRate: minControlRate, Only: s.only, Daily: s.daily, Progress: day,
+		Store:       st,
+		Procedures:  city.World,
+		Seed:        seed,
+		Weeks:       s.weeks,
+		Rate:        s.rate,
+		ControlRate: minControlRate,
+		Only:        s.only,
+		Daily:       s.daily,
+		Progress:    onDay,
 	}, files)
 	if err != nil {
 		return one, err
 	}
-	tally, err := town.Run(ctx)
+	stats, err := town.Run(ctx)
 	if err != nil {
 		return one, err
 	}
+
 	if one.found, err = allFindings(ctx, town.Engine); err != nil {
 		return one, err
 	}
-	one.commands, one.labels = tally.Accepted, town.Labels()
-	one.cases, err = countCases(ctx, st)
+	if one.cases, err = countCases(ctx, st); err != nil {
+		return one, err
+	}
+	one.commands = stats.Accepted
+	one.labels = town.Labels()
 	one.card = scoreFindings(s.scoredIndicators(), one.labels, one.found)
-	return one, err
+	return one, nil
 }
 
 // scoredIndicators returns the indicators that this run scores.
@@ -95,31 +109,50 @@ func scorableIndicators(framework *finding.Framework) []string {
 
 // allFindings returns the findings of every district, about cases and about offices.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
-	report, err := report.For(eng.Operator()).Report(ctx, report.ReportQuery{})
-	for i := range report.Districts {
-		r := &report.Districts[i]
-		for _, f := range r.Findings {
-			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding})
+	doc, err := report.For(eng.Operator()).Report(ctx, report.ReportQuery{})
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range doc.Districts {
+		district := &doc.Districts[i]
+		for _, found := range district.Findings {
+			all = append(all, caseFinding{District: district.District, Case: found.Case, Finding: found.Finding})
 		}
-		for _, o := range r.Offices {
-			f := view.Finding{Indicator: o.Indicator, At: o.To, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters}
-			if o.Unit != "" {
-				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
-			}
-			var cases []string
-			for _, c := range o.Entries {
-				cases = append(cases, c.Case)
-			}
-			if finding.FamilyOf(o.Indicator) == finding.OfficeHabits {
-				all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
-				continue
-			}
-			for _, id := range cases { // a calendar correction must list exactly the cases that it made punctual
-				all = append(all, caseFinding{District: r.District, Case: id, Finding: f})
-			}
+		all = append(all, officeFindings(district)...)
+	}
+	return all, nil
+}
+
+// officeFindings converts a district's findings about offices to the form in which they are scored.
+func officeFindings(district *report.DistrictReport) (all []caseFinding) {
+	for _, office := range district.Offices {
+		found := view.Finding{
+			Indicator:  office.Indicator,
+			At:         office.To,
+			From:       office.From,
+			To:         office.To,
+			Count:      office.Count,
+			Parameters: office.Parameters,
+		}
+		if office.Unit != "" {
+			found.Parties = []finding.Party{{Part: finding.Held, Unit: office.Unit, Officer: office.Officer}}
+		}
+		var cases []string
+		for _, entry := range office.Entries {
+			cases = append(cases, entry.Case)
+		}
+
+		if finding.FamilyOf(office.Indicator) == finding.OfficeHabits {
+			all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
+			continue
+		}
+		// A calendar correction must list exactly the cases that it made punctual, so each is scored by itself.
+		for _, id := range cases {
+			all = append(all, caseFinding{District: district.District, Case: id, Finding: found})
 		}
 	}
-	return all, err
+	return all
 }
 
 func countCases(ctx context.Context, st store.Store) (n int, err error) {

@@ -35,13 +35,20 @@ type summary struct {
 }
 
 func (s *simulate) summarise(sum *outcome) summary {
-	j := summary{Seed: s.seed, Runs: s.runs, Weeks: s.weeks, Cases: sum.cases, Commands: sum.commands, Findings: s.countFindings(sum.found)}
-	if s.score {
-		j.Detectors = sum.card.scores
-		j.Missed = sum.card.missed
-		j.Wrong = sum.card.wrong
+	out := summary{
+		Seed:     s.seed,
+		Runs:     s.runs,
+		Weeks:    s.weeks,
+		Cases:    sum.cases,
+		Commands: sum.commands,
+		Findings: s.countFindings(sum.found),
 	}
-	return j
+	if s.score {
+		out.Detectors = sum.card.scores
+		out.Missed = sum.card.missed
+		out.Wrong = sum.card.wrong
+	}
+	return out
 }
 
 // countFindings counts findings by indicator, the most frequent first.
@@ -82,17 +89,19 @@ func (s summary) Text(lang i18n.Lang) string {
 
 func printScores(p *render.Printer, scores []indicatorScore) {
 	p.Line("%s\n", p.Say("Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
-	var t render.Table
-	t.Row(p.Say("indicator"), p.Say("planted"), p.Say("controls"), p.Say("ambiguous"), p.Say("found"),
+
+	var table render.Table
+	table.Row(p.Say("indicator"), p.Say("planted"), p.Say("controls"), p.Say("ambiguous"), p.Say("found"),
 		p.Say("right"), p.Say("wrong"), p.Say("missed"), p.Say("precision"), p.Say("recall"))
-	for _, x := range scores {
-		row := []string{x.Indicator}
-		for _, n := range []int{x.Planted, x.Controls, x.Ambiguous, x.Found, x.TruePositives, x.FalsePositives, x.FalseNegatives} {
-			row = append(row, render.FormatCount(n))
+	for _, s := range scores {
+		counts := []int{s.Planted, s.Controls, s.Ambiguous, s.Found, s.TruePositives, s.FalsePositives, s.FalseNegatives}
+		row := []string{s.Indicator}
+		for _, count := range counts {
+			row = append(row, render.FormatCount(count))
 		}
-		t.Row(append(row, formatRatio(x.Precision), formatRatio(x.Recall))...)
+		table.Row(append(row, formatRatio(s.Precision), formatRatio(s.Recall))...)
 	}
-	p.Table("  ", 1, t...)
+	p.Table("  ", 1, table...)
 }
 
 // formatRatio formats a ratio, which is nil if its denominator is zero.

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -51,27 +50,31 @@ const (
 	hourOfEntries = 2000
 )
 
-// measureAudit must have the database to itself, because an audit reads all of it.
-func measureAudit(ctx context.Context, o Options, p database, steps *progress) (r AuditResult, err error) {
-	r.Store = p.name()
-	for _, more := range []int{o.Audit / 4, o.Audit - o.Audit/4} {
-		if err := growWard(ctx, p, more); err != nil {
-			return r, err
+// measureAudit audits a ward at two lengths, and then measures its seal. It must have the database to itself, because
+// an audit reads all of it.
+func measureAudit(ctx context.Context, opts Options, db database, steps *progress) (result AuditResult, err error) {
+	result.Store = db.name()
+	quarterOfEntries := opts.Audit / 4
+	for _, entries := range []int{quarterOfEntries, opts.Audit - quarterOfEntries} {
+		if err := growWard(ctx, db, entries); err != nil {
+			return result, err
 		}
-		sealed, _, err := takeSeal(ctx, p, seal.Seal{})
+		sealed, _, err := takeSeal(ctx, db, seal.Seal{})
 		if err != nil {
-			return r, err
+			return result, err
 		}
-		row, err := measureOneAudit(ctx, p, o.Rounds, oneSeal{Seal: sealed, Received: time.Now()})
+
+		row, err := measureOneAudit(ctx, db, opts.Rounds, oneSeal{Seal: sealed, Received: time.Now()})
 		if err != nil {
-			return r, err
+			return result, err
 		}
-		r.Audits = append(r.Audits, row)
+		result.Audits = append(result.Audits, row)
 		steps.step()
 	}
-	err = measureSeal(ctx, o, p, &r)
+
+	err = measureSeal(ctx, opts, db, &result)
 	steps.step()
-	return r, err
+	return result, err
 }
 
 // growWard adds cases with that many entries to the ward, and lets the readers catch up.
@@ -90,19 +93,23 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeSeal seals the ward with a new engine, and returns the time that it took.
-func takeSeal(ctx context.Context, p database, last seal.Seal) (seal.Seal, time.Duration, error) {
-	e, s, err := openEngine(ctx, p, nil)
+// takeSeal seals the ward with a new engine, and returns the time that it took. Unless last is the zero Seal, it also
+// checks the proof that the new seal extends last.
+func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time.Duration, error) {
+	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
 		return last, 0, err
 	}
-	defer s.Close()
-	from := time.Now()
-	doc, err := audit.NewSealer(e).Seal(ctx, auditedWard, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
-	took := time.Since(from)
+	defer st.Close()
+
+	lastSizes := audit.SealSizes{Entries: last.Log.N, Records: last.Register.N}
+	began := time.Now()
+	doc, err := audit.NewSealer(eng).Seal(ctx, auditedWard, lastSizes)
+	took := time.Since(began)
 	if err != nil {
 		return last, 0, err
 	}
+
 	next, err := seal.Parse(doc.Signed)
 	if err != nil {
 		return next, took, err
@@ -120,47 +127,44 @@ func (s oneSeal) Districts() ([]string, error)      { return []string{s.District
 func (s oneSeal) Seals(string) ([]seal.Kept, error) { return []seal.Kept{seal.Kept(s)}, nil }
 
 // measureOneAudit audits a whole database, against seals unless they are nil.
-func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Archive) (row AuditRow, err error) {
-	s, err := p.open(ctx)
+func measureOneAudit(ctx context.Context, db database, rounds int, seals seal.Archive) (row AuditRow, err error) {
+	st, err := db.open(ctx)
 	if err != nil {
 		return row, err
 	}
-	defer s.Close()
-	districts, err := s.Districts(ctx)
+	defer st.Close()
+	districts, err := st.Districts(ctx)
 	if err != nil {
 		return row, err
 	}
+
+	// The peak must not include the memory that filling the database took.
 	debug.FreeOSMemory()
 	resetPeakMemory()
+
 	var rates, floors, ratios, cpu []float64
 	for range rounds {
+		began := time.Now()
 		row.Entries = 0
-		from := time.Now()
-		for _, d := range districts {
-			for rec, err := range s.Log(ctx, d.Name, 0) {
-				if row.Entries++; err != nil || sha256.Sum256(rec.Bytes) != rec.Hash {
-					return row, cmp.Or(err, store.ErrCorrupt)
-				}
+		for _, district := range districts {
+			entries, err := hashLog(ctx, st, district.Name)
+			if err != nil {
+				return row, err
 			}
+			row.Entries += entries
 		}
-		floor := float64(row.Entries) / time.Since(from).Seconds()
-		from, used := time.Now(), ownCPU()
-		v, err := audit.Sealed(ctx, counting(s).Store, nil, seals, nil) // with the checks of the store itself
-		rate := float64(v.Entries) / time.Since(from).Seconds()
-		if err != nil {
-			return row, err
-		}
-		if !v.OK {
-			err = v.FirstDiscrepancy
-		}
+		floor := float64(row.Entries) / time.Since(began).Seconds()
+
+		rate, cpuPerEntry, err := timeAudit(ctx, st, seals)
 		if err != nil {
 			return row, err
 		}
 		rates = append(rates, rate)
 		floors = append(floors, floor)
 		ratios = append(ratios, rate/floor)
-		cpu = append(cpu, float64((ownCPU()-used).Microseconds())/float64(v.Entries))
+		cpu = append(cpu, cpuPerEntry)
 	}
+
 	row.PerSecond = median(rates)
 	row.Floor = median(floors)
 	row.Ratio = median(ratios)
@@ -169,73 +173,132 @@ func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Arc
 	return row, nil
 }
 
-// measureSeal lengthens the ward's log to o.Sealed entries, and measures the seal of its last hour.
-func measureSeal(ctx context.Context, o Options, p database, r *AuditResult) error {
-	realTail := min(o.Audit, 10_000) // a seal and its proof read no further back
-	if err := writeFiller(ctx, p, int64(o.Sealed-realTail-hourOfEntries)); err != nil {
+// hashLog reads and hashes the log of a district, which is the least that an audit must do, and counts its entries.
+func hashLog(ctx context.Context, st store.Store, district string) (entries int64, err error) {
+	for rec, err := range st.Log(ctx, district, 0) {
+		if err != nil {
+			return 0, err
+		}
+		if sha256.Sum256(rec.Bytes) != rec.Hash {
+			return 0, store.ErrCorrupt
+		}
+		entries++
+	}
+	return entries, nil
+}
+
+// timeAudit audits a database once. It returns the entries per second, and the microseconds of CPU per entry. A
+// discrepancy is an error.
+func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, cpu float64, err error) {
+	began := time.Now()
+	cpuBefore := ownCPU()
+	verdict, err := audit.Sealed(ctx, counting(st).Store, nil, seals, nil) // with the checks of the store itself
+	took := time.Since(began)
+	if err != nil {
+		return 0, 0, err
+	}
+	if !verdict.OK {
+		return 0, 0, verdict.FirstDiscrepancy
+	}
+
+	entries := float64(verdict.Entries)
+	cpuUsed := ownCPU() - cpuBefore
+	return entries / took.Seconds(), float64(cpuUsed.Microseconds()) / entries, nil
+}
+
+// measureSeal lengthens the ward's log to opts.Sealed entries, and measures the seal of its last hour.
+func measureSeal(ctx context.Context, opts Options, db database, result *AuditResult) error {
+	realTail := min(opts.Audit, 10_000) // a seal and its proof read no further back
+	if err := writeFiller(ctx, db, int64(opts.Sealed-realTail-hourOfEntries)); err != nil {
 		return err
 	}
-	if err := growWard(ctx, p, realTail); err != nil {
+	if err := growWard(ctx, db, realTail); err != nil {
 		return err
 	}
-	last, _, err := takeSeal(ctx, p, seal.Seal{})
+
+	last, _, err := takeSeal(ctx, db, seal.Seal{})
 	if err != nil {
 		return err
 	}
-	if err := growWard(ctx, p, hourOfEntries); err != nil {
+	if err := growWard(ctx, db, hourOfEntries); err != nil {
 		return err
 	}
+
 	var seconds []float64
-	for range o.Rounds {
-		next, took, err := takeSeal(ctx, p, last)
+	for range opts.Rounds {
+		next, took, err := takeSeal(ctx, db, last)
 		if err != nil {
 			return err
 		}
-		r.Sealed = next.Log.N
+		result.Sealed = next.Log.N
 		seconds = append(seconds, took.Seconds())
 	}
-	r.SealSeconds = median(seconds)
+	result.SealSeconds = median(seconds)
 	return nil
 }
 
 // writeFiller lengthens the ward's log to a size with made-up entries, because deciding ten million
 // would take an hour. They are hashed into the tree like any others, but the other readers skip them.
-func writeFiller(ctx context.Context, p database, size int64) error {
-	s, err := p.open(ctx)
+func writeFiller(ctx context.Context, db database, size int64) error {
+	st, err := db.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	found, err := s.Districts(ctx, auditedWard)
-	if err != nil || found[0].Log >= size {
+	defer st.Close()
+
+	found, err := st.Districts(ctx, auditedWard)
+	if err != nil {
 		return err
 	}
-	d := found[0]
-	for position := d.Log; position < size; {
-		change := store.Change{Register: d.Register, Row: store.Row{
-			District: auditedWard, Case: uuid.Must(uuid.NewV7()), Seq: min(10_000, size-position), At: d.Last, Outcome: "done", Doc: []byte{0},
-			Number: store.Number{Series: "filler.", Count: position + 1},
-		}}
-		for seq := range change.Row.Seq {
-			position++
-			text := strconv.AppendInt(nil, position, 10)
-			change.Entries = append(change.Entries, store.Record{Seq: seq + 1, Bytes: text, Hash: sha256.Sum256(text)})
-		}
-		out, err := s.Commit(ctx, []store.Change{change})
-		if err != nil || out[0].Kind != store.Won {
-			return cmp.Or(err, fmt.Errorf("filler: %+v", out))
-		}
+	ward := found[0]
+	if ward.Log >= size {
+		return nil
 	}
-	for _, reader := range []string{"deliver", "summary"} {
-		from, err := s.Cursor(ctx, auditedWard, reader)
+
+	for position := ward.Log; position < size; {
+		entries := min(10_000, size-position)
+		change := fillerCase(position, entries, ward.Last)
+		change.Register = ward.Register
+		outcomes, err := st.Commit(ctx, []store.Change{change})
 		if err != nil {
 			return err
 		}
-		if err := s.SetCursor(ctx, auditedWard, reader, from, size); err != nil {
+		if outcomes[0].Kind != store.Won {
+			return fmt.Errorf("filler: %+v", outcomes)
+		}
+		position += entries
+	}
+
+	// These readers decode entries, so their cursors are moved past the filler.
+	for _, reader := range []string{"deliver", "summary"} {
+		from, err := st.Cursor(ctx, auditedWard, reader)
+		if err != nil {
+			return err
+		}
+		if err := st.SetCursor(ctx, auditedWard, reader, from, size); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// fillerCase returns an ended case with made-up entries, for a log that has the given length. Each entry holds only
+// its position in the log.
+func fillerCase(logLength, entries int64, at time.Time) store.Change {
+	change := store.Change{Row: store.Row{
+		District: auditedWard,
+		Case:     uuid.Must(uuid.NewV7()),
+		Seq:      entries,
+		At:       at,
+		Outcome:  "done",
+		Doc:      []byte{0},
+		Number:   store.Number{Series: "filler.", Count: logLength + 1},
+	}}
+	for seq := int64(1); seq <= entries; seq++ {
+		text := strconv.AppendInt(nil, logLength+seq, 10)
+		change.Entries = append(change.Entries, store.Record{Seq: seq, Bytes: text, Hash: sha256.Sum256(text)})
+	}
+	return change
 }
 
 // printAudit prints the audits, one on each line, and the seal.

@@ -49,8 +49,8 @@ type Options struct {
 	// Life, if not 0, is the number of weeks for which the sample city is simulated on PostgreSQL; see LifeResult. It
 	// must be at least 2, and nothing else is then measured.
 	Life int
-	// Years, if not 0, is the length of a ward's history, at Cases a year, that Program serves beside one of a quarter; see
-	// YearsResult. It needs two temporary PostgreSQL servers, so URL must be "". Nothing else is then measured.
+	// Years, if not 0, is the length of a ward's history, at Cases a year, that Program serves beside one of a quarter;
+	// see YearsResult. It needs two temporary PostgreSQL servers, so URL must be "". Nothing else is then measured.
 	Years int
 	// Progress, if set, is called after each step.
 	Progress func(done, of int)
@@ -60,12 +60,14 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	if len(o.Districts) == 0 && o.City == 0 && o.Wards == 0 && o.Audit == 0 && !o.Subscriber {
+	hasOtherBenchmark := o.City != 0 || o.Wards != 0 || o.Audit != 0 || o.Subscriber
+	if len(o.Districts) == 0 && !hasOtherBenchmark {
 		o.Districts = []int{1, 20, 200}
 	}
 	if len(o.Callers) == 0 {
 		o.Callers = []int{1, 16, 64, 256}
 	}
+
 	o.Time = cmp.Or(o.Time, time.Second)
 	o.Rounds = cmp.Or(o.Rounds, 3)
 	o.Cases = cmp.Or(o.Cases, 9_000) // a district has 9,999 case numbers a day
@@ -88,8 +90,8 @@ type Report struct {
 	Years       *YearsResult       `json:"years,omitempty"`
 }
 
-// Row is the result of one contender on one store: "ceiling", "engine", or "in-tx", which is the engine with a row of the
-// program in each move's transaction.
+// Row is the result of one contender on one store: "ceiling", "engine", or "in-tx", which is the engine with a row of
+// the program in each move's transaction.
 type Row struct {
 	Store     string `json:"store"`
 	Contender string `json:"contender"`
@@ -123,82 +125,94 @@ type Row struct {
 const gcPercent = 400
 
 // Run runs the benchmarks. It removes the databases that it creates; a database at Options.URL keeps the cases.
-func Run(ctx context.Context, o Options) (Report, error) {
-	o = o.withDefaults()
-	r := Report{Machine: thisMachine()}
-	steps := &progress{report: o.Progress, total: o.stepCount()}
+func Run(ctx context.Context, opts Options) (Report, error) {
+	opts = opts.withDefaults()
+	report := Report{Machine: thisMachine()}
 	if os.Getenv("GOGC") == "" {
-		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+		previous := debug.SetGCPercent(gcPercent)
+		defer debug.SetGCPercent(previous)
 	}
-	if o.Years > 0 {
-		err := measureYears(ctx, o, &r)
-		return r, err
+
+	// These two open their own databases, with a virtual clock.
+	if opts.Years > 0 {
+		err := measureYears(ctx, opts, &report)
+		return report, err
 	}
-	if o.Life > 0 {
-		err := measureLife(ctx, o, &r)
-		return r, err
+	if opts.Life > 0 {
+		err := measureLife(ctx, opts, &report)
+		return report, err
 	}
-	for _, name := range o.Stores {
-		p, err := openDatabase(ctx, name, o)
+
+	steps := &progress{report: opts.Progress, total: opts.stepCount()}
+	for _, name := range opts.Stores {
+		db, err := openDatabase(ctx, name, opts)
 		if err != nil {
-			return r, err
+			return report, err
 		}
-		err = measureStore(ctx, o, p, &r, steps)
-		p.close()
+		err = measureStore(ctx, opts, db, &report, steps)
+		db.close()
 		if err != nil {
-			return r, fmt.Errorf("%s: %w", name, err)
+			return report, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return r, nil
+	return report, nil
 }
 
-func measureStore(ctx context.Context, o Options, p database, r *Report, steps *progress) error {
-	version, err := p.version(ctx)
+// measureStore runs the selected benchmarks on one database, and adds their results to the report.
+func measureStore(ctx context.Context, opts Options, db database, report *Report, steps *progress) error {
+	version, err := db.version(ctx)
 	if err != nil {
 		return err
 	}
-	r.Machine.Stores = append(r.Machine.Stores, p.name()+" "+version)
-	if o.Audit > 0 {
-		a, err := measureAudit(ctx, o, p, steps)
+	report.Machine.Stores = append(report.Machine.Stores, db.name()+" "+version)
+
+	// The audit comes first, because it reads everything that the database holds.
+	if opts.Audit > 0 {
+		result, err := measureAudit(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("audit: %w", err)
 		}
-		r.Audits = append(r.Audits, a)
+		report.Audits = append(report.Audits, result)
 	}
-	for _, districts := range o.Districts {
-		rows, err := compare(ctx, o, p, districts, steps)
+
+	for _, districts := range opts.Districts {
+		rows, err := compare(ctx, opts, db, districts, steps)
 		if err != nil {
 			return err
 		}
-		r.Rows = append(r.Rows, rows...)
+		report.Rows = append(report.Rows, rows...)
 	}
-	if o.Subscriber {
-		rows, err := measureSubscriber(ctx, o, p, steps)
+
+	if opts.Subscriber {
+		results, err := measureSubscriber(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("subscriber: %w", err)
 		}
-		r.Subscribers = append(r.Subscribers, rows...)
+		report.Subscribers = append(report.Subscribers, results...)
 	}
-	if o.Pending > 0 {
-		t, err := measureTimers(ctx, o, p, steps)
+
+	if opts.Pending > 0 {
+		result, err := measureTimers(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("timers: %w", err)
 		}
-		r.Timers = append(r.Timers, t)
+		report.Timers = append(report.Timers, result)
 	}
-	if o.City > 0 {
-		s, err := measureServer(ctx, o, p, steps)
+
+	if opts.City > 0 {
+		result, err := measureServer(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("serve: %w", err)
 		}
-		r.Served = append(r.Served, s)
+		report.Served = append(report.Served, result)
 	}
-	if o.Wards > 0 {
-		c, err := measureCountry(ctx, o, p, steps)
+
+	if opts.Wards > 0 {
+		result, err := measureCountry(ctx, opts, db, steps)
 		if err != nil {
 			return fmt.Errorf("wards: %w", err)
 		}
-		r.Country = append(r.Country, c)
+		report.Country = append(report.Country, result)
 	}
 	return nil
 }
@@ -213,82 +227,114 @@ type contender struct {
 }
 
 // compare measures the ceiling and the engine with the load spread over some districts.
-func compare(ctx context.Context, o Options, p database, districts int, steps *progress) ([]Row, error) {
-	c, err := newFixture(ctx, o, p, districts)
+func compare(ctx context.Context, opts Options, db database, districts int, steps *progress) ([]Row, error) {
+	fix, err := newFixture(ctx, opts, db, districts)
 	if err != nil {
 		return nil, err
 	}
 	steps.step()
-	ceil, err := p.newCeiling(ctx, c.districts)
+
+	ceil, err := db.newCeiling(ctx, fix.districts)
 	if err != nil {
 		return nil, fmt.Errorf("ceiling: %w", err)
 	}
 	defer ceil.close()
-	all := []*contender{{row: Row{Contender: "ceiling", Callers: ceilingCallers}, run: ceil.run}}
-	for _, n := range o.Callers {
-		all = append(all, &contender{row: Row{Contender: "engine", Callers: n}, run: c.run})
+
+	baseline := &contender{row: Row{Contender: "ceiling", Callers: ceilingCallers}, run: ceil.run}
+	contenders := []*contender{baseline}
+	for _, callers := range opts.Callers {
+		contenders = append(contenders, &contender{row: Row{Contender: "engine", Callers: callers}, run: fix.run})
 	}
-	if canJoin(ctx, p) {
-		all = append(all, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: c.runInTx})
+	if canJoin(ctx, db) {
+		contenders = append(contenders, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: fix.runInTx})
 	}
-	if err := p.vacuum(ctx); err != nil {
+
+	if err := db.vacuum(ctx); err != nil {
 		return nil, err
 	}
-	if _, err := c.summarise(ctx); err != nil {
+	// Write the summaries of the fixture's own moves now, so that no round pays for them.
+	if _, err := fix.summarise(ctx); err != nil {
 		return nil, err
 	}
-	for round := range o.Rounds {
-		for i := range all {
-			k := all[(i+round)%len(all)]
-			l, err := p.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, o.Time/4, o.Time) })
-			if err != nil {
-				return nil, fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
+
+	for round := range opts.Rounds {
+		for i := range contenders {
+			next := contenders[(i+round)%len(contenders)] // the order rotates from round to round
+			if err := next.measureMoves(ctx, db, opts.Time); err != nil {
+				return nil, err
 			}
-			if k.samples = append(k.samples, l); k != all[0] {
-				if l, err = p.measure(ctx, func() (sample, error) { return c.summarise(ctx) }); err != nil {
-					return nil, fmt.Errorf("summaries: %w", err)
+			if next != baseline {
+				if err := next.measureSummaries(ctx, fix); err != nil {
+					return nil, err
 				}
-				k.summaries = append(k.summaries, l)
 			}
 			steps.step()
 		}
 	}
+
 	var rows []Row
-	for _, k := range all {
-		k.row.Store, k.row.Districts = p.name(), districts
-		rows = append(rows, k.summarise(all[0].samples))
+	for _, k := range contenders {
+		k.row.Store = db.name()
+		k.row.Districts = districts
+		rows = append(rows, k.summarise(baseline.samples))
 	}
 	return rows, nil
 }
 
-// summarise summarises the rounds of a contender.
+// measureMoves runs the contender for one round, after a warm-up of a quarter of its length.
+func (k *contender) measureMoves(ctx context.Context, db database, length time.Duration) error {
+	moves, err := db.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, length/4, length) })
+	if err != nil {
+		return fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
+	}
+	k.samples = append(k.samples, moves)
+	return nil
+}
+
+// measureSummaries measures the summaries of the cases that the contender has just moved.
+func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {
+	summaries, err := fix.db.measure(ctx, func() (sample, error) { return fix.summarise(ctx) })
+	if err != nil {
+		return fmt.Errorf("summaries: %w", err)
+	}
+	k.summaries = append(k.summaries, summaries)
+	return nil
+}
+
+// summarise combines the rounds of a contender into its row. Each ratio is to the same round of ceiling.
 func (k *contender) summarise(ceiling []sample) Row {
 	var ratios, rates, p50, p99 []float64
-	for i, l := range k.samples {
-		ratios = append(ratios, l.rate()/ceiling[i].rate())
-		rates = append(rates, l.rate())
-		p50 = append(p50, l.quantile(50))
-		p99 = append(p99, l.quantile(99))
+	for i, round := range k.samples {
+		ratios = append(ratios, round.rate()/ceiling[i].rate())
+		rates = append(rates, round.rate())
+		p50 = append(p50, round.quantile(50))
+		p99 = append(p99, round.quantile(99))
 	}
-	r := k.row
-	r.Ratio, r.RatioLowest, r.RatioHighest = medianAndRange(ratios)
-	r.PerSecond, r.Lowest, r.Highest = medianAndRange(rates)
-	r.P50 = median(p50)
-	r.P99 = median(p99)
+
+	row := k.row
+	row.Ratio, row.RatioLowest, row.RatioHighest = medianAndRange(ratios)
+	row.PerSecond, row.Lowest, row.Highest = medianAndRange(rates)
+	row.P50 = median(p50)
+	row.P99 = median(p99)
+
 	wal := func(s sample) int64 { return s.wal }
 	cpu := func(s sample) int64 { return s.cpu.Microseconds() }
-	r.Commits = perAction(k.samples, func(s sample) int64 { return s.commits })
-	r.Rows = perAction(k.samples, func(s sample) int64 { return s.rows })
-	r.WAL, r.CPU = perAction(k.samples, wal), perAction(k.samples, cpu)
-	r.SummaryWAL, r.SummaryCPU = perAction(k.summaries, wal), perAction(k.summaries, cpu)
-	var updates, hot int64
-	for _, s := range k.samples {
-		updates, hot = updates+s.updates, hot+s.hotUpdates
+	row.Commits = perAction(k.samples, func(s sample) int64 { return s.commits })
+	row.Rows = perAction(k.samples, func(s sample) int64 { return s.rows })
+	row.WAL = perAction(k.samples, wal)
+	row.CPU = perAction(k.samples, cpu)
+	row.SummaryWAL = perAction(k.summaries, wal)
+	row.SummaryCPU = perAction(k.summaries, cpu)
+
+	var updates, hotUpdates int64
+	for _, round := range k.samples {
+		updates += round.updates
+		hotUpdates += round.hotUpdates
 	}
 	if updates > 0 {
-		r.HOT = new(float64(hot) / float64(updates))
+		row.HOT = new(float64(hotUpdates) / float64(updates))
 	}
-	return r
+	return row
 }
 
 // perAction returns the median of a cost per transition or summary, or nil if the cost is unknown for any round.

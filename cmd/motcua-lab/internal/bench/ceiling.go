@@ -49,6 +49,7 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 		return nil, err
 	}
 	defer rows.Close()
+
 	c := &ceiling{counter: counter}
 	for rows.Next() {
 		var k ceilingCase
@@ -57,6 +58,7 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 		}
 		c.cases = append(c.cases, k)
 	}
+
 	c.locks = make([]sync.Mutex, len(c.cases))
 	c.position.Store(1 << 40) // beyond every position that was copied
 	return c, rows.Err()
@@ -65,8 +67,10 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 // run measures one round. Its rows have the sizes that the engine has written since the last round.
 func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	if rows, entry, ok := c.counter.typicalMove(); ok {
-		c.rows, c.entry = rows, entry
+		c.rows = rows
+		c.entry = entry
 	}
+
 	var writes []ceilingWrite
 	for range callers {
 		write, disconnect, err := c.connect(ctx)
@@ -76,19 +80,24 @@ func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Dura
 		defer disconnect()
 		writes = append(writes, write)
 	}
-	return runLoad(ctx, callers, warm, measured, func(caller int) error {
-		i := rand.IntN(len(c.cases))
-		for !c.locks[i].TryLock() {
-			i = rand.IntN(len(c.cases))
-		}
-		defer c.locks[i].Unlock()
-		if err := writes[caller](ctx, &c.cases[i]); err != nil {
-			return fmt.Errorf("the ceiling: %w", err)
-		}
-		c.cases[i].seq++
-		c.counter.commit(nil, 2)
-		return nil
-	})
+
+	return runLoad(ctx, callers, warm, measured, func(caller int) error { return c.moveRandomCase(ctx, writes[caller]) })
+}
+
+// moveRandomCase moves a random case that no other caller is moving.
+func (c *ceiling) moveRandomCase(ctx context.Context, write ceilingWrite) error {
+	i := rand.IntN(len(c.cases))
+	for !c.locks[i].TryLock() {
+		i = rand.IntN(len(c.cases))
+	}
+	defer c.locks[i].Unlock()
+
+	if err := write(ctx, &c.cases[i]); err != nil {
+		return fmt.Errorf("the ceiling: %w", err)
+	}
+	c.cases[i].seq++
+	c.counter.commit(nil, 2) // the case row and the entry
+	return nil
 }
 
 // ceilingMove holds the values that one move writes.
@@ -101,10 +110,15 @@ type ceilingMove struct {
 }
 
 func (c *ceiling) nextMove(k *ceilingCase) ceilingMove {
-	m := ceilingMove{row: &c.rows[(k.seq+1)%2], at: time.Now().UTC(), position: c.position.Add(1), command: uuid.Must(uuid.NewV7())}
-	m.wake = m.at.Add(m.row.Wake.Sub(m.row.At))
-	_, _ = cryptorand.Read(m.hash[:]) // as incompressible as a real hash; Read never fails
-	return m
+	move := ceilingMove{
+		row:      &c.rows[(k.seq+1)%2],
+		at:       time.Now().UTC(),
+		position: c.position.Add(1),
+		command:  uuid.Must(uuid.NewV7()),
+	}
+	move.wake = move.at.Add(move.row.Wake.Sub(move.row.At))
+	_, _ = cryptorand.Read(move.hash[:]) // as incompressible as a real hash; Read never fails
+	return move
 }
 
 // checkMoved takes the result of a statement and fails unless it changed exactly one row.
@@ -112,8 +126,13 @@ func checkMoved(result sql.Result, err error) error {
 	if err != nil {
 		return err
 	}
-	if n, err := result.RowsAffected(); err != nil || n != 1 {
-		return errors.Join(fmt.Errorf("a case did not move: %d rows", n), err)
+
+	changed, err := result.RowsAffected()
+	if err != nil {
+		return errors.Join(fmt.Errorf("a case did not move: %d rows", changed), err)
+	}
+	if changed != 1 {
+		return fmt.Errorf("a case did not move: %d rows", changed)
 	}
 	return nil
 }
@@ -141,26 +160,29 @@ func copySummaries(ctx context.Context, on connection, indexes, schema, from str
 	if err != nil {
 		return err
 	}
-	var before, after []string
+	var dropIndexes, createIndexes []string
 	for rows.Next() {
-		var name, statement string
-		if err := rows.Scan(&name, &statement); err != nil {
+		var name, definition string
+		if err := rows.Scan(&name, &definition); err != nil {
 			return errors.Join(err, rows.Close())
 		}
-		before = append(before, "drop index "+schema+name)
-		after = append(after, statement)
+		dropIndexes = append(dropIndexes, "drop index "+schema+name)
+		createIndexes = append(createIndexes, definition)
 	}
 	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
 		return err
 	}
+
+	var copyRows []string
 	for _, table := range []string{"summary", "tally"} {
-		before = append(before,
+		copyRows = append(copyRows,
 			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
 			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
 		for _, name := range to { // one transaction each, to keep the WAL small
-			before = append(before, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
+			copyRows = append(copyRows, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
 		}
-		before = append(before, `drop table one_`+table)
+		copyRows = append(copyRows, `drop table one_`+table)
 	}
-	return execAll(ctx, on, slices.Concat(before, after))
+
+	return execAll(ctx, on, slices.Concat(dropIndexes, copyRows, createIndexes))
 }

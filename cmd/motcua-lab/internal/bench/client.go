@@ -46,29 +46,32 @@ func (w *client) sendAs(ctx context.Context, district, officer, method, path, bo
 
 // send sends a request, with a token unless that is "", and reads the whole response.
 func (w *client) send(ctx context.Context, token, method, path, body string) error {
-	r, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
 	if token != "" {
-		r.Header.Set("Authorization", "Bearer "+token)
+		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	a, err := w.http.Do(r)
+
+	resp, err := w.http.Do(req)
 	if err != nil {
 		return err
 	}
-	defer a.Body.Close()
-	if a.StatusCode/100 != 2 {
-		text, _ := io.ReadAll(a.Body) // a partial body will do
-		return fmt.Errorf("%s %s: %d %s", method, path, a.StatusCode, text)
+	defer resp.Body.Close()
+
+	if resp.StatusCode/100 != 2 {
+		text, _ := io.ReadAll(resp.Body) // a partial body will do
+		return fmt.Errorf("%s %s: %d %s", method, path, resp.StatusCode, text)
 	}
-	_, err = io.Copy(io.Discard, a.Body)
+	_, err = io.Copy(io.Discard, resp.Body)
 	return err
 }
 
 // move sends a command over HTTP.
 func (w *client) move(ctx context.Context, k *benchCase, cmd engine.Command) error {
-	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, "/api/v1/cases/"+k.id+"/commands", `{"event": "`+cmd.Event+`"}`)
+	path := "/api/v1/cases/" + k.id + "/commands"
+	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
 }
 
 // serverProcess is a running `motcua serve`.
@@ -76,22 +79,24 @@ type serverProcess struct{ *exec.Cmd }
 
 // start starts `motcua serve` on a database and reads its URL.
 func (w *client) start(ctx context.Context, program, db, attachments string) (*serverProcess, error) {
-	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--attachments", attachments, "--listen", "127.0.0.1:0")}
-	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
-	r.WaitDelay = time.Minute
-	out, err := r.StdoutPipe()
+	args := []string{"serve", "--json", "--db", db, "--attachments", attachments, "--listen", "127.0.0.1:0"}
+	server := &serverProcess{exec.CommandContext(ctx, program, args...)}
+	server.Cancel = func() error { return server.Process.Signal(syscall.SIGTERM) }
+	server.WaitDelay = time.Minute
+	stdout, err := server.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
-	if err := r.Start(); err != nil {
+	if err := server.Start(); err != nil {
 		return nil, err
 	}
+
 	var started struct{ URL string }
-	if err := json.NewDecoder(out).Decode(&started); err != nil {
-		return nil, fmt.Errorf("%s serve did not start: %w", program, r.stop())
+	if err := json.NewDecoder(stdout).Decode(&started); err != nil {
+		return nil, fmt.Errorf("%s serve did not start: %w", program, server.stop())
 	}
 	w.url = started.URL
-	return r, nil
+	return server, nil
 }
 
 func (r *serverProcess) stop() error {

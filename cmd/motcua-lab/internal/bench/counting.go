@@ -20,7 +20,10 @@ type writeCounter struct {
 
 type average struct{ sum, n int }
 
-func (a *average) add(v int) { a.sum, a.n = a.sum+v, a.n+1 }
+func (a *average) add(v int) {
+	a.sum += v
+	a.n++
+}
 
 // commit records a commit. The ceiling passes no changes.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
@@ -28,24 +31,30 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	defer t.mu.Unlock()
 	t.commits++
 	t.rows += rows
-	var last [2]*store.Change
+
+	var latest [2]*store.Change // with an even and an odd sequence number
 	for i := range changes {
-		c := &changes[i]
-		if c.Expect == 0 || c.Row.Wake.IsZero() {
+		change := &changes[i]
+		isMoveOfOpenCase := change.Expect != 0 && !change.Row.Wake.IsZero()
+		if !isMoveOfOpenCase {
 			continue
 		}
-		last[c.Row.Seq%2] = c
-		t.docs.add(len(c.Row.Doc))
-		for k := range c.Entries {
-			t.entries.add(len(c.Entries[k].Bytes))
+		latest[change.Row.Seq%2] = change
+		t.docs.add(len(change.Row.Doc))
+		for j := range change.Entries {
+			t.entries.add(len(change.Entries[j].Bytes))
 		}
 	}
-	for i, c := range last {
-		if c != nil { // the engine may reuse its buffers
-			t.moved[i], t.entry = c.Row, c.Entries[0]
-			t.moved[i].Doc = bytes.Clone(c.Row.Doc)
-			t.entry.Bytes = bytes.Clone(c.Entries[0].Bytes)
+
+	// Keep copies, because the engine may reuse its buffers.
+	for i, change := range latest {
+		if change == nil {
+			continue
 		}
+		t.moved[i] = change.Row
+		t.moved[i].Doc = bytes.Clone(change.Row.Doc)
+		t.entry = change.Entries[0]
+		t.entry.Bytes = bytes.Clone(change.Entries[0].Bytes)
 	}
 }
 
@@ -53,7 +62,8 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.commits, t.rows = 0, 0
+	t.commits = 0
+	t.rows = 0
 }
 
 // totals returns the commits and rows since the last reset.
@@ -71,11 +81,14 @@ func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok 
 	if t.moved[0].Seq == 0 || t.moved[1].Seq == 0 {
 		return rows, entry, false
 	}
-	rows, entry = t.moved, t.entry
+
+	rows = t.moved
 	for i := range rows {
 		rows[i].Doc = resize(rows[i].Doc, t.docs.sum/t.docs.n)
 	}
+	entry = t.entry
 	entry.Bytes = resize(entry.Bytes, t.entries.sum/t.entries.n)
+
 	t.moved = [2]store.Row{}
 	t.docs = average{}
 	t.entries = average{}
@@ -101,9 +114,12 @@ type countingStore struct {
 }
 
 // Summarise implements [store.Summaries].
-func (c *countingStore) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+func (c *countingStore) Summarise(
+	ctx context.Context, district, reader string, from, to int64, rows []store.Summary,
+) error {
 	err := c.Store.Summarise(ctx, district, reader, from, to, rows)
 	c.after()
+
 	c.counter.mu.Lock()
 	defer c.counter.mu.Unlock()
 	if c.summarised != nil {

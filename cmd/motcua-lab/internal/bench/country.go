@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -39,75 +40,90 @@ const (
 )
 
 // countryPaths are a clerk's requests. From /procedures on they are about all wards.
-var countryPaths = []string{"/api/v1/districts", "/sign-in", "/", "/cases?q=nguyen", "/procedures", "/coverage", "/api/v1/coverage"}
+var countryPaths = []string{
+	"/api/v1/districts", "/sign-in", "/", "/cases?q=nguyen",
+	"/procedures", "/coverage", "/api/v1/coverage",
+}
 
 // measureCountry loads wards, starts the server on them, and times a clerk's first requests.
-func measureCountry(ctx context.Context, o Options, p database, steps *progress) (r CountryResult, err error) {
-	r = CountryResult{Store: p.name(), Wards: o.Wards}
-	token, err := loadCountry(ctx, p, o.Wards, steps)
+func measureCountry(ctx context.Context, opts Options, db database, steps *progress) (result CountryResult, err error) {
+	result = CountryResult{Store: db.name(), Wards: opts.Wards}
+	token, err := loadCountry(ctx, db, opts.Wards, steps)
 	if err != nil {
-		return r, fmt.Errorf("filling: %w", err)
+		return result, fmt.Errorf("filling: %w", err)
 	}
-	if err := p.vacuum(ctx); err != nil {
-		return r, err
+	if err := db.vacuum(ctx); err != nil {
+		return result, err
 	}
+
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
-		return r, err
+		return result, err
 	}
 	defer os.RemoveAll(attachments)
-	w := &client{http: &http.Client{}}
-	program, err := w.start(ctx, o.Program, p.address(), attachments)
+
+	web := &client{http: &http.Client{}}
+	server, err := web.start(ctx, opts.Program, db.address(), attachments)
 	if err != nil {
-		return r, err
+		return result, err
 	}
-	defer func() {
-		if stopped := program.stop(); err == nil {
-			err = stopped
-		}
-	}()
+	defer func() { err = cmp.Or(err, server.stop()) }()
+
 	for _, path := range countryPaths {
-		request, as := FirstRequest{Path: path}, token
-		if path == "/sign-in" {
-			as = ""
+		request, err := web.timeFirstRequest(ctx, token, path)
+		if err != nil {
+			return result, err
 		}
-		for _, ms := range []*float64{&request.First, &request.Again} {
-			began := time.Now()
-			if err := w.send(ctx, as, http.MethodGet, path, ""); err != nil {
-				return r, err
-			}
-			*ms = time.Since(began).Seconds() * 1000
-		}
-		request.Peak = peakMemory(program.Process.Pid)
-		r.Requests = append(r.Requests, request)
+		request.Peak = peakMemory(server.Process.Pid)
+		result.Requests = append(result.Requests, request)
 	}
-	return r, nil
+	return result, nil
+}
+
+// timeFirstRequest requests a path twice, and times both. The sign-in page is requested without the token.
+func (w *client) timeFirstRequest(ctx context.Context, token, path string) (FirstRequest, error) {
+	if path == "/sign-in" {
+		token = ""
+	}
+
+	request := FirstRequest{Path: path}
+	for _, millis := range []*float64{&request.First, &request.Again} {
+		began := time.Now()
+		if err := w.send(ctx, token, http.MethodGet, path, ""); err != nil {
+			return request, err
+		}
+		*millis = time.Since(began).Seconds() * 1000
+	}
+	return request, nil
 }
 
 // loadCountry loads copies of the sample ward, and returns the token of a clerk of the first.
-func loadCountry(ctx context.Context, p database, wards int, steps *progress) (token string, err error) {
+func loadCountry(ctx context.Context, db database, wards int, steps *progress) (token string, err error) {
 	sample, err := procedures.District(sampleWard)
 	if err != nil {
 		return "", err
 	}
-	s, err := p.open(ctx)
+
+	st, err := db.open(ctx)
 	if err != nil {
 		return "", err
 	}
-	defer s.Close()
+	defer st.Close()
+	eng, err := engine.Open(ctx, engine.Config{Store: st, Procedures: procedures.Load, Calendars: procedures.Calendar})
+	if err != nil {
+		return "", err
+	}
+
 	name := func(i int) string { return fmt.Sprintf("ward-%04d", i) }
-	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: procedures.Load, Calendars: procedures.Calendar})
-	if err != nil {
-		return "", err
-	}
 	for i := range wards {
 		file := engine.File{Name: name(i) + ".yaml", Text: []byte(strings.ReplaceAll(string(sample), sampleWard, name(i)))}
-		if _, err := admin.For(e.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{}); err != nil {
+		if _, err := admin.For(eng.Operator()).LoadDistrict(ctx, file, admin.LoadOptions{}); err != nil {
 			return "", err
 		}
 		steps.step()
 	}
-	auth, err := signin.New(e, signin.Config{})
+
+	auth, err := signin.New(eng, signin.Config{})
 	if err != nil {
 		return "", err
 	}

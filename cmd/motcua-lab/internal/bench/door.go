@@ -26,49 +26,75 @@ func (c *fixture) servedCases() []benchCase { return c.cases[len(c.cases)/2:] }
 
 // compareMoves measures moves through the library, a bare handler and the server, in turns. A node is faster
 // with a case that it wrote last, so the server has its own cases, and has moved all of them before.
-func (s *ServerResult) compareMoves(ctx context.Context, o Options, c *fixture, w *client, steps *progress) error {
-	served := c.servedCases()
-	own := c.cases[:len(c.cases)-len(served)]
-	if err := inParallel(len(served), func(i int) error { return served[i].move(ctx, w.move) }); err != nil {
+func (s *ServerResult) compareMoves(
+	ctx context.Context, opts Options, fix *fixture, web *client, steps *progress,
+) error {
+	served := fix.servedCases()
+	own := fix.cases[:len(fix.cases)-len(served)]
+	if err := inParallel(len(served), func(i int) error { return served[i].move(ctx, web.move) }); err != nil {
 		return err
 	}
-	bare, stop := serveBare(c.engine, w.http)
+
+	bare, stop := serveBare(fix.engine, web.http)
 	defer stop()
-	moves := []func(int) error{moveRandomCase(ctx, own, direct(c.engine)), moveRandomCase(ctx, own, bare), moveRandomCase(ctx, served, w.move)}
-	for _, callers := range o.Callers {
-		ways := make([]contender, len(moves))
-		for round := range o.Rounds {
+	moves := [...]func(int) error{
+		moveRandomCase(ctx, own, direct(fix.engine)),
+		moveRandomCase(ctx, own, bare),
+		moveRandomCase(ctx, served, web.move),
+	}
+
+	for _, callers := range opts.Callers {
+		var ways [len(moves)]contender
+		for round := range opts.Rounds {
 			for i := range ways {
-				k := (i + round) % len(ways)
-				l, err := runLoad(ctx, callers, o.Time/4, o.Time, moves[k])
+				next := (i + round) % len(ways) // the order rotates from round to round
+				measured, err := runLoad(ctx, callers, opts.Time/4, opts.Time, moves[next])
 				if err != nil {
 					return err
 				}
-				ways[k].samples = append(ways[k].samples, l)
+				ways[next].samples = append(ways[next].samples, measured)
 			}
 			steps.step()
 		}
-		rows := map[string]Row{}
-		for i, over := range []string{"engine", "bare", "http"} {
-			r := ways[i].summarise(ways[0].samples)
-			rows[over] = r
-			s.Latencies = append(s.Latencies, Latency{"move", over, callers, r.PerSecond, r.P50, r.P99})
-		}
-		s.Moves = append(s.Moves, MoveRatio{callers, rows["http"].Ratio, rows["http"].RatioLowest, rows["http"].RatioHighest, rows["bare"].Ratio})
+
+		library := ways[0].samples
+		s.addMoves(callers, ways[0].summarise(library), ways[1].summarise(library), ways[2].summarise(library))
 	}
 	return nil
 }
 
+// addMoves records the speed of moves through the library, the bare handler and the server.
+func (s *ServerResult) addMoves(callers int, library, bare, server Row) {
+	latency := func(over string, row Row) Latency {
+		return Latency{Question: "move", Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99}
+	}
+	s.Latencies = append(s.Latencies, latency("engine", library), latency("bare", bare), latency("http", server))
+
+	s.Moves = append(s.Moves, MoveRatio{
+		Callers: callers,
+		Ratio:   server.Ratio,
+		Lowest:  server.RatioLowest,
+		Highest: server.RatioHighest,
+		Ceiling: bare.Ratio,
+	})
+}
+
 // serveBare starts the bare handler, and returns a mover that calls it.
-func serveBare(e *engine.Engine, caller *http.Client) (_ mover, stop func()) {
+func serveBare(eng *engine.Engine, caller *http.Client) (move mover, stop func()) {
+	// The whole command is in the path: /district/case/event/actor.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		words := strings.Split(r.URL.Path[1:], "/")
-		if _, err := e.Operator().Within(words[0]).Do(r.Context(), words[1], engine.Command{Event: words[2], Actor: words[3]}); err != nil {
+		parts := strings.Split(r.URL.Path[1:], "/")
+		district, id := parts[0], parts[1]
+		cmd := engine.Command{Event: parts[2], Actor: parts[3]}
+		if _, err := eng.Operator().Within(district).Do(r.Context(), id, cmd); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	}))
-	w := &client{url: server.URL, http: caller}
-	return func(ctx context.Context, k *benchCase, cmd engine.Command) error {
-		return w.send(ctx, "", http.MethodPost, strings.Join([]string{"", k.district, k.id, cmd.Event, cmd.Actor}, "/"), "")
-	}, server.Close
+
+	web := &client{url: server.URL, http: caller}
+	move = func(ctx context.Context, k *benchCase, cmd engine.Command) error {
+		path := strings.Join([]string{"", k.district, k.id, cmd.Event, cmd.Actor}, "/")
+		return web.send(ctx, "", http.MethodPost, path, "")
+	}
+	return move, server.Close
 }

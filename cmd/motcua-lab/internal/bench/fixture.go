@@ -70,7 +70,10 @@ func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) 
 
 // opening opens a case of the procedure above, or of a variant of it.
 func opening(procedure string) engine.Opening {
-	return engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "an", Values: map[string]string{"copies": "3"}}}
+	return engine.Opening{
+		Procedure: procedure,
+		Command:   engine.Command{Actor: "an", Values: map[string]string{"copies": "3"}},
+	}
 }
 
 // fixture holds the districts and cases of a load. One engine serves all rounds, so its cache is warm, as on a busy
@@ -112,35 +115,38 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 }
 
 // newFixture loads districts and opens cases in them, round-robin.
-func newFixture(ctx context.Context, o Options, p database, districts int) (*fixture, error) {
-	e, s, err := openEngine(ctx, p, nil)
+func newFixture(ctx context.Context, opts Options, db database, districts int) (*fixture, error) {
+	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
 		return nil, err
 	}
-	defer s.Close()
-	c := &fixture{db: p, engine: e, store: s, cases: make([]benchCase, o.Cases)}
+	defer st.Close() // each round reconnects the store
+
+	fix := &fixture{db: db, engine: eng, store: st, cases: make([]benchCase, opts.Cases)}
 	for i := range districts {
 		name := fmt.Sprintf("bench-%d-%03d", districts, i)
-		if err := loadDistrict(ctx, e, name, districtFile); err != nil {
+		if err := loadDistrict(ctx, eng, name, districtFile); err != nil {
 			return nil, err
 		}
-		c.districts = append(c.districts, name)
+		fix.districts = append(fix.districts, name)
 	}
-	if err := c.writeHistory(ctx, e, o.History); err != nil {
+
+	if err := fix.writeHistory(ctx, eng, opts.History); err != nil {
 		return nil, err
 	}
-	if err := c.openCases(ctx, e); err != nil {
+	if err := fix.openCases(ctx, eng); err != nil {
 		return nil, err
 	}
+
 	// Move enough cases for the ceiling to learn their typical size.
-	for moved := 0; moved < len(c.cases); {
-		l, err := runLoad(ctx, 256, 0, o.Time, moveRandomCase(ctx, c.cases, direct(e)))
+	for moved := 0; moved < len(fix.cases); {
+		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
 		if err != nil {
 			return nil, err
 		}
-		moved += l.total
+		moved += load.total
 	}
-	return c, nil
+	return fix, nil
 }
 
 const entriesPerPastCase = 20
@@ -170,30 +176,36 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 
 // inParallel calls do for 0 to n-1, 256 at a time, until a call fails.
 func inParallel(n int, do func(i int) error) error {
-	var all sync.WaitGroup
-	var next atomic.Int64
+	var taken atomic.Int64
+	nextIndex := func() int { return int(taken.Add(1)) - 1 }
+
+	var workers sync.WaitGroup
 	errs := make([]error, 256)
-	for w := range errs {
-		all.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-				if errs[w] = do(i); errs[w] != nil {
-					next.Add(int64(n))
+	for worker := range errs {
+		workers.Go(func() {
+			for i := nextIndex(); i < n; i = nextIndex() {
+				if err := do(i); err != nil {
+					errs[worker] = err
+					taken.Add(int64(n)) // leaves no index for any worker
 				}
 			}
 		})
 	}
-	all.Wait()
+
+	workers.Wait()
 	return errors.Join(errs...)
 }
 
-// run measures the engine for one round. It uses new connections, because PostgreSQL counts a session's work at its end.
+// run measures the engine for one round. It uses new connections, because PostgreSQL counts a session's work at its
+// end.
 func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
-	s, err := c.db.open(ctx)
+	st, err := c.db.open(ctx)
 	if err != nil {
 		return sample{}, err
 	}
-	defer s.Close()
-	reconnect(c.store, s)
+	defer st.Close()
+
+	reconnect(c.store, st)
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, direct(c.engine)))
 }
 
@@ -242,10 +254,11 @@ func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
 func (k *benchCase) move(ctx context.Context, do mover) error {
 	event, actor := "ask", "binh"
 	if k.isWaiting {
-		event, actor = "give", "an"
+		event = "give"
+		actor = "an"
 	}
-	err := k.do(ctx, do, event, actor)
-	if err != nil {
+
+	if err := k.do(ctx, do, event, actor); err != nil {
 		return err
 	}
 	k.isWaiting = !k.isWaiting

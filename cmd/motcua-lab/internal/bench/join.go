@@ -28,30 +28,35 @@ func canJoin(ctx context.Context, p database) bool {
 
 // runInTx is like run, but each move also inserts a row of the program with Command.InTx.
 func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
-	s, pool, err := c.db.openWithProgram(ctx)
+	st, pool, err := c.db.openWithProgram(ctx)
 	if err != nil {
 		return sample{}, err
 	}
 	defer pool.Close()
-	defer s.Close()
+	defer st.Close()
 	if _, err := pool.ExecContext(ctx, sqlOwnTable); err != nil {
 		return sample{}, err
 	}
-	reconnect(c.store, s)
-	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, func(ctx context.Context, k *benchCase, cmd engine.Command) error {
+
+	moveInTx := func(ctx context.Context, k *benchCase, cmd engine.Command) error {
 		cmd.InTx = func(ctx context.Context, tx *sql.Tx) error {
 			_, err := tx.ExecContext(ctx, sqlOwnRow, k.id, cmd.Event)
 			return err
 		}
 		return direct(c.engine)(ctx, k, cmd)
-	}))
+	}
+
+	reconnect(c.store, st)
+	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, moveInTx))
 }
 
 // CheckJoin implements [store.Joiner].
 func (c *countingStore) CheckJoin() error { return c.Store.(store.Joiner).CheckJoin() }
 
 // CommitWith implements [store.Joiner].
-func (c *countingStore) CommitWith(ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error) (store.Outcome, error) {
+func (c *countingStore) CommitWith(
+	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
+) (store.Outcome, error) {
 	out, err := c.Store.(store.Joiner).CommitWith(ctx, change, first)
 	c.after()
 	changes := []store.Change{change}

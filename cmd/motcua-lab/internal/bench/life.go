@@ -52,29 +52,34 @@ type life struct {
 	days, caseDays   float64
 }
 
-func measureLife(ctx context.Context, o Options, r *Report) error {
-	db, err := openDatabase(ctx, "postgres", o)
+// measureLife simulates the sample city on PostgreSQL, audits it, and sets report.Life.
+func measureLife(ctx context.Context, opts Options, report *Report) error {
+	db, err := openDatabase(ctx, "postgres", opts)
 	if err != nil {
 		return err
 	}
 	defer db.close()
+
 	version, err := db.version(ctx)
 	if err != nil {
 		return err
 	}
-	r.Machine.Stores = []string{db.name() + " " + version}
-	l := &life{db: db.(*postgresDB), seqs: map[uuid.UUID]int64{}, open: map[uuid.UUID]bool{}}
-	if r.Life, err = l.run(ctx, o); err != nil {
+	report.Machine.Stores = []string{db.name() + " " + version}
+
+	lastWeek := &life{db: db.(*postgresDB), seqs: map[uuid.UUID]int64{}, open: map[uuid.UUID]bool{}}
+	if report.Life, err = lastWeek.run(ctx, opts); err != nil {
 		return err
 	}
+
 	if err := db.vacuum(ctx); err != nil {
 		return err
 	}
-	r.Life.Audit, err = measureOneAudit(ctx, db, o.Rounds, nil)
+	report.Life.Audit, err = measureOneAudit(ctx, db, opts.Rounds, nil)
 	return err
 }
 
-func (l *life) run(ctx context.Context, o Options) (*LifeResult, error) {
+// run simulates the city, and returns the costs of its last week.
+func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	files, err := city.SampleDistricts(sampleDistricts)
 	if err != nil {
 		return nil, err
@@ -83,23 +88,36 @@ func (l *life) run(ctx context.Context, o Options) (*LifeResult, error) {
 		return nil, err
 	}
 	counting(l.store).summarised = l.count
+
 	l.town, err = city.New(ctx, city.Config{
-		Store: l.store, Seed: 1, Weeks: o.Life, Rate: city.DemoRate, Pace: l.passQuarters,
-		Progress: func(day int) { o.Progress(day, 7*o.Life) },
+		Store:    l.store,
+		Seed:     1,
+		Weeks:    opts.Life,
+		Rate:     city.DemoRate,
+		Pace:     l.passQuarters,
+		Progress: func(day int) { opts.Progress(day, 7*opts.Life) },
 	}, files)
 	if err != nil {
 		return nil, errors.Join(err, l.store.Close())
 	}
+
+	// The store is closed before the counters are read, because PostgreSQL counts a session's work at its end.
 	l.next = l.town.End().Add(-7 * day)
-	_, err = l.town.Run(ctx)
-	if err := errors.Join(err, l.store.Close()); err != nil {
+	_, runErr := l.town.Run(ctx)
+	if err := errors.Join(runErr, l.store.Close()); err != nil {
 		return nil, err
 	}
+
 	after, err := l.db.readCounters(ctx)
-	c, cases := after.since(*l.before), float64(l.opened)
+	spent := after.since(*l.before)
+	cases := float64(l.opened)
 	return &LifeResult{
-		Opened: l.opened, Open: l.caseDays / l.days, Renewals: float64(l.renewals) / l.caseDays,
-		CPU: c.cpu.Seconds() * 1000 / cases, Statements: float64(c.statements) / cases, WAL: float64(c.wal) / cases,
+		Opened:     l.opened,
+		Open:       l.caseDays / l.days,
+		Renewals:   float64(l.renewals) / l.caseDays,
+		CPU:        spent.cpu.Seconds() * 1000 / cases,
+		Statements: float64(spent.statements) / cases,
+		WAL:        float64(spent.wal) / cases,
 	}, err
 }
 
@@ -127,6 +145,7 @@ func (l *life) begin(ctx context.Context) error {
 	if err := errors.Join(l.store.Close(), l.db.vacuum(ctx)); err != nil {
 		return err
 	}
+
 	before, err := l.db.readCounters(ctx)
 	if err != nil {
 		return err
@@ -134,25 +153,30 @@ func (l *life) begin(ctx context.Context) error {
 	l.before = &before
 	l.opened = 0
 	l.renewals = 0
-	s, err := l.db.open(ctx)
+
+	st, err := l.db.open(ctx)
 	if err != nil {
 		return err
 	}
-	reconnect(l.store, s)
+	reconnect(l.store, st)
 	return nil
 }
 
 // count counts the summaries that are written.
 func (l *life) count(rows []store.Summary) {
-	for _, s := range rows {
-		switch l.seqs[s.Case] {
-		case s.Seq:
+	for _, summary := range rows {
+		switch l.seqs[summary.Case] {
+		case summary.Seq: // the case has no new entry
 			l.renewals++
-		case 0:
+		case 0: // its first summary
 			l.opened++
 		}
-		if l.seqs[s.Case], l.open[s.Case] = s.Seq, true; s.Outcome != "" {
-			delete(l.open, s.Case)
+		l.seqs[summary.Case] = summary.Seq
+
+		if summary.Outcome == "" {
+			l.open[summary.Case] = true
+		} else {
+			delete(l.open, summary.Case)
 		}
 	}
 }

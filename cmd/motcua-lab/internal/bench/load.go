@@ -47,60 +47,86 @@ func (l *sample) quantile(p int) float64 {
 }
 
 // runLoad has callers act in a closed loop. The warm-up lasts until every caller has acted at least once, and the
-// measurement until at least one action has completed.
-func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error) (sample, error) {
+// measurement until at least one action has completed. The first error of an action ends the load.
+func runLoad(
+	ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error,
+) (sample, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var l sample
-	var mu sync.Mutex
-	var failed error
-	var measuring atomic.Bool
-	var warmed, counted atomic.Int64 // callers that have acted; measured actions
-	var all sync.WaitGroup
-	for w := range callers {
-		all.Go(func() {
-			var latencies []time.Duration
-			total := 0
-			for ctx.Err() == nil {
-				from := time.Now()
-				if err := act(w); err != nil {
-					mu.Lock()
-					failed = errors.Join(failed, err)
-					mu.Unlock()
-					stop()
-					break
-				}
-				if total++; total == 1 {
-					warmed.Add(1)
-				}
-				if measuring.Load() { // an action counts when it ends, so the two edges cancel out
-					latencies = append(latencies, time.Since(from))
-					counted.Add(1)
-				}
-			}
+
+	var (
+		load    loadState
+		running sync.WaitGroup
+		mu      sync.Mutex // guards result and failed while callers run
+		result  sample
+		failed  error
+	)
+	for caller := range callers {
+		running.Go(func() {
+			own, err := load.runCaller(ctx, caller, act)
+
 			mu.Lock()
 			defer mu.Unlock()
-			l.total += total
-			l.latencies = append(l.latencies, latencies...)
+			if err != nil {
+				failed = errors.Join(failed, err)
+				stop()
+			}
+			result.total += own.total
+			result.latencies = append(result.latencies, own.latencies...)
 		})
 	}
-	for sleep(ctx, warm); ctx.Err() == nil && warmed.Load() < int64(callers); {
-		sleep(ctx, time.Millisecond)
-	}
-	measuring.Store(true)
-	from := time.Now()
-	for sleep(ctx, measured); ctx.Err() == nil && counted.Load() == 0; {
-		sleep(ctx, time.Millisecond)
-	}
-	l.duration = time.Since(from)
-	measuring.Store(false)
+
+	sleep(ctx, warm)
+	awaitCount(ctx, &load.warmedCallers, int64(callers))
+
+	load.isMeasuring.Store(true)
+	began := time.Now()
+	sleep(ctx, measured)
+	awaitCount(ctx, &load.measuredActions, 1)
+	result.duration = time.Since(began)
+	load.isMeasuring.Store(false)
+
 	stop()
-	all.Wait()
-	l.measured = len(l.latencies)
-	if failed == nil && l.measured == 0 {
+	running.Wait()
+	result.measured = len(result.latencies)
+	if failed == nil && result.measured == 0 {
 		failed = context.Cause(ctx) // the caller cancelled
 	}
-	return l, failed
+	return result, failed
+}
+
+// loadState is what the callers of a load share with runLoad.
+type loadState struct {
+	isMeasuring     atomic.Bool
+	warmedCallers   atomic.Int64 // those that have completed an action
+	measuredActions atomic.Int64
+}
+
+// runCaller acts until ctx ends or an action fails. In both cases it returns the caller's total and latencies.
+func (s *loadState) runCaller(ctx context.Context, caller int, act func(caller int) error) (own sample, err error) {
+	for ctx.Err() == nil {
+		began := time.Now()
+		if err := act(caller); err != nil {
+			return own, err
+		}
+
+		own.total++
+		if own.total == 1 {
+			s.warmedCallers.Add(1)
+		}
+		if s.isMeasuring.Load() { // an action counts when it ends, so the two edges cancel out
+			own.latencies = append(own.latencies, time.Since(began))
+			s.measuredActions.Add(1)
+		}
+	}
+	return own, nil
+}
+
+// awaitCount polls until a counter has reached least, or ctx has ended.
+func awaitCount(ctx context.Context, counter *atomic.Int64, least int64) {
+	for ctx.Err() == nil && counter.Load() < least {
+		sleep(ctx, time.Millisecond)
+	}
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -32,7 +32,8 @@ func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 
 
 // peakMemory returns the peak resident memory of a process in bytes, or nil if the system does not report it.
 func peakMemory(pid int) *int64 {
-	kib, err := strconv.ParseInt(strings.TrimSuffix(procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM"), " kB"), 10, 64)
+	highWaterMark := procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM")
+	kib, err := strconv.ParseInt(strings.TrimSuffix(highWaterMark, " kB"), 10, 64)
 	if err != nil {
 		return nil
 	}
@@ -65,25 +66,27 @@ const ticksPerSecond = 100
 // serverCPU returns the CPU time of the PostgreSQL server that a session's process belongs to: the postmaster and its
 // running and ended children.
 func serverCPU(session int) time.Duration {
-	parent, _ := readProcess(session)
-	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", parent)); string(name) != "postgres\n" {
+	postmaster, _ := readProcess(session)
+	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", postmaster)); string(name) != "postgres\n" {
 		return 0 // the server is on another machine
 	}
-	var total int64
-	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, path := range stats {
+
+	var ticks int64
+	statFiles, _ := filepath.Glob("/proc/[0-9]*/stat")
+	for _, path := range statFiles {
 		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(path)))
 		if err != nil {
 			continue
 		}
-		of, used := readProcess(pid)
-		if pid == parent {
-			total += used.own + used.ended
-		} else if of == parent {
-			total += used.own
+
+		parent, used := readProcess(pid)
+		if pid == postmaster {
+			ticks += used.own + used.ended
+		} else if parent == postmaster {
+			ticks += used.own
 		}
 	}
-	return time.Duration(total) * time.Second / ticksPerSecond
+	return time.Duration(ticks) * time.Second / ticksPerSecond
 }
 
 // cpuTicks is the CPU time of a process, and of its ended children.

@@ -29,23 +29,26 @@ type postgresDB struct {
 // start starts a server unless there is a URL, and checks that the database is empty.
 func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.url == "" {
-		if p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h"); err != nil {
+		p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
+		if err != nil {
 			return err
 		}
 		p.url = p.cluster.Address("postgres")
 	}
-	s, err := p.open(ctx)
+
+	st, err := p.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	districts, err := s.Districts(ctx)
+	defer st.Close()
+	districts, err := st.Districts(ctx)
 	if err != nil {
 		return err
 	}
 	if len(districts) > 0 {
 		return ErrInUse
 	}
+
 	if p.admin, err = p.connect(); err != nil {
 		return err
 	}
@@ -161,12 +164,15 @@ func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
+
 	var pid int
-	err = p.admin.QueryRowContext(ctx, `select
+	row := p.admin.QueryRowContext(ctx, `select
 		(select coalesce(sum(n_tup_ins + n_tup_upd), 0)::bigint from pg_stat_user_tables where schemaname in ('motcua', 'motcua_ceiling')),
 		(select xact_commit + xact_rollback from pg_stat_database where datname = current_database()),
 		pg_stat_get_tuples_updated('motcua.cases'::regclass), pg_stat_get_tuples_hot_updated('motcua.cases'::regclass),
-		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`).Scan(&c.rows, &c.statements, &c.updates, &c.hotUpdates, &c.wal, &pid)
+		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`)
+	err = row.Scan(&c.rows, &c.statements, &c.updates, &c.hotUpdates, &c.wal, &pid)
+
 	c.commits, _ = p.counter.totals()
 	c.cpu = serverCPU(pid) + ownCPU()
 	return c, err
@@ -193,12 +199,14 @@ func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceili
 	if _, err := p.admin.ExecContext(ctx, fmt.Sprintf(pgCopies, strings.Join(districts, ","))); err != nil {
 		return nil, err
 	}
+
 	db, err := p.connect()
 	if err != nil {
 		return nil, err
 	}
 	db.SetMaxOpenConns(ceilingCallers)
 	db.SetMaxIdleConns(ceilingCallers)
+
 	c, err := loadCeiling(ctx, db, "motcua_ceiling.cases", &p.counter)
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -218,14 +226,19 @@ func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceiling
 	if err != nil {
 		return nil, nil, errors.Join(err, conn.Close())
 	}
+
 	write = func(ctx context.Context, k *ceilingCase) error {
-		m := c.nextMove(k)
-		return checkMoved(stmt.ExecContext(ctx, k.district, k.id, k.seq, k.seq+1, m.at, m.row.Outcome, m.row.Unit, m.row.Officer,
-			m.wake, m.row.Doc, m.position, m.command, m.hash[:], c.entry.Bytes))
+		move := c.nextMove(k)
+		return checkMoved(stmt.ExecContext(ctx,
+			k.district, k.id, k.seq,
+			k.seq+1, move.at, move.row.Outcome, move.row.Unit, move.row.Officer, move.wake, move.row.Doc,
+			move.position, move.command, move.hash[:], c.entry.Bytes))
 	}
+
 	disconnect = func() {
 		_ = stmt.Close()
-		_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // ends the session, so that the server counts its work
+		// ErrBadConn makes the pool end the session, so that the server counts its work.
+		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 		_ = conn.Close()
 	}
 	return write, disconnect, nil

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -54,139 +55,202 @@ const (
 )
 
 // measureServer fills a city, starts the server on it, and measures typical queries.
-func measureServer(ctx context.Context, o Options, p database, steps *progress) (s ServerResult, err error) {
-	s = ServerResult{Store: p.name(), Districts: cityDistricts}
-	c, err := newFixture(ctx, o, p, busyDistricts)
+func measureServer(ctx context.Context, opts Options, db database, steps *progress) (result ServerResult, err error) {
+	result = ServerResult{Store: db.name(), Districts: cityDistricts}
+	fix, err := newFixture(ctx, opts, db, busyDistricts)
 	if err != nil {
-		return s, err
+		return result, err
 	}
-	db, err := p.open(ctx)
+	st, err := db.open(ctx)
 	if err != nil {
-		return s, err
+		return result, err
 	}
-	defer db.Close()
-	reconnect(c.store, db)
-	s.Cases = len(c.cases)
-	if s.Summaries, err = c.growToCity(ctx, o.City); err != nil {
-		return s, fmt.Errorf("filling: %w", err)
+	defer st.Close()
+	reconnect(fix.store, st)
+
+	result.Cases = len(fix.cases)
+	if result.Summaries, err = fix.growToCity(ctx, opts.City); err != nil {
+		return result, fmt.Errorf("filling: %w", err)
 	}
-	if err := p.vacuum(ctx); err != nil {
-		return s, err
+	if err := db.vacuum(ctx); err != nil {
+		return result, err
 	}
-	w := &client{http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}}, tokens: map[string]string{}}
-	auth, err := signin.New(c.engine, signin.Config{})
+
+	web, err := fix.newCityClient(ctx)
 	if err != nil {
-		return s, err
+		return result, err
 	}
-	if err := w.issueTokens(ctx, auth, c.districts); err != nil {
-		return s, err
-	}
-	if w.tokens["auditor"], err = newToken(ctx, auth, c.districts[0], "chi"); err != nil {
-		return s, err
-	}
-	lookup, err := c.lookupPath(ctx)
+	lookup, err := fix.lookupPath(ctx)
 	if err != nil {
-		return s, err
+		return result, err
 	}
 	steps.step()
+
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
-		return s, err
+		return result, err
 	}
 	defer os.RemoveAll(attachments)
+
 	began := time.Now()
-	program, err := w.start(ctx, o.Program, p.address(), attachments)
+	server, err := web.start(ctx, opts.Program, db.address(), attachments)
 	if err != nil {
-		return s, err
+		return result, err
 	}
-	defer func() {
-		if stopped := program.stop(); err == nil {
-			err = stopped
-		}
-	}()
-	if err := w.sendAs(ctx, c.districts[0], "binh", http.MethodGet, "/api/v1/mine?limit=50", ""); err != nil {
-		return s, err
+	defer func() { err = cmp.Or(err, server.stop()) }()
+	if err := web.sendAs(ctx, fix.districts[0], "binh", http.MethodGet, "/api/v1/mine?limit=50", ""); err != nil {
+		return result, err
 	}
-	s.FirstAnswer = time.Since(began).Seconds()
-	for _, callers := range o.Callers {
-		for _, q := range c.queries(w, lookup) {
-			for _, by := range []struct {
-				over string
-				ask  func(context.Context) error
-			}{{"engine", q.engine}, {"http", q.http}} {
-				if by.ask == nil {
-					continue
-				}
-				l, err := runLoad(ctx, callers, o.Time/4, o.Time, func(int) error { return by.ask(ctx) })
-				if err != nil {
-					return s, fmt.Errorf("%s, %s: %w", q.name, by.over, err)
-				}
-				s.Latencies = append(s.Latencies, Latency{q.name, by.over, callers, l.rate(), l.quantile(50), l.quantile(99)})
+	result.FirstAnswer = time.Since(began).Seconds()
+
+	for _, callers := range opts.Callers {
+		for _, q := range fix.queries(web, lookup) {
+			if err := result.measureQuery(ctx, q, callers, opts.Time); err != nil {
+				return result, err
 			}
 			steps.step()
 		}
 	}
-	if err := s.compareMoves(ctx, o, c, w, steps); err != nil {
-		return s, fmt.Errorf("move: %w", err)
+
+	if err := result.compareMoves(ctx, opts, fix, web, steps); err != nil {
+		return result, fmt.Errorf("move: %w", err)
 	}
-	s.Peak = peakMemory(program.Process.Pid)
-	return s, nil
+	result.Peak = peakMemory(server.Process.Pid)
+	return result, nil
+}
+
+// newCityClient returns a client with tokens for the officers of the busy districts, and for the auditor whom
+// growToCity has added.
+func (c *fixture) newCityClient(ctx context.Context) (*client, error) {
+	auth, err := signin.New(c.engine, signin.Config{})
+	if err != nil {
+		return nil, err
+	}
+
+	web := &client{
+		http:   &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}},
+		tokens: map[string]string{},
+	}
+	if err := web.issueTokens(ctx, auth, c.districts); err != nil {
+		return nil, err
+	}
+	if web.tokens["auditor"], err = newToken(ctx, auth, c.districts[0], "chi"); err != nil {
+		return nil, err
+	}
+	return web, nil
+}
+
+// measureQuery measures a query through the library and over HTTP, each for the given time, and records both.
+func (s *ServerResult) measureQuery(ctx context.Context, q query, callers int, length time.Duration) error {
+	ways := []struct {
+		over string
+		ask  func(context.Context) error
+	}{{"engine", q.engine}, {"http", q.http}}
+
+	for _, way := range ways {
+		if way.ask == nil {
+			continue // a page exists only over HTTP
+		}
+		measured, err := runLoad(ctx, callers, length/4, length, func(int) error { return way.ask(ctx) })
+		if err != nil {
+			return fmt.Errorf("%s, %s: %w", q.name, way.over, err)
+		}
+
+		s.Latencies = append(s.Latencies, Latency{
+			Question:  q.name,
+			Over:      way.over,
+			Callers:   callers,
+			PerSecond: measured.rate(),
+			P50:       measured.quantile(50),
+			P99:       measured.quantile(99),
+		})
+	}
+	return nil
 }
 
 // growToCity adds the remaining districts, and about as many summaries as rows. It returns the number of summaries.
 func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
-	first := c.districts[0]
-	names := c.districts
-	for i := len(names); i < cityDistricts; i++ {
-		names = append(names, fmt.Sprintf("city-%03d", i))
+	names, err := c.loadCityDistricts(ctx)
+	if err != nil {
+		return 0, err
 	}
-	for i, name := range names {
-		audit, units := `"`+first+`:audit"`, "units:\n" // the first district's auditors see every district
-		if i == 0 {
-			audit = "audit"
-			units = units + "  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
-		}
-		text := strings.NewReplacer("units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(districtFile)
-		if err := loadDistrict(ctx, c.engine, name, text); err != nil {
-			return 0, err
-		}
-	}
+
+	// The made-up summaries take their edition from a real one.
 	if err := c.engine.RunOnce(ctx); err != nil {
 		return 0, err
 	}
+	first := names[0]
 	made, err := c.store.Summaries(ctx, store.SummaryQuery{District: first, Limit: 1})
 	if err != nil || len(made) == 0 {
 		return 0, fmt.Errorf("no summaries in %s: %w", first, err)
 	}
-	each, model := rows/cityDistricts, names[len(names)-1]
-	for done := 0; done < each; done += fullPage {
-		page := make([]store.Summary, min(fullPage, each-done))
+
+	// Only the last district is filled through the store. The database copies its rows to the others.
+	perDistrict := rows / cityDistricts
+	last, others := names[len(names)-1], names[:len(names)-1]
+	for done := 0; done < perDistrict; done += fullPage {
+		page := make([]store.Summary, min(fullPage, perDistrict-done))
 		for i := range page {
 			page[i] = pastSummary(done+i, made[0].Edition)
 		}
-		if err := c.store.Summarise(ctx, model, "", 0, 0, page); err != nil {
+		if err := c.store.Summarise(ctx, last, "", 0, 0, page); err != nil {
 			return 0, err
 		}
 	}
-	return each*cityDistricts + len(c.cases), c.db.copySummaries(ctx, model, names[:len(names)-1])
+	return perDistrict*cityDistricts + len(c.cases), c.db.copySummaries(ctx, last, others)
+}
+
+// loadCityDistricts loads all districts of the city and returns their names, the fixture's own first. The first
+// district gets an audit unit, whose auditor sees every district.
+func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
+	names := c.districts
+	for i := len(names); i < cityDistricts; i++ {
+		names = append(names, fmt.Sprintf("city-%03d", i))
+	}
+
+	for i, name := range names {
+		auditUnit := `"` + names[0] + `:audit"`
+		units := "units:\n"
+		if i == 0 {
+			auditUnit = "audit"
+			units += "  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
+		}
+
+		edits := strings.NewReplacer("units:\n", units, "roles: {", "roles: {auditor: ["+auditUnit+"], ")
+		if err := loadDistrict(ctx, c.engine, name, edits.Replace(districtFile)); err != nil {
+			return nil, err
+		}
+	}
+	return names, nil
 }
 
 // pastSummary returns the summary of the nth case of the past year; the case itself does not exist. One in nine was
 // late, and three in seven have findings.
 func pastSummary(n int, edition int64) store.Summary {
-	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%8760+1000) * time.Hour)
-	r := store.Summary{
-		Case: uuid.UUID{6: 0x70, 8: 0x80}, Seq: int64(n%12) + 3, Edition: edition, Procedure: "bench", State: "done", Outcome: "done",
-		Opened: opened, Changed: opened.Add(time.Duration(n%900) * time.Hour), SettledLate: n%9 == 0,
-		Found: []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
+	const hoursInYear = 8760
+	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%hoursInYear+1000) * time.Hour)
+	ended := opened.Add(time.Duration(n%900) * time.Hour)
+	kind := n % 37 // selects the procedure
+
+	summary := store.Summary{
+		Case:        uuid.UUID{6: 0x70, 8: 0x80},
+		Seq:         int64(n%12) + 3,
+		Edition:     edition,
+		Procedure:   "bench",
+		State:       "done",
+		Outcome:     "done",
+		Opened:      opened,
+		Changed:     ended,
+		Settled:     ended,
+		SettledLate: n%9 == 0,
+		Found:       []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
+		Month:       fmt.Sprint(ended.Format("2006-01"), " unit-", kind%8), // a procedure has its unit
 	}
-	if n%37 > 0 {
-		r.Procedure = fmt.Sprint("bench-", n%37)
+	if kind > 0 {
+		summary.Procedure = fmt.Sprint("bench-", kind)
 	}
-	r.Settled = r.Changed
-	r.Month = fmt.Sprint(r.Changed.Format("2006-01"), " unit-", n%37%8) // a procedure has its unit
-	binary.BigEndian.PutUint64(r.Case[8:], uint64(n)|1<<63)
-	return r
+	binary.BigEndian.PutUint64(summary.Case[8:], uint64(n)|1<<63)
+	return summary
 }
 
 // query is a request through the library and over HTTP. For pages, engine is nil.
@@ -203,52 +267,63 @@ func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 }
 
 // queries returns the queries, which address the districts with real cases. lookup is the result of lookupPath.
-func (c *fixture) queries(w *client, lookup string) []query {
+func (c *fixture) queries(web *client, lookup string) []query {
+	type request = func(context.Context) error
 	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }
-	get := func(officer, path string) func(context.Context) error {
+	anyCase := func() *benchCase { return &c.cases[rand.IntN(len(c.cases))] }
+
+	// The requests over HTTP.
+	get := func(officer, path string) request {
 		return func(ctx context.Context) error {
-			d := anyDistrict()
-			return w.sendAs(ctx, d, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", d), "")
+			district := anyDistrict()
+			return web.sendAs(ctx, district, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", district), "")
 		}
 	}
-	list := func(q engine.Query) func(context.Context) error {
+	getAsAuditor := func(path string) request {
+		return func(ctx context.Context) error { return web.send(ctx, web.tokens["auditor"], http.MethodGet, path, "") }
+	}
+	getCase := func(prefix string) request {
 		return func(ctx context.Context) error {
-			q := q
-			q.Limit = 50
+			k := anyCase()
+			return web.sendAs(ctx, k.district, "binh", http.MethodGet, prefix+k.id, "")
+		}
+	}
+
+	// The requests through the library.
+	list := func(q engine.Query) request {
+		q.Limit = 50
+		return func(ctx context.Context) error {
 			_, err := c.engine.Operator().Within(anyDistrict()).Cases(ctx, q)
 			return err
 		}
 	}
-	inspect := func(path string) func(context.Context) error {
-		return func(ctx context.Context) error { return w.send(ctx, w.tokens["auditor"], http.MethodGet, path, "") }
+	readCoverage := func(ctx context.Context) error {
+		_, err := admin.For(c.engine.Operator()).Coverage(ctx)
+		return err
 	}
-	one := func() *benchCase { return &c.cases[rand.IntN(len(c.cases))] }
+	readCase := func(ctx context.Context) error {
+		k := anyCase()
+		_, err := c.engine.Operator().Within(k.district).Case(ctx, k.id)
+		return err
+	}
+
 	return []query{
-		{"overview page", nil, inspect("/city")},
-		{"coverage", func(ctx context.Context) error {
-			_, err := admin.For(c.engine.Operator()).Coverage(ctx)
-			return err
-		}, inspect("/api/v1/coverage")},
-		{"list by due", list(engine.Query{Open: true, Order: view.ByDue}), get("binh", "/api/v1/cases?open=true&order=due&limit=50")},
+		{"overview page", nil, getAsAuditor("/city")},
+		{"coverage", readCoverage, getAsAuditor("/api/v1/coverage")},
+		{
+			"list by due",
+			list(engine.Query{Open: true, Order: view.ByDue}),
+			get("binh", "/api/v1/cases?open=true&order=due&limit=50"),
+		},
 		{"list latest", list(engine.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
 		{"find", list(engine.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
 		{"mine", list(engine.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
-		{"case", func(ctx context.Context) error {
-			k := one()
-			_, err := c.engine.Operator().Within(k.district).Case(ctx, k.id)
-			return err
-		}, func(ctx context.Context) error {
-			k := one()
-			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/api/v1/cases/"+k.id, "")
-		}},
+		{"case", readCase, getCase("/api/v1/cases/")},
 		{"my work page", nil, get("binh", "/")},
 		{"reception page", nil, get("an", "/reception")},
 		{"procedures page", nil, get("binh", "/procedures")},
 		{"audit page", nil, get("an", "/audit")},
-		{"case page", nil, func(ctx context.Context) error {
-			k := one()
-			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
-		}},
+		{"case page", nil, getCase("/cases/")},
 		{"look-up page", nil, get("an", lookup)},
 	}
 }

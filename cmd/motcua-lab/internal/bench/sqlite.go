@@ -102,20 +102,22 @@ func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling
 	if err != nil {
 		return nil, err
 	}
-	w := &sqliteWriter{db: db}
-	if err := w.prepare(ctx, districts); err != nil {
+
+	writer := &sqliteWriter{db: db}
+	if err := writer.prepare(ctx, districts); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	if w.ceiling, err = loadCeiling(ctx, db, "ceiling_cases", &p.counter); err != nil {
+	if writer.ceiling, err = loadCeiling(ctx, db, "ceiling_cases", &p.counter); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
+
 	write := func(ctx context.Context, k *ceilingCase) error {
 		defer p.wal.poll()
-		return w.write(ctx, k)
+		return writer.write(ctx, k)
 	}
-	w.ceiling.connect = func(context.Context) (ceilingWrite, func(), error) { return write, func() {}, nil }
-	w.ceiling.close = w.close
-	return w.ceiling, nil
+	writer.ceiling.connect = func(context.Context) (ceilingWrite, func(), error) { return write, func() {}, nil }
+	writer.ceiling.close = writer.close
+	return writer.ceiling, nil
 }
 
 // sqliteWriter is the single writer that all callers of a ceiling share.
@@ -140,6 +142,7 @@ func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
 	if err := execAll(ctx, w.db, statements); err != nil {
 		return err
 	}
+
 	w.update, err = w.db.PrepareContext(ctx, `update ceiling_cases set seq = ?4, at = ?5, outcome = ?8, unit = ?9, officer = ?10,
 		wake_at = ?6, doc = ?7 where district_id = ?1 and case_id = ?2 and seq = ?3`)
 	if err != nil {
@@ -158,45 +161,52 @@ func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	defer rows.Close()
-	all := []string{`drop table if exists ceiling_cases`, `drop table if exists ceiling_journal`}
+
+	// Each mention of a table or an index gets a prefix: "TABLE cases" becomes "TABLE ceiling_cases".
+	mentions := []string{"TABLE cases", "TABLE journal", "ON cases", "ON journal", "INDEX cases", "INDEX journal"}
+	statements := []string{`drop table if exists ceiling_cases`, `drop table if exists ceiling_journal`}
 	for rows.Next() {
-		var s string
-		if err := rows.Scan(&s); err != nil {
+		var statement string
+		if err := rows.Scan(&statement); err != nil {
 			return nil, err
 		}
-		for _, name := range []string{"TABLE cases", "TABLE journal", "ON cases", "ON journal", "INDEX cases", "INDEX journal"} {
-			s = strings.ReplaceAll(s, name, strings.Replace(name, " ", " ceiling_", 1))
+		for _, mention := range mentions {
+			statement = strings.ReplaceAll(statement, mention, strings.Replace(mention, " ", " ceiling_", 1))
 		}
-		all = append(all, s)
+		statements = append(statements, statement)
 	}
-	return all, rows.Err()
+	return statements, rows.Err()
 }
 
+// write is the ceilingWrite of SQLite.
 func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	m := w.ceiling.nextMove(k)
-	t, err := w.db.BeginTx(ctx, nil)
+	move := w.ceiling.nextMove(k)
+
+	tx, err := w.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = t.Rollback() }() // does nothing after a commit
-	err = checkMoved(t.StmtContext(ctx, w.update).ExecContext(ctx, k.district, k.id[:], k.seq, k.seq+1,
-		m.at.UnixMicro(), m.wake.UnixMicro(), m.row.Doc, m.row.Outcome, m.row.Unit, m.row.Officer))
+	defer func() { _ = tx.Rollback() }() // does nothing after a commit
+
+	err = checkMoved(tx.StmtContext(ctx, w.update).ExecContext(ctx, k.district, k.id[:], k.seq, k.seq+1,
+		move.at.UnixMicro(), move.wake.UnixMicro(), move.row.Doc, move.row.Outcome, move.row.Unit, move.row.Officer))
 	if err != nil {
 		return err
 	}
-	_, err = t.StmtContext(ctx, w.insert).ExecContext(ctx, k.district, k.id[:], k.seq+1,
-		m.position, m.command[:], m.hash[:], w.ceiling.entry.Bytes)
+	_, err = tx.StmtContext(ctx, w.insert).ExecContext(ctx, k.district, k.id[:], k.seq+1,
+		move.position, move.command[:], move.hash[:], w.ceiling.entry.Bytes)
 	if err != nil {
 		return err
 	}
-	return t.Commit()
+	return tx.Commit()
 }
 
 // close drops the copies. It ignores errors, because the file is thrown away.
 func (w *sqliteWriter) close() {
-	_, _ = w.update.Close(), w.insert.Close()
+	_ = w.update.Close()
+	_ = w.insert.Close()
 	_, _ = w.db.Exec(`drop table ceiling_cases; drop table ceiling_journal`)
 	_ = w.db.Close()
 }

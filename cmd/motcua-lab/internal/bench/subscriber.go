@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // SubscriberResult is what a subscription costs one running node, and how soon its handler is called. The
@@ -31,94 +30,150 @@ type SubscriberResult struct {
 
 const subscriberDistricts = 20
 
-func measureSubscriber(ctx context.Context, o Options, p database, steps *progress) (all []SubscriberResult, err error) {
-	for _, callers := range o.Callers {
-		var rates [2][]float64 // without and with
-		var ratios, p50, p99 []float64
-		for round := range o.Rounds {
+// measureSubscriber returns one result for each number of callers.
+func measureSubscriber(ctx context.Context, opts Options, db database, steps *progress) ([]SubscriberResult, error) {
+	var results []SubscriberResult
+	for _, callers := range opts.Callers {
+		var without, with, ratios, p50, p99 []float64
+		for round := range opts.Rounds {
+			name := fmt.Sprintf("on-%d-%d", callers, round)
 			for i := range 2 {
-				with := (i + round) % 2
-				rate, delays, err := runSubscribed(ctx, o, p, callers, fmt.Sprintf("on-%d-%d", callers, round), with == 1)
+				subscribes := (i+round)%2 == 1 // the order alternates from round to round
+				rate, delays, err := runSubscribed(ctx, opts, db, callers, name, subscribes)
 				if err != nil {
 					return nil, err
 				}
-				if rates[with] = append(rates[with], rate); with == 1 {
+
+				if subscribes {
+					with = append(with, rate)
 					p50 = append(p50, delays.quantile(50))
 					p99 = append(p99, delays.quantile(99))
+				} else {
+					without = append(without, rate)
 				}
 			}
-			ratios = append(ratios, rates[1][round]/rates[0][round])
+			ratios = append(ratios, with[round]/without[round])
 			steps.step()
 		}
-		all = append(all, SubscriberResult{p.name(), callers, median(rates[0]), median(rates[1]), median(ratios), median(p50), median(p99)})
+
+		results = append(results, SubscriberResult{
+			Store:   db.name(),
+			Callers: callers,
+			Without: median(without),
+			With:    median(with),
+			Ratio:   median(ratios),
+			P50:     median(p50),
+			P99:     median(p99),
+		})
 	}
-	return all, nil
+	return results, nil
 }
 
 // runSubscribed runs a load on a new engine, perhaps with a subscription of a new name. It returns the moves per
 // second, and the delays of the events.
-func runSubscribed(ctx context.Context, o Options, p database, callers int, name string, subscribes bool) (rate float64, delays sample, err error) {
-	s, err := p.open(ctx)
+func runSubscribed(
+	ctx context.Context, opts Options, db database, callers int, name string, subscribes bool,
+) (rate float64, delays sample, err error) {
+	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
-		return 0, delays, err
+		return 0, sample{}, err
 	}
-	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil }})
-	if err != nil {
-		return 0, delays, err
-	}
-	for i := range subscriberDistricts {
-		if err := loadDistrict(ctx, e, fmt.Sprint("subscribed-", i), districtFile); err != nil {
-			return 0, delays, err
-		}
-	}
-	if err := e.RunOnce(ctx); err != nil { // the summaries of the last round
-		return 0, delays, err
-	}
-	var mu sync.Mutex
-	handled := func() int {
-		mu.Lock()
-		defer mu.Unlock()
-		return len(delays.latencies)
-	}
-	if subscribes {
-		err := e.On(ctx, name, func(_ context.Context, event view.Event) error {
-			mu.Lock()
-			defer mu.Unlock()
-			delays.latencies = append(delays.latencies, time.Since(event.Entry.At))
-			return nil
-		})
-		if err != nil {
-			return 0, delays, err
-		}
-	}
-	running, stop := context.WithCancel(ctx)
-	stopped := make(chan error, 1)
-	go func() { stopped <- e.Run(running) }()
+	defer st.Close()
 
+	for i := range subscriberDistricts {
+		if err := loadDistrict(ctx, eng, fmt.Sprint("subscribed-", i), districtFile); err != nil {
+			return 0, sample{}, err
+		}
+	}
+	if err := eng.RunOnce(ctx); err != nil { // the summaries of the last round
+		return 0, sample{}, err
+	}
+
+	var recorder delayRecorder
+	if subscribes {
+		if err := eng.On(ctx, name, recorder.handle); err != nil {
+			return 0, sample{}, err
+		}
+	}
+	running, cancel := context.WithCancel(ctx)
+	stopped := make(chan error, 1)
+	go func() { stopped <- eng.Run(running) }()
+	stopEngine := func() error {
+		cancel()
+		return <-stopped
+	}
+
+	load, err := runLoad(ctx, callers, opts.Time/4, opts.Time, advanceOwnCase(ctx, eng, callers))
+	if err != nil {
+		return 0, sample{}, errors.Join(err, stopEngine())
+	}
+
+	// The time that the subscriber needs to catch up counts as part of the load.
+	loadEnded := time.Now()
+	if subscribes {
+		if err := recorder.await(ctx, load.total, time.Minute+100*opts.Time); err != nil {
+			return 0, sample{}, errors.Join(err, stopEngine())
+		}
+	}
+	rate = float64(load.measured) / (load.duration + time.Since(loadEnded)).Seconds()
+
+	err = stopEngine()
+	return rate, sample{latencies: recorder.delays}, err
+}
+
+// advanceOwnCase returns an action that writes the next entry of the caller's own case. A case ends with its entry
+// number entriesPerPastCase, and the caller then opens another in the next district.
+func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(caller int) error {
 	cases := make([]benchCase, callers)
 	entries := make([]int, callers)
-	l, err := runLoad(ctx, callers, o.Time/4, o.Time, func(caller int) error {
-		k, n := &cases[caller], entries[caller]
-		switch entries[caller]++; n % entriesPerPastCase {
+	return func(caller int) error {
+		own := &cases[caller]
+		written := entries[caller]
+		entries[caller]++
+
+		switch written % entriesPerPastCase {
 		case 0:
-			k.district = fmt.Sprint("subscribed-", (caller+n/entriesPerPastCase)%subscriberDistricts)
-			return k.open(ctx, e)
+			own.district = fmt.Sprint("subscribed-", (caller+written/entriesPerPastCase)%subscriberDistricts)
+			return own.open(ctx, eng)
 		case entriesPerPastCase - 1:
-			return k.do(ctx, direct(e), "grant", "binh")
+			return own.do(ctx, direct(eng), "grant", "binh")
 		}
-		return k.move(ctx, direct(e))
-	})
-	ended := time.Now()
-	for ; err == nil && subscribes && handled() < l.total; sleep(ctx, time.Millisecond) {
-		if err = ctx.Err(); time.Since(ended) > time.Minute+100*o.Time {
-			err = fmt.Errorf("only %d of %d events were delivered", handled(), l.total)
-		}
+		return own.move(ctx, direct(eng))
 	}
-	rate = float64(l.measured) / (l.duration + time.Since(ended)).Seconds()
-	stop()
-	err = errors.Join(err, <-stopped)
-	return rate, delays, err
+}
+
+// delayRecorder is a subscriber that records how long after its entry each event arrives.
+type delayRecorder struct {
+	mu     sync.Mutex
+	delays []time.Duration
+}
+
+func (r *delayRecorder) handle(_ context.Context, event view.Event) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.delays = append(r.delays, time.Since(event.Entry.At))
+	return nil
+}
+
+func (r *delayRecorder) count() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.delays)
+}
+
+// await waits until a number of events have arrived. It fails after the timeout, or when ctx ends.
+func (r *delayRecorder) await(ctx context.Context, events int, timeout time.Duration) error {
+	began := time.Now()
+	for r.count() < events {
+		if time.Since(began) > timeout {
+			return fmt.Errorf("only %d of %d events were delivered", r.count(), events)
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		sleep(ctx, time.Millisecond)
+	}
+	return nil
 }
 
 // printSubscribers prints one row for each store and number of callers.

@@ -11,63 +11,76 @@ import (
 
 // Text returns the report as tables, one row per contender.
 func (r *Report) Text(lang i18n.Lang) string {
-	p := render.NewPrinter(lang)
+	out := render.NewPrinter(lang)
 	m := &r.Machine
-	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
-	if len(r.Rows) > 0 {
-		fmt.Fprintln(p, p.Say("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+	fmt.Fprintf(out, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, out.Say("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
+
+	printRows(out, r.Rows)
+	for i := range r.Timers {
+		printTimers(out, &r.Timers[i])
 	}
-	heading := ""
-	var w *tabwriter.Writer
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if at := p.Say("%s, %d districts", row.Store, row.Districts); at != heading {
-			if w != nil {
-				w.Flush()
-			}
-			heading = at
-			fmt.Fprintf(p, "\n%s\n", heading)
-			w = tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-			fmt.Fprintln(w, p.Say("\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
+	for i := range r.Served {
+		printServed(out, &r.Served[i])
+	}
+	for i := range r.Audits {
+		printAudit(out, &r.Audits[i])
+	}
+	for i := range r.Country {
+		printCountry(out, &r.Country[i])
+	}
+	printSubscribers(out, r.Subscribers)
+
+	if r.Years != nil {
+		printYears(out, r.Years)
+	}
+	if r.Life != nil {
+		printLife(out, r.Life)
+	}
+	return out.String()
+}
+
+// printRows prints the contenders, in one table for each store and number of districts.
+func printRows(p *render.Printer, rows []Row) {
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprintln(p, p.Say("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+
+	for len(rows) > 0 {
+		end := 1
+		for end < len(rows) && rows[end].Store == rows[0].Store && rows[end].Districts == rows[0].Districts {
+			end++
 		}
-		name := map[string]string{
-			"ceiling": p.Say("ceiling"), "engine": p.Say("engine"), "in-tx": p.Say("with InTx"),
-		}[row.Contender]
-		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
-			name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
+		printTable(p, rows[:end])
+		rows = rows[end:]
+	}
+}
+
+// printTable prints rows that have the same store and number of districts.
+func printTable(p *render.Printer, rows []Row) {
+	names := map[string]string{"ceiling": p.Say("ceiling"), "engine": p.Say("engine"), "in-tx": p.Say("with InTx")}
+
+	fmt.Fprintf(p, "\n%s\n", p.Say("%s, %d districts", rows[0].Store, rows[0].Districts))
+	table := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(table, p.Say("\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
+	for _, row := range rows {
+		fmt.Fprintf(table, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
+			names[row.Contender], row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
 			formatOptional(row.Commits, 3), formatOptional(row.Rows, 2), formatOptional(row.WAL, 0), formatOptional(row.CPU, 0),
 			formatOptional(row.HOT, 2), formatOptional(row.SummaryWAL, 0), formatOptional(row.SummaryCPU, 0), row.P50, row.P99)
 	}
-	if w != nil {
-		w.Flush()
+	table.Flush()
+}
+
+// printTimers prints the speed of the timers that fell due at once, and that of empty sweeps.
+func printTimers(p *render.Printer, t *TimerResult) {
+	fmt.Fprint(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
+		t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
+	fmt.Fprint(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
+	if t.EmptyHeld != nil {
+		fmt.Fprint(p, p.Say(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
 	}
-	for i := range r.Timers {
-		t := &r.Timers[i]
-		fmt.Fprint(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
-			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
-		fmt.Fprint(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
-		if t.EmptyHeld != nil {
-			fmt.Fprint(p, p.Say(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
-		}
-		fmt.Fprint(p, p.Say("; full round of the engine: %.2f ms.\n", t.Round))
-	}
-	for i := range r.Served {
-		printServed(p, &r.Served[i])
-	}
-	for i := range r.Audits {
-		printAudit(p, &r.Audits[i])
-	}
-	for i := range r.Country {
-		printCountry(p, &r.Country[i])
-	}
-	printSubscribers(p, r.Subscribers)
-	if r.Years != nil {
-		printYears(p, r.Years)
-	}
-	if r.Life != nil {
-		printLife(p, r.Life)
-	}
-	return p.String()
+	fmt.Fprint(p, p.Say("; full round of the engine: %.2f ms.\n", t.Round))
 }
 
 // printServed prints the server's latencies, one row per query.

@@ -43,94 +43,125 @@ const (
 var noon = time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 
 // timedProcedureFile is a procedure whose cases fall due an hour after they are opened.
-var timedProcedureFile = strings.NewReplacer("procedure: bench", "procedure: timed", "within: 30 working days", "within: 1 hours").
-	Replace(procedureFile)
+var timedProcedureFile = strings.NewReplacer(
+	"procedure: bench", "procedure: timed",
+	"within: 30 working days", "within: 1 hours",
+).Replace(procedureFile)
 
-func measureTimers(ctx context.Context, o Options, p database, steps *progress) (TimerResult, error) {
-	t := TimerResult{Store: p.name(), Pending: o.Pending, Storm: o.Storm}
+// measureTimers fires two storms of timers, and times empty sweeps before and after them; see TimerResult.
+func measureTimers(ctx context.Context, opts Options, db database, steps *progress) (TimerResult, error) {
+	result := TimerResult{Store: db.name(), Pending: opts.Pending, Storm: opts.Storm}
 	var clock atomic.Int64 // a fake clock, so that nobody waits an hour for the storm
-	clock.Store(noon.UnixMicro())
-	e, s, err := openEngine(ctx, p, func() time.Time { return time.UnixMicro(clock.Load()) })
+	setClock := func(afterNoon time.Duration) { clock.Store(noon.Add(afterNoon).UnixMicro()) }
+	setClock(0)
+
+	eng, st, err := openEngine(ctx, db, func() time.Time { return time.UnixMicro(clock.Load()) })
 	if err != nil {
-		return t, err
+		return result, err
 	}
-	defer s.Close()
-	var districts []string
-	for i := range timerDistricts {
-		name := fmt.Sprintf("timers-%02d", i)
-		text := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
-		if _, err := admin.For(e.Operator()).Publish(ctx, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
-			return t, err
-		}
-		if err := loadDistrict(ctx, e, name, text); err != nil {
-			return t, err
-		}
-		districts = append(districts, name)
+	defer st.Close()
+	districts, err := loadTimerDistricts(ctx, eng)
+	if err != nil {
+		return result, err
 	}
-	second := o.Storm / 10
-	for _, fill := range []struct {
+
+	// The cases of each storm fall due an hour after they are opened.
+	const firstStormOpened, secondStormOpened = 2 * time.Minute, 62 * time.Minute
+	groups := []struct {
 		procedure string
-		n         int
-		at        time.Duration
-	}{{"bench", o.Pending, time.Minute}, {"timed", o.Storm, 2 * time.Minute}, {"timed", second, 62 * time.Minute}} {
-		clock.Store(noon.Add(fill.at).UnixMicro())
-		if err := seedCases(ctx, e, s, districts, fill.procedure, fill.n); err != nil {
-			return t, err
+		cases     int
+		opened    time.Duration // after noon
+	}{
+		{"bench", opts.Pending, time.Minute},
+		{"timed", opts.Storm, firstStormOpened},
+		{"timed", opts.Storm / 10, secondStormOpened},
+	}
+	for _, group := range groups {
+		setClock(group.opened)
+		if err := seedCases(ctx, eng, st, districts, group.procedure, group.cases); err != nil {
+			return result, err
 		}
-		if err := e.RunOnce(ctx); err != nil { // lets the readers catch up before anything is timed
-			return t, err
+		if err := eng.RunOnce(ctx); err != nil { // lets the readers catch up before anything is timed
+			return result, err
 		}
 		steps.step()
 	}
-	if err := p.vacuum(ctx); err != nil {
-		return t, err
+
+	if err := db.vacuum(ctx); err != nil {
+		return result, err
 	}
-	if t.EmptyBefore, err = emptySweep(ctx, s, districts, time.Time{}); err != nil {
-		return t, err
+	if result.EmptyBefore, err = emptySweep(ctx, st, districts, time.Time{}); err != nil {
+		return result, err
 	}
-	clock.Store(noon.Add(62*time.Minute + time.Second).UnixMicro())
-	from := time.Now()
-	if err := e.RunOnce(ctx); err != nil {
-		return t, err
+
+	setClock(firstStormOpened + time.Hour + time.Second)
+	began := time.Now()
+	if err := eng.RunOnce(ctx); err != nil {
+		return result, err
 	}
-	t.Seconds = time.Since(from).Seconds()
-	t.PerSecond = float64(o.Storm) / t.Seconds
+	result.Seconds = time.Since(began).Seconds()
+	result.PerSecond = float64(opts.Storm) / result.Seconds
 	steps.step()
-	if t.EmptyAfter, err = emptySweepLater(ctx, e, s, districts, &clock); err != nil {
-		return t, err
+
+	if result.EmptyAfter, err = emptySweepLater(ctx, eng, st, districts, &clock); err != nil {
+		return result, err
 	}
-	if t.Round, err = medianMillis(func() error { return e.RunOnce(ctx) }); err != nil {
-		return t, err
+	if result.Round, err = medianMillis(func() error { return eng.RunOnce(ctx) }); err != nil {
+		return result, err
 	}
-	release, err := p.holdSnapshot(ctx)
+
+	// The second storm fires while an old snapshot is held, if the database has snapshots.
+	release, err := db.holdSnapshot(ctx)
 	if err != nil {
-		return t, err
+		return result, err
 	}
-	if release != nil {
+	hasSnapshot := release != nil
+	if hasSnapshot {
 		defer release()
 	}
-	clock.Store(noon.Add(122*time.Minute + time.Second).UnixMicro())
-	if err := e.RunOnce(ctx); err != nil {
-		return t, err
+	setClock(secondStormOpened + time.Hour + time.Second)
+	if err := eng.RunOnce(ctx); err != nil {
+		return result, err
 	}
-	held, err := emptySweepLater(ctx, e, s, districts, &clock)
-	if release != nil {
-		t.EmptyHeld = &held
+
+	millis, err := emptySweepLater(ctx, eng, st, districts, &clock)
+	if hasSnapshot {
+		result.EmptyHeld = &millis
 	}
 	steps.step()
-	return t, err
+	return result, err
+}
+
+// loadTimerDistricts loads districts that run both the usual procedure and the timed one, and returns their names.
+func loadTimerDistricts(ctx context.Context, eng *engine.Engine) (names []string, err error) {
+	timed := engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}
+	template := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
+
+	for i := range timerDistricts {
+		if _, err := admin.For(eng.Operator()).Publish(ctx, timed); err != nil {
+			return nil, err
+		}
+		name := fmt.Sprintf("timers-%02d", i)
+		if err := loadDistrict(ctx, eng, name, template); err != nil {
+			return nil, err
+		}
+		names = append(names, name)
+	}
+	return names, nil
 }
 
 // sweepOverlap is how far a sweep reaches back before the previous one.
 const sweepOverlap = 10 * time.Minute
 
 // emptySweepLater advances the clock until the fired timers are outside the overlap, and then times an empty sweep.
-func emptySweepLater(ctx context.Context, e *engine.Engine, s store.Store, districts []string, clock *atomic.Int64) (float64, error) {
-	now := time.UnixMicro(clock.Add((2 * sweepOverlap).Microseconds())).UTC()
-	if err := e.RunOnce(ctx); err != nil {
+func emptySweepLater(
+	ctx context.Context, eng *engine.Engine, st store.Store, districts []string, clock *atomic.Int64,
+) (float64, error) {
+	nowMicros := clock.Add((2 * sweepOverlap).Microseconds())
+	if err := eng.RunOnce(ctx); err != nil {
 		return 0, err
 	}
-	return emptySweep(ctx, s, districts, now.Add(-sweepOverlap))
+	return emptySweep(ctx, st, districts, time.UnixMicro(nowMicros).UTC().Add(-sweepOverlap))
 }
 
 // emptySweep times a sweep that finds nothing after an instant.
@@ -158,39 +189,53 @@ func medianMillis(do func() error) (float64, error) {
 	return median(all), nil
 }
 
-// seedCases opens one case per district through the engine, and clones these round-robin until there are n. The clones
-// are valid cases.
-func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
-	models := make([]store.Change, len(districts))
-	for i, d := range districts {
-		a, err := e.Operator().Within(d).OpenCase(ctx, opening(procedure))
+// seedCases opens one case per district through the engine, and clones these round-robin until there are total. The
+// clones are valid cases.
+func seedCases(
+	ctx context.Context, eng *engine.Engine, st store.Store, districts []string, procedure string, total int,
+) error {
+	originals := make([]store.Change, len(districts))
+	for i, district := range districts {
+		opened, err := eng.Operator().Within(district).OpenCase(ctx, opening(procedure))
 		if err != nil {
 			return err
 		}
-		if models[i], err = readOpenedCase(ctx, s, d, uuid.MustParse(a.Case)); err != nil {
+		if originals[i], err = readOpenedCase(ctx, st, district, uuid.MustParse(opened.Case)); err != nil {
 			return err
 		}
 	}
+
 	var batch []store.Change
-	for i := len(districts); i < n; i++ {
-		c, err := enginetest.CloneCase(&models[i%len(models)])
+	for i := len(districts); i < total; i++ {
+		original := &originals[i%len(originals)]
+		clone, err := enginetest.CloneCase(original)
 		if err != nil {
 			return err
 		}
-		if i/len(models) < store.MaxPerSeries { // the limit of case numbers per day
-			c.Row.Number.Series = models[i%len(models)].Row.Number.Series
+		if i/len(originals) < store.MaxPerSeries { // the limit of case numbers per day
+			clone.Row.Number.Series = original.Row.Number.Series
 		}
-		if batch = append(batch, c); len(batch) == seedBatch || i == n-1 {
-			outs, err := s.Commit(ctx, batch)
-			if err != nil {
+
+		batch = append(batch, clone)
+		if len(batch) == seedBatch || i == total-1 {
+			if err := commitClones(ctx, st, batch); err != nil {
 				return err
 			}
-			for _, out := range outs {
-				if out.Kind != store.Won {
-					return fmt.Errorf("a copy: %s, %w", out.Kind, out.Err)
-				}
-			}
 			batch = batch[:0]
+		}
+	}
+	return nil
+}
+
+// commitClones commits a batch, and fails unless every case of it was stored.
+func commitClones(ctx context.Context, st store.Store, batch []store.Change) error {
+	outcomes, err := st.Commit(ctx, batch)
+	if err != nil {
+		return err
+	}
+	for _, outcome := range outcomes {
+		if outcome.Kind != store.Won {
+			return fmt.Errorf("a copy: %s, %w", outcome.Kind, outcome.Err)
 		}
 	}
 	return nil

@@ -55,18 +55,21 @@ func (w *walCounter) total() int64 {
 // frame returns the page size and the number of the last frame, or zeros if there is no log.
 func (w *walCounter) frame() (page int64, frame uint32) {
 	if w.index == nil {
-		f, err := os.Open(w.path + "-shm")
+		index, err := os.Open(w.path + "-shm")
 		if err != nil {
 			return 0, 0
 		}
-		w.index = f
+		w.index = index
 	}
+
+	// From byte 14, the header of the WAL index has the page size in two bytes, and the last frame in four.
 	var head [6]byte
 	if _, err := w.index.ReadAt(head[:], 14); err != nil {
 		return 0, 0
 	}
-	if page = int64(binary.NativeEndian.Uint16(head[:])); page == 1 {
-		page = 1 << 16
+	page = int64(binary.NativeEndian.Uint16(head[:]))
+	if page == 1 {
+		page = 1 << 16 // which does not fit into two bytes
 	}
 	return page, binary.NativeEndian.Uint32(head[2:])
 }

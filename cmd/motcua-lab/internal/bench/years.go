@@ -72,72 +72,68 @@ type ward struct {
 }
 
 // measureYears fills both databases, and sends each request to both servers in turn.
-func measureYears(ctx context.Context, o Options, r *Report) (err error) {
+func measureYears(ctx context.Context, opts Options, report *Report) (err error) {
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(attachments)
-	lengths := []int{daysInQuarter, o.Years * daysInYear}
-	steps := &progress{report: o.Progress, total: lengths[0] + lengths[1]}
+
+	lengths := []int{daysInQuarter, opts.Years * daysInYear}
+	steps := &progress{report: opts.Progress, total: lengths[0] + lengths[1]}
 	var wards [2]ward
 	for i, days := range lengths {
 		w := &wards[i]
-		w.db, err = openDatabase(ctx, "postgres", o)
+		w.db, err = openDatabase(ctx, "postgres", opts)
 		if err != nil {
 			return err
 		}
 		defer w.db.close()
-		if err := w.fill(ctx, days, o.Cases, steps); err != nil {
+		if err := w.fill(ctx, days, opts.Cases, steps); err != nil {
 			return fmt.Errorf("filling: %w", err)
 		}
 	}
+
 	for i := range wards {
 		w := &wards[i]
 		w.http = &http.Client{}
-		w.server, err = w.start(ctx, o.Program, w.db.address(), fmt.Sprintf("%s/%d", attachments, i))
+		w.server, err = w.start(ctx, opts.Program, w.db.address(), fmt.Sprintf("%s/%d", attachments, i))
 		if err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, w.server.stop()) }()
 	}
+
 	version, err := wards[0].db.version(ctx)
 	if err != nil {
 		return err
 	}
-	r.Machine.Stores = []string{"postgres " + version}
-	r.Years, err = compareHistories(ctx, &wards, o.Rounds*pairsPerRound)
+	report.Machine.Stores = []string{"postgres " + version}
+	report.Years, err = compareHistories(ctx, &wards, opts.Rounds*pairsPerRound)
 	return err
 }
 
+// compareHistories times typical requests on both wards, of which the first has the short history.
 func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsResult, error) {
-	result := new(YearsResult)
-	for _, q := range []struct{ name, path string }{
+	requests := []struct{ name, path string }{
 		{"work list", "/"},
 		{"case", "/cases/CASE"},
 		{"search", "/cases?q=" + url.QueryEscape(applicantName(0))},
 		{"overview", "/city"},
 		{"findings", "/api/v1/reports/ward?from=2026-11-01&to=2026-11-30"},
 		{"work log", "/api/v1/work-log?month=2026-11"},
-	} {
-		var times [2][]float64
-		var ratios []float64
-		for pair := range pairs {
-			for turn := range wards {
-				i := (turn + pair) % len(wards)
-				w := &wards[i]
-				began := time.Now()
-				if err := w.send(ctx, w.token, http.MethodGet, strings.Replace(q.path, "CASE", w.lastCase, 1), ""); err != nil {
-					return nil, err
-				}
-				times[i] = append(times[i], time.Since(began).Seconds()*1000)
-			}
-			ratios = append(ratios, times[1][pair]/times[0][pair])
-		}
-		result.Requests = append(result.Requests, YearsRatio{
-			Question: q.name, Short: median(times[0]), Long: median(times[1]), Ratio: median(ratios), FirstShort: times[0][0], FirstLong: times[1][0],
-		})
 	}
+
+	result := new(YearsResult)
+	for _, request := range requests {
+		ratio, err := compareRequest(ctx, wards, request.path, pairs)
+		if err != nil {
+			return nil, err
+		}
+		ratio.Question = request.name
+		result.Requests = append(result.Requests, ratio)
+	}
+
 	for i := range wards {
 		wards[i].Peak = peakMemory(wards[i].server.Process.Pid)
 	}
@@ -146,40 +142,58 @@ func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsRes
 	return result, nil
 }
 
+// compareRequest requests a path from both wards, pairs times. CASE in the path stands for the ward's last case.
+func compareRequest(ctx context.Context, wards *[2]ward, path string, pairs int) (YearsRatio, error) {
+	var millis [2][]float64
+	var ratios []float64
+	for pair := range pairs {
+		for n := range wards {
+			i := (n + pair) % len(wards) // the order alternates from pair to pair
+			w := &wards[i]
+			began := time.Now()
+			if err := w.send(ctx, w.token, http.MethodGet, strings.Replace(path, "CASE", w.lastCase, 1), ""); err != nil {
+				return YearsRatio{}, err
+			}
+			millis[i] = append(millis[i], time.Since(began).Seconds()*1000)
+		}
+		ratios = append(ratios, millis[1][pair]/millis[0][pair])
+	}
+
+	short, long := millis[0], millis[1]
+	return YearsRatio{
+		Short:      median(short),
+		Long:       median(long),
+		Ratio:      median(ratios),
+		FirstShort: short[0],
+		FirstLong:  long[0],
+	}, nil
+}
+
 // fill runs the ward for some days up to lastDay. Days and cases are counted backwards from there, so that histories of
 // any length end alike.
 func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress) error {
-	s, err := w.db.open(ctx)
+	st, err := w.db.open(ctx)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{
-		Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(yearsProcedure), nil },
+	defer st.Close()
+	eng, err := engine.Open(ctx, engine.Config{
+		Store:      st,
+		Calendars:  procedures.Calendar,
+		Procedures: func(string) ([]byte, error) { return []byte(yearsProcedure), nil },
 	})
 	if err != nil {
 		return err
 	}
-	withAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ").Replace(districtFile)
-	if err := loadDistrict(ctx, e, "ward", withAuditor); err != nil {
+
+	addAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ")
+	if err := loadDistrict(ctx, eng, "ward", addAuditor.Replace(districtFile)); err != nil {
 		return err
 	}
+
 	agenda := map[int][]plannedMove{} // by the number of days before lastDay
 	for ago := days - 1; ago >= 0; ago-- {
-		if err := e.Advance(ctx, lastDay.AddDate(0, 0, -ago)); err != nil {
-			return err
-		}
-		for _, m := range agenda[ago] {
-			if err := m.of.do(ctx, direct(e), m.event, m.officer); err != nil {
-				return err
-			}
-		}
-		for n := ago * casesPerYear / daysInYear; n < (ago+1)*casesPerYear/daysInYear; n++ {
-			if err := w.receive(ctx, e, n, ago, agenda); err != nil {
-				return err
-			}
-		}
-		if err := e.RunOnce(ctx); err != nil {
+		if err := w.runDay(ctx, eng, ago, casesPerYear, agenda); err != nil {
 			return err
 		}
 		if ago%daysInQuarter == 0 { // autovacuum cannot keep up with a virtual clock
@@ -189,12 +203,37 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		}
 		steps.step()
 	}
-	auth, err := signin.New(e, signin.Config{})
+
+	auth, err := signin.New(eng, signin.Config{})
 	if err != nil {
 		return err
 	}
 	w.token, err = newToken(ctx, auth, "ward", "binh")
 	return err
+}
+
+// runDay does the work of the day that is ago days before lastDay: the planned moves, the new cases, and then the
+// engine's background work.
+func (w *ward) runDay(
+	ctx context.Context, eng *engine.Engine, ago, casesPerYear int, agenda map[int][]plannedMove,
+) error {
+	if err := eng.Advance(ctx, lastDay.AddDate(0, 0, -ago)); err != nil {
+		return err
+	}
+	for _, move := range agenda[ago] {
+		if err := move.of.do(ctx, direct(eng), move.event, move.officer); err != nil {
+			return err
+		}
+	}
+
+	firstCase := ago * casesPerYear / daysInYear
+	endCase := (ago + 1) * casesPerYear / daysInYear
+	for n := firstCase; n < endCase; n++ {
+		if err := w.receive(ctx, eng, n, ago, agenda); err != nil {
+			return err
+		}
+	}
+	return eng.RunOnce(ctx)
 }
 
 type plannedMove struct {
@@ -203,24 +242,25 @@ type plannedMove struct {
 }
 
 // receive opens the nth case and plans its moves. One case in five needs a supplement, and one in twenty is late.
-func (w *ward) receive(ctx context.Context, e *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
+func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
 	application := opening("bench")
 	application.Values["name"] = applicantName(n)
-	opened, err := e.Operator().Within("ward").OpenCase(ctx, application)
+	opened, err := eng.Operator().Within("ward").OpenCase(ctx, application)
 	if err != nil {
 		return err
 	}
 	w.Cases++
 	w.lastCase = opened.Number
-	k := &benchCase{district: "ward", id: opened.Case}
-	plan := func(after int, event, officer string) {
-		agenda[ago-after] = append(agenda[ago-after], plannedMove{k, event, officer})
+
+	received := &benchCase{district: "ward", id: opened.Case}
+	plan := func(daysLater int, event, officer string) {
+		agenda[ago-daysLater] = append(agenda[ago-daysLater], plannedMove{received, event, officer})
 	}
-	if n%5 == 1 {
+	if needsSupplement := n%5 == 1; needsSupplement {
 		plan(1, "ask", "binh")
 		plan(2, "give", "an")
 	}
-	if n%20 == 2 {
+	if isLate := n%20 == 2; isLate {
 		plan(12, "grant", "binh")
 	} else {
 		plan(3, "grant", "binh")
