@@ -3,6 +3,7 @@
 package annex
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -24,31 +25,40 @@ var rankWords = []struct {
 }{
 	{procedure.RankClerk, []string{"van thu", "bo phan phat hanh"}},
 	{desk, deskWords},
-	{desk, []string{"cong chuc tiep nhan", "can bo tiep nhan", "vien chuc tiep nhan", "cong chuc tra ket qua", "can bo tra ket qua", "diem tiep nhan"}},
+	{desk, []string{
+		"cong chuc tiep nhan", "can bo tiep nhan", "vien chuc tiep nhan", "cong chuc tra ket qua", "can bo tra ket qua",
+		"diem tiep nhan",
+	}},
 	{procedure.RankHead, []string{
-		"lanh dao phong", "lanh dao cac phong", "truong phong", "truong cac phong", "pho phong", "lanh dao bo phan", "truong bo phan", "doi truong", "to truong",
+		"lanh dao phong", "lanh dao cac phong", "truong phong", "truong cac phong", "pho phong", "lanh dao bo phan",
+		"truong bo phan", "doi truong", "to truong",
 		"lanh dao co quan chuyen mon", "lanh dao don vi chuyen mon", "thu truong co quan chuyen mon",
 	}},
 	{procedure.RankSigner, []string{
-		"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "giam hieu", "truong ban", "cuc truong", "hat truong", "bo truong",
+		"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "giam hieu",
+		"truong ban", "cuc truong", "hat truong", "bo truong",
 		"chanh van phong", "chanh thanh tra", "truong cong an", "chi huy truong", "nguoi co tham quyen", "nguoi ky",
 		"tram truong", "thuong truc ubnd", "thuong truc uy ban", "thu tuong",
 	}},
 	{procedure.RankOfficer, []string{
-		"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "ccvc", "cbcc", "phong chuyen mon", "bo phan chuyen mon",
+		"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "ccvc", "cbcc",
+		"phong chuyen mon", "bo phan chuyen mon",
 		"nguoi duoc", "nguoi thu ly", "nguoi xu ly", "nguoi thuc hien", "nguoi lam", "nguoi phu trach",
 	}},
 }
 
 var deskWords = []string{
-	"mot cua", "1 cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq", "bptn", "bpmc", "pvhcc", "ttpvhcc", "tthcc", "hcc", "bo phan tiep nhan",
-	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so", "quay",
+	"mot cua", "1 cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq",
+	"bptn", "bpmc", "pvhcc", "ttpvhcc", "tthcc", "hcc",
+	"bo phan tiep nhan", "bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so", "quay",
 }
 
 // abbreviations are those that tables write for posts and bodies. They count only in capitals.
 var abbreviations = map[string]string{
-	"LĐ": "Lãnh đạo", "LĐP": "Lãnh đạo Phòng", "PTP": "Phó Trưởng phòng", "CV": "Chuyên viên", "CC": "Công chức", "CB": "Cán bộ", "VT": "Văn thư",
-	"CT": "Chủ tịch", "PCT": "Phó Chủ tịch", "GĐ": "Giám đốc", "PGĐ": "Phó Giám đốc", "BGĐ": "Giám đốc", "CVP": "Chánh Văn phòng",
+	"LĐ": "Lãnh đạo", "LĐP": "Lãnh đạo Phòng", "PTP": "Phó Trưởng phòng",
+	"CV": "Chuyên viên", "CC": "Công chức", "CB": "Cán bộ", "VT": "Văn thư",
+	"CT": "Chủ tịch", "PCT": "Phó Chủ tịch",
+	"GĐ": "Giám đốc", "PGĐ": "Phó Giám đốc", "BGĐ": "Giám đốc", "CVP": "Chánh Văn phòng",
 	"VP": "Văn phòng", "CN": "Chi nhánh", "CNVPĐKĐĐ": "Chi nhánh", "BQL": "Ban Quản lý", "TP": "Trưởng phòng",
 }
 
@@ -77,21 +87,30 @@ func inFull(text string) string {
 
 // rankOf returns the rank that an actor names, or the desk, or "".
 func rankOf(text string) string {
-	w := " " + words(inFull(text)) + " "
-	rank, first := "", len(w)
-	for _, r := range rankWords {
-		for _, p := range r.phrases {
-			if i := strings.Index(w, " "+p+" "); i >= 0 && i < first {
-				rank, first = r.rank, i
+	plain := " " + words(inFull(text)) + " "
+	rank := ""
+	earliest := len(plain)
+	for _, candidate := range rankWords {
+		for _, p := range candidate.phrases {
+			if i := strings.Index(plain, " "+p+" "); i >= 0 && i < earliest {
+				rank = candidate.rank
+				earliest = i
 			}
 		}
 	}
+	if rank != procedure.RankOfficer {
+		return rank
+	}
+
+	// An officer may sit at the desk or be a clerk. But a division too receives cases, from the desk, so those
+	// words alone do not put its officer at the desk.
+	withoutReceiving := strings.Replace(plain, " tiep nhan ho so ", " ", 1)
 	switch {
-	case rank == procedure.RankOfficer && has(w, "phong") && !has(strings.Replace(w, " tiep nhan ho so ", " ", 1), deskWords...):
-		return rank // a division too receives dossiers, from the desk
-	case rank == procedure.RankOfficer && has(w, deskWords...): // an officer who sits at the desk
+	case has(plain, "phong") && !has(withoutReceiving, deskWords...):
+		return rank
+	case has(plain, deskWords...):
 		return desk
-	case rank == procedure.RankOfficer && has(w, "van thu"):
+	case has(plain, "van thu"):
 		return procedure.RankClerk
 	}
 	return rank
@@ -122,8 +141,19 @@ func (b body) is(o body) bool { return b.kind == o.kind && b.name == o.name }
 
 // needsName reports whether the words could mean any body of their kind.
 func (b body) needsName() bool {
-	return b.name == "" && slices.Contains([]string{"", "so", "chi_cuc", "cuc", "ban", "trung_tam", "co_so", "truong", "co_quan", "bo", "ubnd", "van_phong_ubnd", "hat", "tram"}, b.kind)
+	return b.name == "" && slices.Contains(kindsThatNeedName, b.kind)
 }
+
+var kindsThatNeedName = []string{
+	"", "so", "chi_cuc", "cuc", "ban", "trung_tam", "co_so", "truong", "co_quan", "bo", "ubnd", "van_phong_ubnd",
+	"hat", "tram",
+}
+
+// isCommittee reports whether b is a People's Committee of any level, or the office of one.
+func (b body) isCommittee() bool { return b.kind == "ubnd" || b.kind == provinceOffice.kind }
+
+// isUnspecified reports whether the words do not even say what kind of body b is.
+func (b body) isUnspecified() bool { return b.isZero() || b.is(anyAgency) }
 
 // maxName is the most letters of a body's own name in a role. A longer one is written in initials.
 const maxName = 22
@@ -147,30 +177,39 @@ const unknownKind = "?"
 // The words that begin the name of a body, with its kind. They keep their accents, because "sở" is not "số" or "sơ".
 var (
 	divisionKinds = map[string]string{
-		"phòng": "phong", "bộ phận": "phong", "đội": "doi", "tổ": "to", "văn phòng": "van_phong", "thanh tra": "thanh_tra",
+		"phòng": "phong", "bộ phận": "phong", "đội": "doi", "tổ": "to",
+		"văn phòng": "van_phong", "thanh tra": "thanh_tra",
 	}
 	agencyKinds = map[string]string{
-		"sở": "so", "chi cục": "chi_cuc", "cục": "cuc", "ban": "ban", "trung tâm": "trung_tam", "bộ": "bo", "ubnd": "ubnd", "ủy ban": "uy_ban",
-		"văn phòng ubnd": "van_phong_ubnd", "vp ubnd": "van_phong_ubnd", "văn phòng đăng ký": "van_phong_dang_ky", "chi nhánh văn phòng": "chi_nhanh",
-		"vpđkđđ": "van_phong_dang_ky", "vpđk": "van_phong_dang_ky",
-		"chi nhánh": "chi_nhanh", "thanh tra tỉnh": "thanh_tra_tinh", "cơ quan": "co_quan", "đơn vị": "co_quan", "cơ sở": "co_so", "nhà trường": "truong",
-		"trường": "truong", "công an": "cong_an", "hội đồng": "hoi_dong", "hội": "hoi", "thuế": "thue", "hạt": "hat", "trạm": "tram", "bệnh viện": "benh_vien",
-		"quỹ": "quy", "bảo hiểm xã hội": "bhxh", "bhxh": "bhxh", "kho bạc": "kho_bac", "ngân hàng": "ngan_hang", "công ty": "cong_ty", "bưu điện": "buu_dien",
+		"sở": "so", "chi cục": "chi_cuc", "cục": "cuc", "ban": "ban", "trung tâm": "trung_tam", "bộ": "bo",
+		"ubnd": "ubnd", "ủy ban": "uy_ban", "văn phòng ubnd": "van_phong_ubnd", "vp ubnd": "van_phong_ubnd",
+		"văn phòng đăng ký": "van_phong_dang_ky", "vpđkđđ": "van_phong_dang_ky", "vpđk": "van_phong_dang_ky",
+		"chi nhánh văn phòng": "chi_nhanh", "chi nhánh": "chi_nhanh", "thanh tra tỉnh": "thanh_tra_tinh",
+		"cơ quan": "co_quan", "đơn vị": "co_quan", "cơ sở": "co_so", "nhà trường": "truong", "trường": "truong",
+		"công an": "cong_an", "hội đồng": "hoi_dong", "hội": "hoi", "thuế": "thue",
+		"hạt": "hat", "trạm": "tram", "bệnh viện": "benh_vien",
+		"quỹ": "quy", "bảo hiểm xã hội": "bhxh", "bhxh": "bhxh",
+		"kho bạc": "kho_bac", "ngân hàng": "ngan_hang", "công ty": "cong_ty", "bưu điện": "buu_dien",
 		"hđnd": "hdnd", "hội đồng nhân dân": "hdnd",
 	}
 	// compounds are single words of two or three syllables, of which one alone would begin or end a name.
 	compounds = []string{
-		"cán bộ", "nội bộ", "đường bộ", "trường hợp", "môi trường", "thị trường", "tổ chức", "xã hội", "văn xã", "hợp tác xã", "trụ sở", "sở hữu", "ban hành",
+		"cán bộ", "nội bộ", "đường bộ", "trường hợp", "môi trường", "thị trường", "tổ chức", "xã hội",
+		"văn xã", "hợp tác xã", "trụ sở", "sở hữu", "ban hành",
 		"đăng ký", "cung cấp", "công trình", "phòng chống", "quốc phòng", "dự phòng", "có công",
 	}
 	// nameEnds end the name of a body, and actions do so unless they are capitalised like a name.
 	nameEnds = []string{
-		"sở", "ubnd", "chi cục", "cục", "văn phòng", "phòng", "trung tâm", "ban", "cơ quan", "công an", "tỉnh", "thành phố", "xã", "phường", "chuyên môn",
-		"lãnh đạo", "giám đốc", "giám hiệu", "trưởng", "phó", "chuyên viên", "công chức", "viên chức", "văn thư", "một cửa",
+		"sở", "ubnd", "chi cục", "cục", "văn phòng", "phòng", "trung tâm", "ban", "cơ quan", "công an",
+		"tỉnh", "thành phố", "xã", "phường", "chuyên môn",
+		"lãnh đạo", "giám đốc", "giám hiệu", "trưởng", "phó",
+		"chuyên viên", "công chức", "viên chức", "văn thư", "một cửa",
 	}
 	actions = []string{
-		"được", "phụ trách", "xem xét", "phân công", "thụ lý", "xử lý", "tại", "của", "thuộc", "hoặc", "có", "nơi", "trình", "ký", "cấp", "các", "giải quyết",
-		"thực hiện", "chủ trì", "phối hợp", "liên quan", "nghiệp vụ", "chức năng", "thẩm định", "tiếp nhận", "kiểm tra", "duyệt", "phê duyệt", "chuyển", "trả",
+		"được", "phụ trách", "xem xét", "phân công", "thụ lý", "xử lý",
+		"tại", "của", "thuộc", "hoặc", "có", "nơi", "trình", "ký", "cấp", "các", "giải quyết",
+		"thực hiện", "chủ trì", "phối hợp", "liên quan", "nghiệp vụ", "chức năng",
+		"thẩm định", "tiếp nhận", "kiểm tra", "duyệt", "phê duyệt", "chuyển", "trả",
 	}
 )
 
@@ -180,7 +219,10 @@ var (
 	// syllable matches a syllable or an abbreviation, or a mark that ends a name.
 	syllable    = pattern(`[\p{L}\p{N}]+|[;/:]`)
 	ofCommune   = pattern(`(?:^| )(?:xa|phuong|dac khu)(?: |$)`)
-	notCommunes = strings.NewReplacer("xa hoi", "", "van xa", "", "hop tac xa", "", "dia phuong", "", "phuong tien", "", "phuong an", "")
+	notCommunes = strings.NewReplacer(
+		"xa hoi", "", "van xa", "", "hop tac xa", "",
+		"dia phuong", "", "phuong tien", "", "phuong an", "",
+	)
 )
 
 // phrase is an actor in syllables.
@@ -212,40 +254,74 @@ func (p phrase) kind() (kind string, isDivision bool, n int) {
 
 // name returns the body of a kind whose name begins p, and the rest of p.
 func (p phrase) name(kind string) (body, phrase) {
-	b := body{kind: kind}
+	named := body{kind: kind}
 	hasLowerCase := strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
+
 	var parts []string
 	for len(p) > 0 && len(parts) < 16 {
-		n := p.starts(compounds...)
-		if other, _, _ := p.kind(); n == 0 && (i18n.Fold(p[0]) == "" || p.starts(nameEnds...) > 0 || p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0 ||
-			kind == anyAgency.kind && other != "") {
+		// A compound is taken whole, because one of its syllables alone could end the name.
+		length := p.starts(compounds...)
+		if length == 0 && p.endsName(kind) {
 			break
 		}
-		for _, s := range p[:max(n, 1)] {
-			switch word := i18n.Fold(s); {
-			case word == "va" || word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "":
-			case len(word) > 1 && s == strings.ToUpper(s) && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")):
-				parts = append(parts, word)
-				b.initials = b.initials + word
-				b.isShort = true
-			default:
-				parts, b.initials = append(parts, word), b.initials+word[:1]
+		length = max(length, 1)
+
+		for _, written := range p[:length] {
+			word := i18n.Fold(written)
+			if word == "va" || word == "" || !isAlphanumeric(word) {
+				continue
+			}
+			parts = append(parts, word)
+
+			// In a text that is all in capitals, only the lack of a vowel marks an abbreviation.
+			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
+			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
+				named.initials += word
+				named.isShort = true
+			} else {
+				named.initials += word[:1]
 			}
 		}
-		p = p[max(n, 1):]
+		p = p[length:]
 	}
-	b.name = strings.Join(parts, "_")
-	return b, p
+
+	named.name = strings.Join(parts, "_")
+	return named, p
+}
+
+// endsName reports whether the name of a body of the given kind ends where p begins.
+func (p phrase) endsName(kind string) bool {
+	isMark := i18n.Fold(p[0]) == ""
+	isAction := p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0
+	if isMark || isAction || p.starts(nameEnds...) > 0 {
+		return true
+	}
+
+	nextKind, _, _ := p.kind()
+	return kind == anyAgency.kind && nextKind != ""
+}
+
+// isAlphanumeric reports whether a word has only the letters a to z and digits.
+func isAlphanumeric(word string) bool {
+	return strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
 
 // ledBody returns the body of an unknown kind whose name follows a leader's post, as in "Chủ tịch Mặt trận xã", or the
 // zero body. Its leader is not one of the committee's.
 func (p phrase) ledBody() body {
 	for ; len(p) > 0; p = p[1:] {
-		if rest := p[p.starts("chủ tịch", "lãnh đạo", "chỉ huy trưởng"):]; len(rest) < len(p) && len(rest) > 0 && rest[0] != strings.ToLower(rest[0]) {
-			if b, _ := rest.name(unknownKind); b.name != "" && !hasPrefix(b.name, "ub", "pct", "dac_khu", "thi_tran", "cap") {
-				return b
-			}
+		postLength := p.starts("chủ tịch", "lãnh đạo", "chỉ huy trưởng")
+		rest := p[postLength:]
+		if postLength == 0 || len(rest) == 0 {
+			continue
+		}
+		if isCapitalised := rest[0] != strings.ToLower(rest[0]); !isCapitalised {
+			continue
+		}
+
+		led, _ := rest.name(unknownKind)
+		if led.name != "" && !hasPrefix(led.name, "ub", "pct", "dac_khu", "thi_tran", "cap") {
+			return led
 		}
 	}
 	return body{}
@@ -270,102 +346,161 @@ type mention struct {
 }
 
 // means reports whether two actors name the same rank in the same body.
-func (m *mention) means(o *mention) bool {
-	a, _ := m.division.inCommune()
-	b, _ := o.division.inCommune()
-	return m.rank == o.rank && a.is(b) && (m.agency.is(o.agency) || m.agency.isZero() || o.agency.isZero())
+func (m *mention) means(other *mention) bool {
+	division, _ := m.division.inCommune()
+	otherDivision, _ := other.division.inCommune()
+	agenciesAgree := m.agency.is(other.agency) || m.agency.isZero() || other.agency.isZero()
+	return m.rank == other.rank && division.is(otherDivision) && agenciesAgree
 }
 
 // readActor returns the rank and the bodies that an actor names. Of several people, it reads the first.
 func readActor(text string) mention {
 	text = inFull(text)
-	w := words(text)
-	m := mention{rank: rankOf(text), isOfCommune: ofCommune().MatchString(notCommunes.Replace(w)), isOfProvince: has(w, "tinh", "thanh pho", "tp")}
-	all := phrase(syllable().FindAllString(spellings().ReplaceAllString(brackets().ReplaceAllString(shorten(text, 300), " "), "UBND"), -1))
-	for p := all; len(p) > 0; {
-		kind, isDivision, n := p.kind()
-		if skip := p.starts(compounds...); skip > 0 || n == 0 {
-			p = p[max(skip, 1):]
+	plain := words(text)
+	actor := mention{
+		rank:         rankOf(text),
+		isOfCommune:  ofCommune().MatchString(notCommunes.Replace(plain)),
+		isOfProvince: has(plain, "tinh", "thanh pho", "tp"),
+	}
+
+	syllables := syllablesOf(text)
+	actor.readBodies(syllables)
+	if actor.rank == procedure.RankSigner && actor.hasNoBody() {
+		actor.agency = syllables.ledBody()
+	}
+	actor.place(plain)
+
+	switch {
+	case actor.rank == desk:
+		actor.division = body{}
+		if actor.agency.kind != "so" {
+			actor.agency = body{}
+		}
+	case actor.rank == procedure.RankClerk:
+		actor.division = body{} // an agency has one registry
+	case actor.rank == procedure.RankSigner && (!actor.division.isZero() || actor.agency.is(serviceCentre)):
+		actor.rank = procedure.RankHead
+	case actor.rank == "" && actor.hasNoBody() && !has(plain, "phong") && plain != "":
+		// Nothing was recognised, so the words themselves name the body: see unknownKind.
+		firstWords := phrase(strings.Fields(shorten(plain, maxName+1)))
+		actor.agency, _ = firstWords.name(unknownKind)
+		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
+			actor.agency = consulted
+		}
+	}
+
+	actor.rank = cmp.Or(actor.rank, procedure.RankOfficer)
+	return actor
+}
+
+// syllablesOf splits an actor into syllables. It drops what stands in brackets, and writes a committee as "UBND".
+func syllablesOf(text string) phrase {
+	text = brackets().ReplaceAllString(shorten(text, 300), " ")
+	text = spellings().ReplaceAllString(text, "UBND")
+	return syllable().FindAllString(text, -1)
+}
+
+func (m *mention) hasNoBody() bool { return m.division.isZero() && m.agency.isZero() }
+
+// readBodies takes the first division and the first agency that a phrase names.
+func (m *mention) readBodies(rest phrase) {
+	for len(rest) > 0 {
+		kind, isDivision, kindLength := rest.kind()
+		if compoundLength := rest.starts(compounds...); compoundLength > 0 || kindLength == 0 {
+			rest = rest[max(compoundLength, 1):]
 			continue
 		}
-		b, rest := p[n:].name(kind)
-		if p = rest; isDivision && m.division.isZero() && (b.name != "" || kind != "phong") {
-			m.division = b
-		} else if !isDivision && m.agency.needsName() && m.agency.kind != "ubnd" && m.agency.kind != provinceOffice.kind && (!b.needsName() || m.agency.isZero() || m.agency.is(anyAgency)) {
-			m.agency = b
+
+		var found body
+		found, rest = rest[kindLength:].name(kind)
+		if isDivision {
+			isAnyDivision := kind == "phong" && found.name == ""
+			if m.division.isZero() && !isAnyDivision {
+				m.division = found
+			}
+			continue
+		}
+
+		// An agency without a name yields to a later one that says more. A committee stays, because place finds
+		// its level in the other words.
+		isReplaceable := m.agency.needsName() && !m.agency.isCommittee()
+		isMorePrecise := !found.needsName() || m.agency.isUnspecified()
+		if isReplaceable && isMorePrecise {
+			m.agency = found
 		}
 	}
-	if m.rank == procedure.RankSigner && m.agency.isZero() && m.division.isZero() {
-		m.agency = all.ledBody()
-	}
-	m.place(w)
-	switch {
-	case m.rank == desk:
-		if m.division = (body{}); m.agency.kind != "so" {
-			m.agency = body{}
-		}
-	case m.rank == procedure.RankClerk:
-		m.division = body{} // an agency has one registry
-	case m.rank == procedure.RankSigner && (!m.division.isZero() || m.agency.is(serviceCentre)):
-		m.rank = procedure.RankHead
-	case m.rank == "" && m.division.isZero() && m.agency.isZero() && !has(w, "phong") && w != "":
-		m.agency, _ = phrase(strings.Fields(shorten(w, maxName+1))).name(unknownKind)
-		if m.agency.name == "" || m.agency.name[0] <= '9' {
-			m.agency = consulted
-		}
-	}
-	if m.rank == "" {
-		m.rank = procedure.RankOfficer
-	}
-	return m
 }
 
 // place completes the bodies of an actor from its other words, which come from [words].
-func (m *mention) place(w string) {
-	if m.agency.is(body{kind: "uy_ban"}) {
-		m.agency.kind = "ubnd"
-	}
-	isCommittee := m.agency.kind == "ubnd" || m.agency.kind == provinceOffice.kind
-	switch {
-	case m.rank == desk:
-	case has(w, deskWords...) && m.rank == procedure.RankSigner:
-		m.agency = serviceCentre
-	case has(w, deskWords...) && m.rank == procedure.RankClerk && m.agency.kind == serviceCentre.kind:
-		m.agency = body{}
-	case m.rank == "" && begins(w, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh"),
-		m.rank == "" && m.agency.needsName() && m.division.isZero() && has(w, "phoi hop", "lien quan", "y kien"):
-		m.division, m.agency = body{}, consulted
-	case m.agency.kind == provinceOffice.kind && (m.isOfCommune || has(w, "hdnd", "hoi dong nhan dan") && !m.isOfProvince):
-		m.division = body{kind: "van_phong"}
-		m.agency = communeCommittee
-	case m.isOfCommune && (m.agency.isZero() || isCommittee):
-		m.agency = communeCommittee
-	case isCommittee && has(w, "huyen"):
-		m.agency = body{kind: m.agency.kind, name: "huyen"}
-	case isCommittee && m.isOfProvince:
-		m.agency = body{kind: m.agency.kind, name: "tinh"}
-	case isCommittee:
-		m.agency = body{kind: m.agency.kind}
-	case m.agency.kind == "van_phong_dang_ky": // a province has one, whichever way it is written
-		m.agency = body{kind: m.agency.kind}
-	case m.agency.kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
-		m.agency = body{kind: m.agency.kind, name: "dang_ky_dat_dai"}
-	case m.agency.kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
-		if m.agency.name = "tinh"; m.isOfCommune {
-			m.agency.name = "xa"
-		}
-	case m.agency.isZero() && has(w, "giam doc", "thu truong"): // a commune has neither
-		m.agency = anyAgency
-	case m.agency.isZero() && has(w, "hieu truong"):
-		m.agency = body{kind: "truong"}
-	}
-	if m.division.isZero() && m.rank == procedure.RankOfficer && (m.agency.isZero() || m.agency.is(communeCommittee)) {
-		for _, d := range communeDivisions { // as in "Công chức Văn hóa - Xã hội"
-			if has(w, d.fields...) {
+func (m *mention) place(plain string) {
+	m.placeAgency(plain)
+
+	// A commune's officer may be called after a field of work, as in "Công chức Văn hóa - Xã hội".
+	mayBeOfCommune := m.agency.isZero() || m.agency.is(communeCommittee)
+	if m.division.isZero() && m.rank == procedure.RankOfficer && mayBeOfCommune {
+		for _, d := range communeDivisions {
+			if has(plain, d.fields...) {
 				m.division = d.body
 			}
 		}
 	}
+}
+
+// placeAgency gives one form to each agency that can be written in several ways.
+func (m *mention) placeAgency(plain string) {
+	if m.agency.is(body{kind: "uy_ban"}) {
+		m.agency.kind = "ubnd"
+	}
+
+	kind := m.agency.kind
+	isCommittee := m.agency.isCommittee()
+	isAtDesk := has(plain, deskWords...)
+	namesCouncil := has(plain, "hdnd", "hoi dong nhan dan")
+
+	switch {
+	case m.rank == desk:
+	case isAtDesk && m.rank == procedure.RankSigner:
+		m.agency = serviceCentre
+	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
+		m.agency = body{}
+	case m.rank == "" && m.meansConsultedBodies(plain):
+		m.division = body{}
+		m.agency = consulted
+	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
+		// In a commune, the office is a division of the committee.
+		m.division = body{kind: "van_phong"}
+		m.agency = communeCommittee
+	case m.isOfCommune && (m.agency.isZero() || isCommittee):
+		m.agency = communeCommittee
+	case isCommittee && has(plain, "huyen"):
+		m.agency = body{kind: kind, name: "huyen"}
+	case isCommittee && m.isOfProvince:
+		m.agency = body{kind: kind, name: "tinh"}
+	case isCommittee:
+		m.agency = body{kind: kind}
+	case kind == "van_phong_dang_ky": // a province has one, whichever way it is written
+		m.agency = body{kind: kind}
+	case kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
+		m.agency = body{kind: kind, name: "dang_ky_dat_dai"}
+	case kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
+		m.agency.name = "tinh"
+		if m.isOfCommune {
+			m.agency.name = "xa"
+		}
+	case m.agency.isZero() && has(plain, "giam doc", "thu truong"): // a commune has neither
+		m.agency = anyAgency
+	case m.agency.isZero() && has(plain, "hieu truong"):
+		m.agency = body{kind: "truong"}
+	}
+}
+
+// meansConsultedBodies reports whether an actor stands for whichever bodies are asked, as "các sở, ngành" and
+// "cơ quan liên quan" do.
+func (m *mention) meansConsultedBodies(plain string) bool {
+	if begins(plain, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh") {
+		return true
+	}
+	return m.agency.needsName() && m.division.isZero() && has(plain, "phoi hop", "lien quan", "y kien")
 }
 
 // communeDivisions are the three divisions of a commune's committee, with the fields that their officers are called

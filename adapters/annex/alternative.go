@@ -52,8 +52,8 @@ func (s *step) condition() string {
 	return words(duty)
 }
 
-// joinAlternatives makes one step of consecutive rows that each begin with a condition, because they exclude each other.
-// If different people act in them, the table needs a branch, which the short form lacks, and the error says so.
+// joinAlternatives makes one step of consecutive rows that each begin with a condition, because they exclude each
+// other. If different people act in them, the table needs a branch, which the short form lacks, and the error says so.
 func (t *table) joinAlternatives(steps []step) (joined []step, err error) {
 	above := "" // who acts in a row that names nobody
 	for len(steps) > 0 {
@@ -64,9 +64,12 @@ func (t *table) joinAlternatives(steps []step) (joined []step, err error) {
 			joined = append(joined, rows[0])
 			continue
 		}
-		if slices.ContainsFunc(rows, func(s step) bool { return s.Role != "" && !isSameActor(s.actor(), above) }) {
+
+		hasOtherActor := func(s step) bool { return s.Role != "" && !isSameActor(s.actor(), above) }
+		if slices.ContainsFunc(rows, hasOtherActor) {
 			return nil, i18n.NewError("lines %s are alternatives in which different people act, so the table needs a branch; write this procedure in the long form", linesOf(rows))
 		}
+
 		t.note("lines %s are alternatives; they became one step with all their texts and the longest time", linesOf(rows))
 		joined = append(joined, join(rows))
 	}
@@ -80,11 +83,14 @@ func countAlternatives(rows []step) int {
 	for n < len(rows) && rows[n].isConditional() {
 		n++
 	}
-	first := &rows[0]
-	if n < 2 || !first.isSub && rows[1].isSub && first.Role+first.Time == "" {
+	if n < 2 {
 		return 1
 	}
-	if !slices.ContainsFunc(rows[:n], func(s step) bool { return s.condition() != first.condition() }) {
+
+	first := &rows[0]
+	headsSubSteps := !first.isSub && rows[1].isSub && first.Role == "" && first.Time == ""
+	hasOtherCondition := func(s step) bool { return s.condition() != first.condition() }
+	if headsSubSteps || !slices.ContainsFunc(rows[:n], hasOtherCondition) {
 		return 1
 	}
 	return n
@@ -135,17 +141,24 @@ func linesOf(rows []step) string {
 func (t *table) checkAlternatives(steps []step) {
 	var doubtful []step
 	for i, s := range steps {
-		isSequel := func(next step) bool {
-			return next.isSub && !next.isJoined && next.isConditional() && !s.isConditional() && anyCondition().MatchString(accented(s.duty))
-		}
 		switch {
 		case leadingCondition().MatchString(accented(s.section)):
 			doubtful = append(doubtful, s)
-		case i+1 < len(steps) && isSequel(steps[i+1]):
+		case i+1 < len(steps) && steps[i+1].mayBeAlternativeTo(&s):
 			doubtful = append(doubtful, s, steps[i+1])
 		}
 	}
+
 	if len(doubtful) > 1 {
 		t.note("lines %s seem to begin alternatives, but every case passes all of them; if they exclude each other, write this procedure in the long form", linesOf(doubtful))
 	}
+}
+
+// mayBeAlternativeTo reports whether s is a sub-step that begins with a condition, while the row above has its
+// condition in the middle of its duty.
+func (s *step) mayBeAlternativeTo(above *step) bool {
+	if !s.isSub || s.isJoined || !s.isConditional() {
+		return false
+	}
+	return !above.isConditional() && anyCondition().MatchString(accented(above.duty))
 }

@@ -122,11 +122,12 @@ const maxTables = 5000
 // Read reads an annex from a Word document (.docx), a workbook, or text whose cells are separated
 // by commas, semicolons, tabs or bars. The content decides the format. An error is an [i18n.Error],
 // and means that the file could not be read at all.
-func Read(content []byte, o Options) (*Report, error) {
+func Read(content []byte, opts Options) (*Report, error) {
 	sheets, skipped, err := readSheets(content)
 	if err != nil {
 		return nil, err
 	}
+
 	var tables []*table
 	for _, rows := range sheets {
 		found := findTables(rows)
@@ -136,17 +137,23 @@ func Read(content []byte, o Options) (*Report, error) {
 	if len(tables) > maxTables {
 		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
-	o.Decision = cmp.Or(decisionLead().ReplaceAllString(officefile.Clean(o.Decision), ""), findDecision(sheets))
-	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Actors: []Actor{}}
-	leaveOut := func(line int, why i18n.Text) { r.LeftOut = append(r.LeftOut, LeftOut{line, why.In(o.Lang)}) }
+
+	givenDecision := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
+	opts.Decision = cmp.Or(givenDecision, findDecision(sheets))
+
+	report := &Report{Decision: opts.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Actors: []Actor{}}
 	for _, s := range skipped {
-		leaveOut(s.line, s.why)
+		report.leaveOut(s.line, s.why, opts.Lang)
 	}
-	r.addTables(tables, &o)
+	report.addTables(tables, &opts)
 	if len(tables) == 0 {
-		leaveOut(1, i18n.T("no table was found; it needs a row of headings with a column for who acts and one for the time, and cells separated by tabs, commas, ; or |"))
+		report.leaveOut(1, i18n.T("no table was found; it needs a row of headings with a column for who acts and one for the time, and cells separated by tabs, commas, ; or |"), opts.Lang)
 	}
-	return r, nil
+	return report, nil
+}
+
+func (r *Report) leaveOut(line int, why i18n.Text, lang i18n.Lang) {
+	r.LeftOut = append(r.LeftOut, LeftOut{Line: line, Why: why.In(lang)})
 }
 
 // decisionLead matches the words that people type before the number of a decision.
@@ -155,88 +162,137 @@ func Read(content []byte, o Options) (*Report, error) {
 var decisionLead = pattern(`(?i)^(?:quyết định )?(?:số:? )?`)
 
 // addTables adds each table to the procedures or to what is left out.
-func (r *Report) addTables(tables []*table, o *Options) {
-	isLeftOut := func(t *table, err error) bool {
-		if err != nil {
-			r.LeftOut = append(r.LeftOut, LeftOut{t.line, i18n.T("«%s»: %v", shorten(t.title, 80), err).In(o.Lang)})
-		}
-		return err != nil
+func (r *Report) addTables(tables []*table, opts *Options) {
+	leaveOut := func(t *table, err error) {
+		r.leaveOut(t.line, i18n.T("«%s»: %v", shorten(t.title, 80), err), opts.Lang)
 	}
+
+	var readable []*table
 	for i, t := range tables {
 		t.index = i
-	}
-	tables = slices.DeleteFunc(slices.Clone(tables), func(t *table) bool { return isLeftOut(t, t.read()) })
-	known := o.Catalogue.confirmed(tables)
-	taken := map[string]bool{}
-	listed := map[string]int{}
-	for _, t := range tables {
-		t.setLevel(o.Level)
-	}
-	o.Catalogue.match(tables)
-	o.Catalogue.checkTitles(tables)
-	for _, p := range o.Catalogue.procedures {
-		taken[p.Name] = true
-	}
-	for _, t := range tables {
-		for _, w := range t.setOwners(o, known) {
-			if _, isListed := listed[w.Key]; !isListed {
-				listed[w.Key] = len(r.Actors)
-				r.Actors = append(r.Actors, w)
-			}
-			first := &r.Actors[listed[w.Key]]
-			first.Tables = append(first.Tables, t.index)
+		if err := t.read(); err != nil {
+			leaveOut(t, err)
+			continue
 		}
-		for _, s := range t.steps {
-			if i, isListed := listed[s.proposedActor().Key]; isListed && s.IsOutside && !s.namesBody() {
-				where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
-				if w := &r.Actors[i]; !w.IsOutside && !slices.Contains(w.outside, where) {
-					w.outside = append(w.outside, where)
-				}
-			}
+		readable = append(readable, t)
+	}
+
+	// The order matters. A table's level depends on its bodies, whose abbreviations confirmed spells out, and a
+	// table amends only a procedure of its own level.
+	known := opts.Catalogue.confirmed(readable)
+	for _, t := range readable {
+		t.setLevel(opts.Level)
+	}
+	opts.Catalogue.match(readable)
+	opts.Catalogue.checkTitles(readable)
+
+	takenNames := map[string]bool{}
+	for _, p := range opts.Catalogue.procedures {
+		takenNames[p.Name] = true
+	}
+
+	actorIndex := map[string]int{}
+	for _, t := range readable {
+		unconfirmed := t.setOwners(opts, known)
+		r.addActors(t, unconfirmed, actorIndex)
+
+		p, err := t.procedure(freeName(t.name(), takenNames), opts)
+		if err != nil {
+			leaveOut(t, err)
+			continue
 		}
-		stem := t.name()
-		name := stem
-		for n := 2; taken[name]; n++ {
-			name = fmt.Sprint(stem, "-", n)
+		takenNames[p.Name] = true
+		r.Procedures = append(r.Procedures, p)
+	}
+}
+
+// addActors adds the unconfirmed actors of a table to r.Actors, once each. index has the position there of each
+// Actor.Key, and is kept up to date.
+func (r *Report) addActors(t *table, unconfirmed []Actor, index map[string]int) {
+	for _, actor := range unconfirmed {
+		if _, isListed := index[actor.Key]; !isListed {
+			index[actor.Key] = len(r.Actors)
+			r.Actors = append(r.Actors, actor)
 		}
-		if p, err := t.procedure(name, o); !isLeftOut(t, err) {
-			taken[p.Name], r.Procedures = true, append(r.Procedures, p)
+		listed := &r.Actors[index[actor.Key]]
+		listed.Tables = append(listed.Tables, t.index)
+	}
+
+	// An actor that names no body is listed with its rank alone. That would hide the tables in which it turns out
+	// to be an outside body, so those are listed with it.
+	for _, s := range t.steps {
+		i, isListed := index[s.proposedActor().Key]
+		if !isListed || !s.IsOutside || s.namesBody() {
+			continue
+		}
+		listed := &r.Actors[i]
+		where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
+		if !listed.IsOutside && !slices.Contains(listed.outside, where) {
+			listed.outside = append(listed.outside, where)
 		}
 	}
+}
+
+// freeName returns the first of stem, stem-2, stem-3 and so on that is not taken.
+func freeName(stem string, taken map[string]bool) string {
+	name := stem
+	for n := 2; taken[name]; n++ {
+		name = fmt.Sprint(stem, "-", n)
+	}
+	return name
 }
 
 // Save writes the text of each procedure into the folder, which it creates if necessary, and sets its File. No file is
 // ever overwritten: if another text has the name, the new file gets a number after it, and so does a new procedure in
 // that file. Saving the same annex again changes nothing.
-func (r *Report) Save(folder string) (err error) {
+func (r *Report) Save(folder string) error {
 	used := map[string]bool{}
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
 		if p.Text == nil {
 			continue
 		}
+
 		if err := os.MkdirAll(folder, 0o755); err != nil {
 			return err
 		}
-		stem, text := p.Name, p.Text
-		for n, saved := 1, false; !saved; n++ {
-			name := stem
-			if n > 1 {
-				name = fmt.Sprint(stem, "-", n)
-			}
-			if p.Amends == 0 {
-				p.Name = name
-				p.Text = bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
-			}
-			if p.File = filepath.Join(folder, name+".yaml"); !used[name] {
-				if saved, err = writeNew(p.File, p.Text); err != nil {
-					return err
-				}
-			}
-			used[name] = used[name] || saved
+		if err := p.save(folder, used); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// save writes the procedure under the first name whose file is missing or has the same text, and adds that name to
+// used. It skips the names in used, which belong to other procedures of the same annex.
+func (p *Procedure) save(folder string, used map[string]bool) error {
+	stem := p.Name
+	text := p.Text
+	for n := 1; ; n++ {
+		name := stem
+		if n > 1 {
+			name = fmt.Sprint(stem, "-", n)
+		}
+		p.File = filepath.Join(folder, name+".yaml")
+
+		// An amendment keeps the name of the procedure that it amends, whatever its file is called.
+		if p.Amends == 0 {
+			p.Name = name
+			p.Text = bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
+		}
+		if used[name] {
+			continue
+		}
+
+		saved, err := writeNew(p.File, p.Text)
+		if err != nil {
+			return err
+		}
+		if saved {
+			used[name] = true
+			return nil
+		}
+	}
 }
 
 // writeNew writes a file unless it exists, and reports whether it then has this text.
@@ -265,61 +321,95 @@ func (r *Report) UnusedColumns() string {
 
 // Text returns the report for a terminal.
 func (r *Report) Text(lang i18n.Lang) string {
-	var lines []string
+	out := &reportPrinter{lang: lang}
+
 	written := 0
-	say := func(msg i18n.Msg, args ...any) { lines = append(lines, i18n.T(msg, args...).In(lang)) }
+	withProblems := 0
 	for _, p := range r.Procedures {
-		total := i18n.T("not given")
-		if p.Total != nil {
-			total = i18n.Verbatim(*p.Total)
-		}
+		out.procedure(&p)
 		if p.IsUnchanged {
-			say("line %d: %s is unchanged", p.Line, p.Name)
-			lines = append(lines, "  "+p.Decider)
-			for _, problem := range p.Problems {
-				lines = append(lines, "  ! "+problem)
-			}
 			continue
 		}
 		written++
-		say("line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
-		lines = append(lines, "  "+p.Decider)
-		if p.Amends > 0 {
-			say("  amends %s, version %d", p.Name, p.Amends)
-		}
-		if p.Level == province {
-			say("  a procedure of the province")
-		}
-		for _, lost := range p.Lost {
-			say("  ! lost: %s", lost)
-		}
-		for _, problem := range p.Problems {
-			lines = append(lines, "  ! "+problem)
+		if len(p.Problems) > 0 || len(p.Lost) > 0 {
+			withProblems++
 		}
 	}
-	for _, l := range r.LeftOut {
-		say("line %d: left out: %s", l.Line, l.Why)
+
+	for _, left := range r.LeftOut {
+		out.say("line %d: left out: %s", left.Line, left.Why)
 	}
 	if columns := r.UnusedColumns(); columns != "" {
-		say("Columns that were not taken over: %s.", columns)
+		out.say("Columns that were not taken over: %s.", columns)
 	}
+
 	if len(r.Actors) > 0 {
-		say("New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
+		out.say("New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
 	}
-	for _, w := range r.Actors {
-		switch written := shorten(w.Written, 100); {
-		case w.IsOutside:
-			say("  %s: %s, an outside body", written, w.Owner)
-		case w.NamesBody:
-			say("  %s: %s", written, w.Owner)
-		default:
-			say("  %s: %s, of each table's own body", written, w.Owner)
-			for _, where := range w.outside {
-				say("    %v, an outside body", where)
-			}
+	for _, actor := range r.Actors {
+		out.actor(&actor)
+	}
+
+	out.say("Written: %d, of which with problems: %d. Left out: %d.", written, withProblems, len(r.LeftOut))
+	return strings.Join(out.lines, "\n") + "\n"
+}
+
+// reportPrinter collects the lines of [Report.Text].
+type reportPrinter struct {
+	lang  i18n.Lang
+	lines []string
+}
+
+// add adds a line that is translated already.
+func (out *reportPrinter) add(line string) { out.lines = append(out.lines, line) }
+
+// say translates a message and adds it as a line.
+func (out *reportPrinter) say(msg i18n.Msg, args ...any) { out.add(i18n.T(msg, args...).In(out.lang)) }
+
+func (out *reportPrinter) procedure(p *Procedure) {
+	if p.IsUnchanged {
+		out.say("line %d: %s is unchanged", p.Line, p.Name)
+		out.add("  " + p.Decider)
+		out.problems(p)
+		return
+	}
+
+	total := i18n.T("not given")
+	if p.Total != nil {
+		total = i18n.Verbatim(*p.Total)
+	}
+	out.say("line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
+	out.add("  " + p.Decider)
+
+	if p.Amends > 0 {
+		out.say("  amends %s, version %d", p.Name, p.Amends)
+	}
+	if p.Level == province {
+		out.say("  a procedure of the province")
+	}
+	for _, lost := range p.Lost {
+		out.say("  ! lost: %s", lost)
+	}
+	out.problems(p)
+}
+
+func (out *reportPrinter) problems(p *Procedure) {
+	for _, problem := range p.Problems {
+		out.add("  ! " + problem)
+	}
+}
+
+func (out *reportPrinter) actor(actor *Actor) {
+	written := shorten(actor.Written, 100)
+	switch {
+	case actor.IsOutside:
+		out.say("  %s: %s, an outside body", written, actor.Owner)
+	case actor.NamesBody:
+		out.say("  %s: %s", written, actor.Owner)
+	default:
+		out.say("  %s: %s, of each table's own body", written, actor.Owner)
+		for _, where := range actor.outside {
+			out.say("    %v, an outside body", where)
 		}
 	}
-	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return p.IsUnchanged || len(p.Problems)+len(p.Lost) == 0 })
-	say("Written: %d, of which with problems: %d. Left out: %d.", written, len(doubtful), len(r.LeftOut))
-	return strings.Join(lines, "\n") + "\n"
 }

@@ -28,30 +28,38 @@ type published struct {
 	answers     []Answer // the role of each row
 }
 
-// LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of each
-// procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn. If there
-// is none, it takes the highest.
+// LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of
+// each procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn.
+// If there is none, it takes the highest.
 func LoadCatalogue(
-	ctx context.Context, coverage admin.Coverage, find func(ctx context.Context, name string, version int) (view.Procedure, error),
-) (c Catalogue, err error) {
+	ctx context.Context,
+	coverage admin.Coverage,
+	find func(ctx context.Context, name string, version int) (view.Procedure, error),
+) (Catalogue, error) {
+	var catalogue Catalogue
 	for _, p := range coverage.Procedures {
 		isAdopted := func(v admin.VersionCoverage) bool {
-			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, func(s admin.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version })
+			schedulesIt := func(s admin.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version }
+			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, schedulesIt)
 		}
+
 		last := p.Versions[len(p.Versions)-1]
 		base := last
 		for _, v := range p.Versions {
-			if isAdopted(v) || v.Decision != "" && !v.IsWithdrawn {
+			hasStandingDecision := v.Decision != "" && !v.IsWithdrawn
+			if isAdopted(v) || hasStandingDecision {
 				base = v
 			}
 		}
+
 		doc, err := find(ctx, p.Procedure, base.Version)
 		if err != nil {
-			return c, err
+			return catalogue, err
 		}
-		c.add(doc.File, last.Version+1, isAdopted(base)).isWithdrawn = base.IsWithdrawn
+		added := catalogue.add(doc.File, last.Version+1, isAdopted(base))
+		added.isWithdrawn = base.IsWithdrawn
 	}
-	return c, nil
+	return catalogue, nil
 }
 
 func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
@@ -68,27 +76,33 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 // confirmed returns the roles that each actor has in the catalogue, by its key. It first spells out the abbreviations
 // of the catalogue and of the tables of an annex.
 func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
+	// Work on copies, because spellOut and propose change the steps.
 	var tables []*table
 	for _, p := range c.procedures {
 		tables = append(tables, &table{level: p.Level, steps: slices.Clone(p.table.steps)})
 	}
 	spellOut(slices.Concat(tables, annex))
+
 	known := map[string][]Answer{}
 	for i, t := range tables {
 		t.propose(mention{})
 		for j, answer := range c.procedures[i].answers {
-			w := t.steps[j].proposedActor()
-			if !w.NamesBody {
+			s := &t.steps[j]
+			actor := s.proposedActor()
+			keys := []string{actor.Key}
+			if actor.NamesBody {
+				// The key includes the role. The published role differs from the proposed one if the table was
+				// told its body, so both keys lead to the answer.
+				s.Answer = answer
+				keys = append(keys, s.proposedActor().Key)
+			} else {
+				// The body is each table's own, so only the rank carries over.
 				rank, _ := procedure.SplitRole(answer.Owner)
 				answer = Answer{Owner: rank}
 			}
-			keys := []string{w.Key}
-			if w.NamesBody { // its table may have been told its body
-				t.steps[j].Answer = answer
-				keys = append(keys, t.steps[j].proposedActor().Key)
-			}
+
 			for _, key := range keys {
-				if w.Written != "" && !slices.Contains(known[key], answer) {
+				if actor.Written != "" && !slices.Contains(known[key], answer) {
 					known[key] = append(known[key], answer)
 				}
 			}
@@ -100,45 +114,22 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 // match finds the procedure that each table amends: the one with its code and level. Among several, and for a table or
 // procedure without a code, the title decides. A copy that no district has adopted yields to the procedure in force.
 func (c Catalogue) match(tables []*table) {
-	claims := map[*published][]*table{}
+	amenders := map[*published][]*table{}
 	for _, t := range tables {
-		own := source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}
-		var sameCode, sameTitle []*published
-		for _, p := range c.procedures {
-			atItsLevel := source.Heading{Code: own.Code, Level: p.Level}
-			switch {
-			case own.HasCodeOf(p.Heading):
-				sameCode = append(sameCode, p)
-			case atItsLevel.HasCodeOf(p.Heading):
-				t.note("«%s» has the same code but belongs to %v, so this table is a procedure of its own", shorten(p.Title.VI, 80), levelText(p.Level))
-				continue
-			case own.Code != "" && p.Code != "" || levelText(p.Level) != levelText(t.level):
-				continue
-			}
-			if i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle()) {
-				sameTitle = append(sameTitle, p)
-			}
+		c.matchTable(t)
+		if t.amends != nil {
+			amenders[t.amends] = append(amenders[t.amends], t)
 		}
-		live := slices.DeleteFunc(slices.Clone(sameCode), func(p *published) bool { return !p.isAdopted })
-		if len(live) == 1 && (len(sameTitle) != 1 || sameTitle[0] == live[0]) {
-			sameCode = live
-		}
-		switch {
-		case len(sameCode) == 1:
-			t.amends = sameCode[0]
-		case len(sameTitle) == 1:
-			t.amends = sameTitle[0]
-			t.note("only by its title was it taken to amend «%s»", t.amends.Name)
-		case len(sameCode)+len(sameTitle) > 0:
-			t.note("several procedures have its code or its title, so this table is a new procedure")
-		}
-		claims[t.amends] = append(claims[t.amends], t)
 	}
-	delete(claims, nil)
-	for p, rivals := range claims {
-		heir := slices.IndexFunc(rivals, func(t *table) bool { return len(rivals) == 1 || i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle()) })
+
+	// Only one table can become the next version of a procedure: the first with its title, if any has it.
+	for p, rivals := range amenders {
+		if len(rivals) == 1 {
+			continue
+		}
+		winner := slices.IndexFunc(rivals, p.hasTitleOf)
 		for i, t := range rivals {
-			if i != heir {
+			if i != winner {
 				t.amends = nil
 				t.note("several tables match «%s», so this one is a new procedure", p.Name)
 			}
@@ -146,53 +137,142 @@ func (c Catalogue) match(tables []*table) {
 	}
 }
 
-// checkTitles notes a table whose code and title point to different procedures. A table without a code is taken to amend
-// the one procedure with nearly its title, unless another table does.
+// matchTable sets t.amends, without regard to the other tables.
+func (c Catalogue) matchTable(t *table) {
+	sameCode, sameTitle := c.candidates(t)
+
+	// Among several with the code, the only adopted one wins, unless the title singles out another.
+	adopted := slices.DeleteFunc(slices.Clone(sameCode), func(p *published) bool { return !p.isAdopted })
+	if len(adopted) == 1 && (len(sameTitle) != 1 || sameTitle[0] == adopted[0]) {
+		sameCode = adopted
+	}
+
+	switch {
+	case len(sameCode) == 1:
+		t.amends = sameCode[0]
+	case len(sameTitle) == 1:
+		t.amends = sameTitle[0]
+		t.note("only by its title was it taken to amend «%s»", t.amends.Name)
+	case len(sameCode) > 0 || len(sameTitle) > 0:
+		t.note("several procedures have its code or its title, so this table is a new procedure")
+	}
+}
+
+// candidates returns the procedures of the table's level that have its code, and those that have its title and no
+// other code. It notes a procedure of another level that has the code.
+func (c Catalogue) candidates(t *table) (sameCode, sameTitle []*published) {
+	own := t.codeAndLevel()
+	for _, p := range c.procedures {
+		atItsLevel := source.Heading{Code: own.Code, Level: p.Level}
+		bothHaveCodes := own.Code != "" && p.Code != ""
+		switch {
+		case own.HasCodeOf(p.Heading):
+			sameCode = append(sameCode, p)
+		case atItsLevel.HasCodeOf(p.Heading):
+			title := shorten(p.Title.VI, 80)
+			t.note("«%s» has the same code but belongs to %v, so this table is a procedure of its own", title, levelText(p.Level))
+			continue
+		case bothHaveCodes || !p.hasLevelOf(t):
+			continue
+		}
+
+		if p.hasTitleOf(t) {
+			sameTitle = append(sameTitle, p)
+		}
+	}
+	return sameCode, sameTitle
+}
+
+// codeAndLevel returns the part of a heading by which the table is compared with published procedures.
+func (t *table) codeAndLevel() source.Heading {
+	return source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}
+}
+
+func (p *published) hasTitleOf(t *table) bool {
+	return i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle())
+}
+
+func (p *published) hasLevelOf(t *table) bool { return levelText(p.Level) == levelText(t.level) }
+
+// shortTitle returns the title for a note.
+func (p *published) shortTitle() string { return shorten(p.Title.VI, 120) }
+
+// checkTitles notes a table whose code and title point to different procedures. A table without a code is taken to
+// amend the one procedure with nearly its title, unless another table does.
 func (c Catalogue) checkTitles(tables []*table) {
 	isAmended := map[*published]bool{}
-	titles := map[*published]map[string]bool{}
 	for _, t := range tables {
 		isAmended[t.amends] = true
 	}
+	titles := map[*published]wordSet{}
 	for _, p := range c.procedures {
 		titles[p] = titleWords(p.Title.VI)
 	}
+
 	for _, t := range tables {
-		own := titleWords(t.fullTitle())
-		hasCode := len(t.codes()) > 0
 		if t.amends != nil {
-			if likeness(own, titles[t.amends]) < 1 {
-				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", shorten(t.amends.Title.VI, 120))
+			if likeness(titleWords(t.fullTitle()), titles[t.amends]) < 1 {
+				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", t.amends.shortTitle())
 			}
 			continue
 		}
-		var near []*published
-		for _, p := range c.procedures {
-			// Procedures of one field have similar titles, so a near title is no evidence against two codes.
-			n := likeness(own, titles[p])
-			if t.isLevelGuessed && !isAmended[p] && levelText(p.Level) != levelText(t.level) && n == 1 {
-				t.note("«%s» exists already for %v; if the table amends it, import it with the level «%s»", shorten(p.Title.VI, 120), levelText(p.Level), cmp.Or(p.Level, commune))
-			}
-			if !isAmended[p] && levelText(p.Level) == levelText(t.level) && (n == 1 || n >= nearTitle && (!hasCode || p.Code == "")) {
-				near = append(near, p)
-			}
+
+		near := c.nearTitles(t, titles, isAmended)
+		if len(near) == 0 {
+			continue
 		}
+		first := near[0]
 		switch {
-		case len(near) == 1 && !hasCode:
-			t.amends, isAmended[near[0]] = near[0], true
-			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", shorten(near[0].Title.VI, 120))
-		case len(near) > 0 && !(source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}).HasCodeOf(near[0].Heading):
-			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", shorten(near[0].Title.VI, 120), cmp.Or(near[0].Code, "–"))
+		case len(near) == 1 && len(t.codes()) == 0:
+			t.amends = first
+			isAmended[first] = true
+			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", first.shortTitle())
+		case !t.codeAndLevel().HasCodeOf(first.Heading):
+			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", first.shortTitle(), cmp.Or(first.Code, "–"))
 		}
 	}
+}
+
+// nearTitles returns the procedures of the table's level that have nearly its title, and that no table amends yet. If
+// the table's level is a guess, it also notes a procedure of another level with the same title.
+func (c Catalogue) nearTitles(t *table, titles map[*published]wordSet, isAmended map[*published]bool) []*published {
+	own := titleWords(t.fullTitle())
+	hasCode := len(t.codes()) > 0
+
+	var near []*published
+	for _, p := range c.procedures {
+		if isAmended[p] {
+			continue
+		}
+		score := likeness(own, titles[p])
+		isSame := score == 1
+
+		if !p.hasLevelOf(t) {
+			if t.isLevelGuessed && isSame {
+				level := cmp.Or(p.Level, commune)
+				t.note("«%s» exists already for %v; if the table amends it, import it with the level «%s»", p.shortTitle(), levelText(level), level)
+			}
+			continue
+		}
+
+		// Procedures of one field have similar titles, so a near title is no evidence against two codes.
+		bothHaveCodes := hasCode && p.Code != ""
+		if isSame || (score >= nearTitle && !bothHaveCodes) {
+			near = append(near, p)
+		}
+	}
+	return near
 }
 
 // nearTitle is the least likeness of two titles that may name one procedure.
 const nearTitle = 0.8
 
+// wordSet holds the different words of a title.
+type wordSet map[string]bool
+
 // titleWords returns the words of a title, without those that tell no procedure from another.
-func titleWords(title string) map[string]bool {
-	set := map[string]bool{}
+func titleWords(title string) wordSet {
+	set := wordSet{}
 	for word := range strings.FieldsSeq(words(title)) {
 		if !has(word, "giay", "viec", "va", "ve") {
 			set[word] = true
@@ -202,7 +282,7 @@ func titleWords(title string) map[string]bool {
 }
 
 // likeness returns the share of their words that two titles have in common, from 0 to 1.
-func likeness(a, b map[string]bool) float64 {
+func likeness(a, b wordSet) float64 {
 	shared := 0
 	for word := range a {
 		if b[word] {

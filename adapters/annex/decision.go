@@ -98,7 +98,8 @@ func (s *step) isOfProvinceCommittee() bool {
 // sendsUp reports whether a row sends the case to a body above its own.
 func (s *step) sendsUp() bool {
 	text := accented(s.duty)
-	return toMinistry().MatchString(text) && s.height() < nationHeight || toCommittee().MatchString(text) && s.height() < committeeHeight
+	return (toMinistry().MatchString(text) && s.height() < nationHeight) ||
+		(toCommittee().MatchString(text) && s.height() < committeeHeight)
 }
 
 // leavesCommune reports whether a row of a commune sends the case to a department.
@@ -123,7 +124,7 @@ func (s *step) onlyDelivers() bool {
 	case s.hasSigner() || isCommittee:
 		return passesResult().MatchString(acts) && !isWork(acts)
 	case isRegistry && s.Role != "":
-		return !beyondRegistry().MatchString(acts) || s.sendsUp() && delivery().MatchString(acts)
+		return !beyondRegistry().MatchString(acts) || (s.sendsUp() && delivery().MatchString(acts))
 	case s.home.kind == "thue":
 		return !s.approves()
 	case s.ownRank() == procedure.RankOfficer:
@@ -162,7 +163,7 @@ func (t *table) signatureBefore(i int) int {
 // that signed before, or whether it speaks of an approval.
 func (t *table) mayDecide(i int, s *step) bool {
 	followsWork := slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.isWorking })
-	if s.hasSigner() && followsWork || s.IsOutside || s.height() > 0 || approval().MatchString(s.acts()) {
+	if (s.hasSigner() && followsWork) || s.IsOutside || s.height() > 0 || approval().MatchString(s.acts()) {
 		return true
 	}
 	if s.agency.isZero() {
@@ -232,7 +233,7 @@ func (t *table) firstOfHigherBody(i int) int {
 	for j := i + 1; j < len(t.steps) && t.steps[j].name != collect; j++ {
 		s := &t.steps[j]
 		wasThere := slices.ContainsFunc(t.steps[:j], func(o step) bool { return o.height() == s.height() })
-		if s.height() > t.steps[i].height() && !wasThere || isUndecided && s.IsOutside {
+		if (s.height() > t.steps[i].height() && !wasThere) || (isUndecided && s.IsOutside) {
 			return j
 		}
 	}
@@ -243,7 +244,7 @@ func (t *table) firstOfHigherBody(i int) int {
 // row. It returns the row that sends the case, or -1, and the row that stands in for the decision.
 func (t *table) awaitAnswer(i int) (sends, decides int) {
 	end := len(t.steps)
-	if last := &t.steps[end-1]; end-1 > i && (last.name == collect || last.ownRank() == desk && !last.sendsUp()) {
+	if last := &t.steps[end-1]; end-1 > i && (last.name == collect || (last.ownRank() == desk && !last.sendsUp())) {
 		end-- // the hand-over
 	}
 	sends = end - 1
@@ -258,7 +259,7 @@ func (t *table) awaitAnswer(i int) (sends, decides int) {
 	}
 	for j := sends + 1; j < end; j++ {
 		s := &t.steps[j]
-		if comesBack().MatchString(accented(s.duty)) || s.rank != desk && !s.home.is(t.steps[i].home) {
+		if comesBack().MatchString(accented(s.duty)) || (s.rank != desk && !s.home.is(t.steps[i].home)) {
 			return sends, j
 		}
 	}
@@ -296,7 +297,7 @@ func (t *table) proposeDecision() (int, i18n.Text) {
 
 // outranks reports whether a row is the decision beyond doubt, although an earlier row is signed too.
 func (s *step) outranks(earlier *step) bool {
-	signs := s.hasSigner() || s.IsOutside && s.approves()
+	signs := s.hasSigner() || (s.IsOutside && s.approves())
 	return signs && (s.home.is(earlier.home) || s.height() > earlier.height() || !earlier.isConclusive())
 }
 

@@ -63,28 +63,33 @@ type omission struct {
 
 var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
-// readSheets returns the rows of each sheet of a file.
-func readSheets(b []byte) (sheets [][]row, skipped []omission, err error) {
-	book, err := readBook(b)
+// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, and lists them.
+func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) {
+	book, err := readBook(content)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	count := 0
-	for _, s := range book.Sheets {
-		if count += len(s.Rows); count > maxRows {
+	for _, sheet := range book.Sheets {
+		count += len(sheet.Rows)
+		if count > maxRows {
 			return nil, nil, officefile.ErrLarge
 		}
-		if s.IsHidden {
-			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(s.Name, 80))})
+		if sheet.IsHidden {
+			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(sheet.Name, 80))})
 			continue
 		}
-		rows := slices.DeleteFunc(rowsOf(s), func(r row) bool {
-			if s.Hidden[r.line] {
+
+		var visible []row
+		for _, r := range rowsOf(sheet) {
+			if sheet.Hidden[r.line] {
 				skipped = append(skipped, omission{r.line, i18n.T("the row is hidden: «%s»", shorten(r.text(), 80))})
+				continue
 			}
-			return s.Hidden[r.line]
-		})
-		sheets = append(sheets, rows)
+			visible = append(visible, r)
+		}
+		sheets = append(sheets, visible)
 	}
 	return sheets, skipped, nil
 }
@@ -140,99 +145,157 @@ func readText(text string) (*officefile.Book, error) {
 			return nil, officefile.ErrLarge
 		}
 	}
-	best, most := &officefile.Book{}, -1
+
+	best := &officefile.Book{}
+	bestScore := -1
 	for _, separator := range "\t|,;" {
 		if !strings.ContainsRune(text, separator) {
 			continue
 		}
 		records := split(text, separator)
-		headings, labels := 0, 0
-		book := &officefile.Book{}
-		for _, r := range records {
-			if _, ok := readHeadings(r); ok {
-				headings++
-			} else if len(r.cells) > 1 && stepLabel().MatchString(words(r.cells[0])) {
-				labels++
-			}
-			for i, c := range r.cells {
-				if err := book.Put(r.line, i, c); err != nil {
-					return nil, err
-				}
-			}
+		book, err := bookOf(records)
+		if err != nil {
+			return nil, err
 		}
-		if score := headings*100 + min(labels, 99); score > most {
-			best, most = book, score
+
+		// On a tie the earlier separator stays.
+		if score := tableScore(records); score > bestScore {
+			best = book
+			bestScore = score
 		}
 	}
 	return best, nil
 }
 
+// bookOf returns a book whose only sheet has the records.
+func bookOf(records []row) (*officefile.Book, error) {
+	book := &officefile.Book{}
+	for _, r := range records {
+		for column, text := range r.cells {
+			if err := book.Put(r.line, column, text); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return book, nil
+}
+
+// tableScore measures how much the records look like tables of steps. Rows that begin with the label of a step only
+// break a tie between equal numbers of rows of headings.
+func tableScore(records []row) int {
+	headings, labels := 0, 0
+	for _, r := range records {
+		if _, ok := readHeadings(r); ok {
+			headings++
+		} else if len(r.cells) > 1 && stepLabel().MatchString(words(r.cells[0])) {
+			labels++
+		}
+	}
+	return headings*100 + min(labels, 99)
+}
+
 // split returns the records of delimited text, not yet cleaned.
 func split(text string, separator rune) []row {
-	var records []row
-	add := func(line int, cells []string) {
-		records = append(records, row{line: line, cells: slices.Clone(cells[:min(len(cells), maxColumns)])})
-	}
 	// Spreadsheets quote a cell and end it with the closing quote. In text from elsewhere a quote
 	// is only a letter, and would swallow the rows after it.
-	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma = separator
-	reader.FieldsPerRecord = -1
-	reader.ReuseRecord = true
-	reader.LazyQuotes = separator == ',' || separator == ';'
-	for separator != '|' {
-		cells, err := reader.Read()
-		if err == io.EOF && separator == '\t' {
-			return joinBroken(records)
-		} else if err == io.EOF {
-			return records
-		} else if err != nil {
-			break
-		}
-		line, _ := reader.FieldPos(0)
-		add(line, cells)
+	records, ok := splitQuoted(text, separator)
+	if !ok {
+		records = splitLines(text, separator)
 	}
-	records = nil
-	for i, line := range strings.Split(text, "\n") {
-		if separator == '|' { // as in Markdown
-			if strings.Trim(line, "|-: ") == "" {
-				continue
-			}
-			line = strings.NewReplacer("**", "", "<br>", " ").Replace(strings.TrimPrefix(strings.TrimSpace(line), "|"))
-		}
-		add(i+1, strings.SplitN(line, string(separator), maxColumns+1))
-	}
+
 	if separator == '\t' {
 		return joinBroken(records)
 	}
 	return records
 }
 
+// splitQuoted reads text as a spreadsheet writes it. It reports false if the text cannot be from a spreadsheet.
+func splitQuoted(text string, separator rune) (records []row, ok bool) {
+	if separator == '|' {
+		return nil, false
+	}
+
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma = separator
+	reader.FieldsPerRecord = -1
+	reader.ReuseRecord = true
+	reader.LazyQuotes = separator == ',' || separator == ';'
+
+	for {
+		cells, err := reader.Read()
+		if err == io.EOF {
+			return records, true
+		}
+		if err != nil {
+			return nil, false
+		}
+		line, _ := reader.FieldPos(0)
+		records = append(records, newRecord(line, cells))
+	}
+}
+
+// splitLines makes a record of each line, and gives quotes no meaning. Text with bars is read as a Markdown table.
+func splitLines(text string, separator rune) []row {
+	var records []row
+	for i, line := range strings.Split(text, "\n") {
+		if separator == '|' {
+			if isRule := strings.Trim(line, "|-: ") == ""; isRule {
+				continue
+			}
+			line = strings.TrimPrefix(strings.TrimSpace(line), "|")
+			line = strings.NewReplacer("**", "", "<br>", " ").Replace(line)
+		}
+		cells := strings.SplitN(line, string(separator), maxColumns+1)
+		records = append(records, newRecord(i+1, cells))
+	}
+	return records
+}
+
+// newRecord returns a row with a copy of at most maxColumns cells.
+func newRecord(line int, cells []string) row {
+	return row{line: line, cells: slices.Clone(cells[:min(len(cells), maxColumns)])}
+}
+
 // joinBroken mends the rows of a table that was pasted from Word, where each paragraph of a cell
 // begins a new line. A short row takes the lines after it if they make it exactly as wide as
 // the headings.
 func joinBroken(records []row) []row {
-	var out []row
-	width := 0
+	var mended []row
+	width := 0 // of the latest headings
 	for i := 0; i < len(records); i++ {
 		r := records[i]
-		if _, ok := readHeadings(r); ok {
+		if _, isHeadings := readHeadings(r); isHeadings {
 			width = len(r.cells)
 		} else if len(r.cells) > 1 && !isTotal(r) {
-			cells, j := slices.Clone(r.cells), i+1
-			for ; len(cells) < width && j < min(len(records), i+60); j++ {
-				next := records[j]
-				if len(next.cells) > 1 && isLabel(next.cells[0]) || isTotal(next) {
-					break
-				}
-				cells[len(cells)-1] += " " + shorten(next.cells[0], maxCell)
-				cells = append(cells, next.cells[1:]...)
-			}
-			if len(cells) == width {
-				r.cells, i = cells, j-1
+			following := records[i+1 : min(len(records), i+60)]
+			if cells, taken := extendCells(r.cells, following, width); len(cells) == width {
+				r.cells = cells
+				i += taken
 			}
 		}
-		out = append(out, r)
+
+		mended = append(mended, r)
 	}
-	return out
+	return mended
+}
+
+// extendCells continues the cells of a row with the following lines, until it has at least width cells or another row
+// begins. It returns the new cells, and the number of lines that it took.
+func extendCells(cells []string, following []row, width int) (extended []string, taken int) {
+	extended = slices.Clone(cells)
+	for _, next := range following {
+		if len(extended) >= width {
+			break
+		}
+		beginsStep := len(next.cells) > 1 && isLabel(next.cells[0])
+		if beginsStep || isTotal(next) {
+			break
+		}
+
+		// Up to its first separator, the line is another paragraph of the last cell.
+		extended[len(extended)-1] += " " + shorten(next.cells[0], maxCell)
+		extended = append(extended, next.cells[1:]...)
+		taken++
+	}
+	return extended, taken
 }

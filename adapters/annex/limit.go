@@ -3,6 +3,7 @@
 package annex
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -52,7 +53,10 @@ var (
 	bareNumber = pattern(`^(?:` + numberForm + `)$`)
 	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)
 	brackets   = pattern(`\([^()]*\)`)
-	spelling   = strings.NewReplacer("nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "nửa giờ", "30 phút", "1⁄2", "1/2", "1⁄4", "1/4", "½", " 1/2", "¼", " 1/4", "¾", " 3/4")
+	spelling   = strings.NewReplacer(
+		"nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "nửa giờ", "30 phút",
+		"1⁄2", "1/2", "1⁄4", "1/4", "½", " 1/2", "¼", " 1/4", "¾", " 3/4",
+	)
 	// spelledOut matches a cell that is one small number in words, halfDay one that is a morning or
 	// an afternoon, and minuteMark one like 30'.
 	spelledOut  = pattern(`^(\p{L}+) (?:ngày|giờ)`)
@@ -84,12 +88,25 @@ func inDigits(text string) string {
 // oneAmount returns the amount that the time of a step comes to, or zero if it is none or several.
 func oneAmount(text, unit string) amount {
 	list, ok := mainAmounts(text, unit)
-	switch {
-	case !ok || len(list) == 0 || len(list) > 2 || sameDayLimit(text) != "" || begins(words(text), "khong tinh"):
-	case len(list) == 1, list[0].unit != list[1].unit && list[0].minutes() == list[1].minutes() && !compound().MatchString(inDigits(text)):
+	if !ok || len(list) == 0 || len(list) > 2 {
+		return amount{}
+	}
+	if sameDayLimit(text) != "" || begins(words(text), "khong tinh") {
+		return amount{}
+	}
+	if len(list) == 1 {
 		return list[0]
-	case compound().MatchString(inDigits(text)):
-		return amountOfMinutes(list[0].minutes()+list[1].minutes(), hasPrefix(list[0].unit, "giờ"), list[0].isWorking() || list[1].isWorking())
+	}
+
+	// Two amounts are one limit if they add up, as in "01 ngày 04 giờ", or if they are one length in two units.
+	first, second := list[0], list[1]
+	if compound().MatchString(inDigits(text)) {
+		inHours := hasPrefix(first.unit, "giờ")
+		isWorking := first.isWorking() || second.isWorking()
+		return amountOfMinutes(first.minutes()+second.minutes(), inHours, isWorking)
+	}
+	if first.unit != second.unit && first.minutes() == second.minutes() {
+		return first
 	}
 	return amount{}
 }
@@ -97,26 +114,38 @@ func oneAmount(text, unit string) amount {
 // amountsIn returns the amounts in a text. It reports false if there are also some that cannot be
 // read. A number alone is in the given unit, if there is one.
 func amountsIn(text, unit string) (list []amount, ok bool) {
-	if text = inDigits(text); bareNumber().MatchString(text) {
+	text = inDigits(text)
+	if bareNumber().MatchString(text) {
 		text += " " + unit
 	}
+
 	ok = true
-	for _, m := range amountForm().FindAllStringSubmatch(text, 20) {
-		before, a := strings.TrimSpace(m[1]), amount{m[2], m[3]}
-		if a.unit == "h" || a.unit == "tiếng" {
-			a.unit = "giờ"
+	for _, match := range amountForm().FindAllStringSubmatch(text, 20) {
+		before := strings.TrimSpace(match[1])
+		found := amount{number: match[2], unit: match[3]}
+		if found.unit == "h" || found.unit == "tiếng" {
+			found.unit = "giờ"
 		}
-		if before == "ngày" && a.unit == "tháng" || before == "tháng" || a.unit == "giờ" && hasPrefix(before, "trước", "sau", "lúc") {
+
+		isDate := (before == "ngày" && found.unit == "tháng") || before == "tháng"
+		isTimeOfDay := found.unit == "giờ" && hasPrefix(before, "trước", "sau", "lúc")
+		if isDate || isTimeOfDay {
 			continue
 		}
-		if m[4] != "" {
-			a = a.inWorkingTime()
+		if saysWorking := match[4] != ""; saysWorking {
+			found = found.inWorkingTime()
 		}
-		if _, err := calendar.ParseLimit(a.String()); err != nil || before != "" && before[0] <= '9' || len(a.number) > 8 {
+
+		if _, err := calendar.ParseLimit(found.String()); err != nil {
 			ok = false
-		} else {
-			list = append(list, a)
+			continue
 		}
+		followsNumber := before != "" && before[0] <= '9' // as the end of a range does
+		if followsNumber || len(found.number) > 8 {
+			ok = false
+			continue
+		}
+		list = append(list, found)
 	}
 	return list, ok
 }
@@ -125,12 +154,15 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 // amount, or before an equals sign.
 func mainAmounts(text, unit string) ([]amount, bool) {
 	text = text[strings.LastIndexByte(text, '=')+1:]
-	if list, ok := amountsIn(strings.TrimSpace(brackets().ReplaceAllStringFunc(text, func(s string) string {
-		if strings.ContainsAny(s, "0123456789") {
+
+	dropIfNumeric := func(bracketed string) string {
+		if strings.ContainsAny(bracketed, "0123456789") {
 			return ""
 		}
-		return s
-	})), unit); len(list) > 0 {
+		return bracketed
+	}
+	outsideBrackets := strings.TrimSpace(brackets().ReplaceAllStringFunc(text, dropIfNumeric))
+	if list, ok := amountsIn(outsideBrackets, unit); len(list) > 0 {
 		return list, ok
 	}
 	return amountsIn(text, unit)
@@ -157,17 +189,26 @@ func unitOfHeading(heading string) string {
 
 // amountOfMinutes returns a sum in days and their quarters if it can, else in hours or minutes.
 func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
-	a := amount{fmt.Sprint(minutes), "phút"}
+	const (
+		day     = 8 * 60
+		quarter = day / 4
+	)
+
+	result := amount{fmt.Sprint(minutes), "phút"}
 	switch {
-	case !inHours && minutes%120 == 0:
-		a = amount{fmt.Sprint(minutes/480) + []string{"", ",25", ",5", ",75"}[minutes%480/120], "ngày"}
+	case !inHours && minutes%quarter == 0:
+		fraction := []string{"", ",25", ",5", ",75"}[minutes%day/quarter]
+		result = amount{fmt.Sprint(minutes/day) + fraction, "ngày"}
 	case minutes%60 == 0:
-		a = amount{fmt.Sprint(minutes / 60), "giờ"}
+		result = amount{fmt.Sprint(minutes / 60), "giờ"}
 	}
-	if isWorking || !inHours && a.unit != "ngày" {
-		return a.inWorkingTime()
+
+	// Hours and minutes that stand for days of 8 hours are working time, even if the days were not.
+	standsForDays := !inHours && result.unit != "ngày"
+	if isWorking || standsForDays {
+		return result.inWorkingTime()
 	}
-	return a
+	return result
 }
 
 // note records a problem of a table.
@@ -183,55 +224,29 @@ func (t *table) note(msg i18n.Msg, args ...any) {
 // readTotal returns the total that the table or its title states, or zero. closing is the row
 // of the total, if it has one.
 func (t *table) readTotal(closing *row) amount {
-	var above amount
-	for _, r := range t.about {
-		at := statedTotal().FindStringIndex(r.text())
-		if at != nil && above.isZero() {
-			if above = t.firstAmount(r.line, r.text()[at[0]:], ""); !above.isZero() {
-				continue
-			}
-		}
-		if list, _ := amountsIn(r.text(), ""); at != nil || len(list) > 0 && r.line != t.line {
-			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(r.text(), 200))
-		}
-	}
-	if heading := t.columns.headings.cell(t.columns.time); above.isZero() && !has(words(heading), "moi", "tinh", "bang") && !strings.Contains(heading, "=") {
-		if list, ok := amountsIn(heading, ""); ok && len(list) == 1 && !strings.Contains(heading, "/") {
-			above = list[0]
-		}
-	}
+	above := t.readTotalAbove()
+
 	var total amount
 	if closing != nil {
-		text := closing.own(t.columns.time)
-		if limit := sameDayLimit(text); limit != "" {
-			t.note("line %d: «%s» was read as %s", closing.line, shorten(text, 200), limit)
+		cell := closing.own(t.columns.time)
+		if limit := sameDayLimit(cell); limit != "" {
+			t.note("line %d: «%s» was read as %s", closing.line, shorten(cell, 200), limit)
 			return amount{unit: limit}
 		}
-		if list, _ := mainAmounts(text, "ngày"); len(list) == 0 {
-			texts := closing.filled()
-			if text = closing.text(); bareNumber().MatchString(texts[len(texts)-1]) {
-				text = texts[len(texts)-1]
-			}
-		}
-		unit := t.columns.unit
-		if unit == "" {
-			unit = above.unit
-		}
-		if total = t.firstAmount(closing.line, text, unit); total.isZero() {
-			t.note("line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
-		} else if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
-			t.noteReading(closing.line, closing.text(), total)
-		}
+		total = t.readTotalRow(closing, cmp.Or(t.columns.unit, above.unit))
 	}
+
 	switch {
 	case total.isZero():
 		total = above
 	case above.isZero():
 	case above.minutes() != total.minutes():
 		t.note("the text above the table says %s and its last row %s; the row was taken", above, total)
-	case above == total.inWorkingTime():
+	case above == total.inWorkingTime(): // the two agree, and the text above may add that it is working time
 		total = above
 	}
+
+	// A total in hours always becomes office hours, with a note unless the table itself implies that.
 	switch {
 	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
@@ -244,10 +259,69 @@ func (t *table) readTotal(closing *row) amount {
 	return total
 }
 
+// readTotalAbove returns the first total in the title or the lines under it, or else the one in the heading of the time
+// column, or zero. It notes the other limits that those lines mention.
+func (t *table) readTotalAbove() amount {
+	var total amount
+	for _, r := range t.about {
+		text := r.text()
+		stated := statedTotal().FindStringIndex(text)
+		if stated != nil && total.isZero() {
+			total = t.firstAmount(r.line, text[stated[0]:], "")
+			if !total.isZero() {
+				continue
+			}
+		}
+
+		amounts, _ := amountsIn(text, "")
+		isTitle := r.line == t.line
+		if stated != nil || (len(amounts) > 0 && !isTitle) {
+			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(text, 200))
+		}
+	}
+	if !total.isZero() {
+		return total
+	}
+
+	// An amount in the heading may only define the column's unit, as in "tính mỗi ngày 08 giờ".
+	heading := t.columns.headings.cell(t.columns.time)
+	if has(words(heading), "moi", "tinh", "bang") || strings.ContainsAny(heading, "=/") {
+		return amount{}
+	}
+	if amounts, ok := amountsIn(heading, ""); ok && len(amounts) == 1 {
+		return amounts[0]
+	}
+	return amount{}
+}
+
+// readTotalRow returns the amount in the row of the total, or zero. A number alone is in the given unit.
+func (t *table) readTotalRow(closing *row, unit string) amount {
+	// If the time column has no amount, look in a last cell that is a number, or else in the whole row.
+	text := closing.own(t.columns.time)
+	if amounts, _ := mainAmounts(text, "ngày"); len(amounts) == 0 {
+		text = closing.text()
+		cells := closing.filled()
+		if last := cells[len(cells)-1]; bareNumber().MatchString(last) {
+			text = last
+		}
+	}
+
+	total := t.firstAmount(closing.line, text, unit)
+	if total.isZero() {
+		t.note("line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
+		return total
+	}
+
+	if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
+		t.noteReading(closing.line, closing.text(), total)
+	}
+	return total
+}
+
 // countsEightHours reports whether a total in hours was worked out from days, as in "5 ngày x 08 giờ".
 func (t *table) countsEightHours(closing *row) bool {
 	says := func(r row) bool { return has(words(r.text()), "x 08 gio", "x 8 gio", "08 gio ngay", "8 gio ngay") }
-	return slices.ContainsFunc(t.about, says) || closing != nil && says(*closing)
+	return slices.ContainsFunc(t.about, says) || (closing != nil && says(*closing))
 }
 
 // statedTotal matches where a title, or a line above a table, begins to state the total.
@@ -287,11 +361,24 @@ func namesAnother(text string, a amount) bool {
 // saysMore reports whether a text that states a total has a proviso, or other words after its amount
 // than those that say when it starts.
 func saysMore(text string) bool {
-	parts := amountForm().Split(countedFrom().ReplaceAllString(hoursADay().ReplaceAllString(inDigits(text), " "), ""), -1)
-	return hasProviso(text) || len(parts) > 1 && !usualWords().MatchString(words(titleCode().ReplaceAllString(strings.Join(parts[1:], " "), "")))
+	if hasProviso(text) {
+		return true
+	}
+
+	rest := hoursADay().ReplaceAllString(inDigits(text), " ")
+	rest = countedFrom().ReplaceAllString(rest, "")
+	aroundAmounts := amountForm().Split(rest, -1)
+	if len(aroundAmounts) <= 1 {
+		return false
+	}
+
+	afterAmount := titleCode().ReplaceAllString(strings.Join(aroundAmounts[1:], " "), "")
+	return !usualWords().MatchString(words(afterAmount))
 }
 
 // hasProviso reports whether a text leaves some time out of a limit, or confines it to some cases.
 func hasProviso(text string) bool {
-	return has(words(text), "khong ke", "khong tinh", "khong bao gom", "chua ke", "chua tinh", "chua bao gom", "truong hop", "doi voi", "neu")
+	plain := words(text)
+	leavesTimeOut := has(plain, "khong ke", "khong tinh", "khong bao gom", "chua ke", "chua tinh", "chua bao gom")
+	return leavesTimeOut || has(plain, "truong hop", "doi voi", "neu")
 }

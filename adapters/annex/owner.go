@@ -28,11 +28,14 @@ func (t *table) readActors() {
 	for i := range t.steps {
 		s := &t.steps[i]
 		s.written = s.actor()
-		switch s.mention = readActor(s.written); {
+		s.mention = readActor(s.written)
+
+		switch {
 		case applicant().MatchString(words(s.Role)):
 			s.mention = mention{rank: desk}
 			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":
+			// The cases below are for a row that names nobody.
 		case s.name == collect:
 			s.rank = desk
 		case t.isSigned(i) && s.awaitsCommittee():
@@ -40,7 +43,8 @@ func (t *table) readActors() {
 			s.mention = readActor(s.written)
 			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
 		case i > 0 && s.section == "":
-			s.mention, s.written = t.steps[i-1].mention, t.steps[i-1].written
+			s.mention = t.steps[i-1].mention
+			s.written = t.steps[i-1].written
 			t.note("line %d does not say who acts; the row above was taken", s.line)
 		default:
 			t.note("line %d does not say who acts; it was given to the officer", s.line)
@@ -56,12 +60,14 @@ func spellOut(tables []*table) {
 			all = append(all, &t.steps[i].division, &t.steps[i].agency)
 		}
 	}
-	long := map[[2]string][]body{}
+
+	long := map[[2]string][]body{} // by kind and initials
 	for _, b := range all {
 		if key := [2]string{b.kind, b.initials}; !b.isShort && !slices.ContainsFunc(long[key], b.is) {
 			long[key] = append(long[key], *b)
 		}
 	}
+
 	for _, b := range all {
 		if found := long[[2]string{b.kind, b.initials}]; b.isShort && len(found) == 1 {
 			*b = found[0]
@@ -80,15 +86,19 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 			decides = s.agency
 		}
 	}
+
 	for _, s := range t.steps {
 		_, isInCommune := s.division.inCommune()
 		switch kind := s.agency.kind; {
 		case s.rank == desk:
-		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()): // a department may only consult it
+		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()):
+			// An officer of the commune after rows of the province does not count: a department may only consult it.
 			return commune, true
-		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}): // the land registry is only asked
+		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}):
+			// The commune decides, so a body such as the land registry is only asked.
 			level = commune
-		case s.agency.name == "tinh" && kind != "cong_an", slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
+		case s.agency.name == "tinh" && kind != "cong_an",
+			slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
 		case isInCommune:
 			level = cmp.Or(level, commune)
@@ -97,6 +107,7 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 			level = cmp.Or(level, province)
 		}
 	}
+
 	switch first := t.steps[0]; {
 	case level != "" || first.rank != desk:
 	case first.isOfCommune && !first.isOfProvince:
@@ -110,13 +121,14 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 // setLevel takes the level from the rows, or else from the headings, or else from what was said of the whole annex.
 func (t *table) setLevel(ofAnnex string) {
 	level, isSure := t.levelOfRows()
-	if t.isLevelGuessed = !isSure && t.level == "" && ofAnnex == ""; t.isLevelGuessed && level == province {
+	t.isLevelGuessed = !isSure && t.level == "" && ofAnnex == ""
+	if t.isLevelGuessed && level == province {
 		t.note("the table does not state its level; it was taken for the province's, so no commune gets it; if that is wrong, give the level")
 	}
-	if t.level = cmp.Or(t.level, ofAnnex, level); isSure && t.level != level {
+
+	t.level = cmp.Or(t.level, ofAnnex, level)
+	if isSure && t.level != level {
 		t.note("the rows belong to %v, which differs from the given level; the rows take precedence", levelText(level))
-	}
-	if isSure {
 		t.level = level
 	}
 }
@@ -137,36 +149,42 @@ func (m *mention) isLeaderOrClerk() bool {
 
 // namesBody reports whether an actor means the same body in every table. Otherwise it means the table's own.
 func (m *mention) namesBody() bool {
-	return m.rank == desk || !m.division.isZero() || !m.agency.needsName() && (m.isLeaderOrClerk() || !m.agency.is(communeCommittee))
+	if m.rank == desk || !m.division.isZero() {
+		return true
+	}
+	return !m.agency.needsName() && (m.isLeaderOrClerk() || !m.agency.is(communeCommittee))
 }
 
-// complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table, or
-// in own.
-func (t *table) complete(b body, own mention) body {
+// complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table,
+// or in own.
+func (t *table) complete(agency body, own mention) body {
+	isAny := agency.isUnspecified()
 	switch {
-	case !b.needsName():
-		return b
-	case t.isOfCommune() && (b.isZero() || b.is(anyAgency) || b.kind == "ubnd" || b.kind == provinceOffice.kind):
+	case !agency.needsName():
+		return agency
+	case t.isOfCommune() && (isAny || agency.isCommittee()):
 		return communeCommittee
-	case b.kind == "ubnd" || b.kind == provinceOffice.kind:
-		return body{kind: b.kind, name: "tinh"}
+	case agency.isCommittee():
+		return body{kind: agency.kind, name: "tinh"}
 	}
+
 	// An actor without a kind means the first agency that has a leader or a desk here.
-	isAny := b.isZero() || b.is(anyAgency)
 	for _, s := range t.steps {
-		a := s.agency
-		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && a.kind != "ubnd" && a.kind != provinceOffice.kind
-		if !a.needsName() && (a.kind == b.kind || b.kind == "truong" && a.kind == "co_so" || isAny && isOwn) {
-			return a
+		other := s.agency
+		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && !other.isCommittee()
+		isSameKind := other.kind == agency.kind || (agency.kind == "truong" && other.kind == "co_so")
+		if !other.needsName() && (isSameKind || (isAny && isOwn)) {
+			return other
 		}
-		if isAny && isOwn && !a.isZero() && !a.is(anyAgency) {
-			return t.complete(a, own)
+		if isAny && isOwn && !other.isUnspecified() {
+			return t.complete(other, own)
 		}
 	}
-	if !own.agency.needsName() && (isAny || own.agency.kind == b.kind) {
+
+	if !own.agency.needsName() && (isAny || own.agency.kind == agency.kind) {
 		return own.agency
 	}
-	return b
+	return agency
 }
 
 // agencyOf returns the agency in which step i is done. A case goes up to a leader and leaves through a clerk. So a row
@@ -175,9 +193,10 @@ func (t *table) agencyOf(i int, own mention) body {
 	s := &t.steps[i]
 	_, isInCommune := s.division.inCommune()
 	isInCommune = isInCommune && t.isOfCommune()
-	if !s.agency.isZero() || isInCommune && !t.isSigned(i) {
+	if !s.agency.isZero() || (isInCommune && !t.isSigned(i)) {
 		return t.complete(s.agency, own)
 	}
+
 	for j := i + 1; j < len(t.steps) && !t.beginsPart(j) && !s.isLeaderOrClerk(); j++ {
 		if next := &t.steps[j]; next.isLeaderOrClerk() && !next.agency.isZero() {
 			// The table's own officers submit to the province's committee, but are not its staff.
@@ -186,9 +205,11 @@ func (t *table) agencyOf(i int, own mention) body {
 			}
 		}
 	}
+
 	for j := i; j > 0 && !t.beginsPart(j) && !isInCommune; j-- {
 		before := &t.steps[j-1]
-		if before.rank != desk && !before.agency.isZero() && (before.isLeaderOrClerk() || !before.division.isZero() || before.agency.kind == "so") {
+		showsAgency := before.isLeaderOrClerk() || !before.division.isZero() || before.agency.kind == "so"
+		if before.rank != desk && !before.agency.isZero() && showsAgency {
 			return t.complete(before.agency, own)
 		}
 	}
@@ -198,7 +219,12 @@ func (t *table) agencyOf(i int, own mention) body {
 // beginsPart reports whether the case may have left an agency before step i.
 func (t *table) beginsPart(i int) bool {
 	isSentOn := t.steps[i-1].rank == procedure.RankClerk && t.isSigned(i-1)
-	return isSentOn || t.steps[i].section != "" && slices.ContainsFunc(t.steps[:i], func(s step) bool { return s.rank != desk })
+	return isSentOn || (t.steps[i].section != "" && t.hasLeftDesk(i))
+}
+
+// hasLeftDesk reports whether anybody but the desk acts before step i.
+func (t *table) hasLeftDesk(i int) bool {
+	return slices.ContainsFunc(t.steps[:i], func(s step) bool { return s.rank != desk })
 }
 
 // isSigned reports whether a leader acts before step i.
@@ -207,7 +233,7 @@ func (t *table) isSigned(i int) bool {
 }
 
 func (t *table) isInFirstPart(i int) bool {
-	return i == 0 || !t.beginsPart(i) && t.isInFirstPart(i-1)
+	return i == 0 || (!t.beginsPart(i) && t.isInFirstPart(i-1))
 }
 
 // propose gives a role to each step whose role is not settled. own is the body that the table is said to belong to.
@@ -226,33 +252,48 @@ func (t *table) propose(own mention) {
 	}
 }
 
+// proposeFor gives step i its role.
 func (t *table) proposeFor(i int, own mention) {
 	s := &t.steps[i]
 	if s.rank == desk {
-		// Between the rows of the province, its desk is one of them.
-		s.Owner = desk
-		s.IsOutside = t.isOfCommune() && s.isOfProvince && !s.isOfCommune && slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.rank != desk }) &&
-			slices.ContainsFunc(t.steps[i:], func(o step) bool { return o.rank != desk && !o.home.is(communeCommittee) })
-		if s.IsOutside {
-			s.Owner = procedure.RankOfficer + "@" + serviceCentre.id() + "_tinh"
-		}
+		t.proposeForDesk(i)
 		return
 	}
-	isInCommune := s.home.is(communeCommittee)
-	division := s.division
-	s.IsOutside = s.home.is(consulted) || isInCommune != t.isOfCommune() && !s.home.is(serviceCentre)
-	isOwn := division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
+
+	isOfOtherLevel := s.home.is(communeCommittee) != t.isOfCommune()
+	s.IsOutside = s.home.is(consulted) || (isOfOtherLevel && !s.home.is(serviceCentre))
+	isOwn := s.division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
 	isInDoubt := isOwn && t.isDivisionInDoubt(s.home)
 	s.isGuessed = isInDoubt && own.division.isZero()
-	if like := t.colleague(i); like != nil && (!isOwn || own.division.isZero() || !isInDoubt && !t.hasOwnBody) {
+
+	givenDivisionPrevails := isOwn && !own.division.isZero() && (isInDoubt || t.hasOwnBody)
+	if like := t.colleague(i); like != nil && !givenDivisionPrevails {
 		_, name := procedure.SplitRole(like.Owner)
 		s.Owner = strings.TrimSuffix(s.rank+"@"+name, "@")
 		s.IsOutside = like.IsOutside
-		return
+	} else if isOwn {
+		s.Owner = t.roleIn(s, own.division)
+	} else {
+		s.Owner = t.roleIn(s, s.division)
 	}
-	if isOwn {
-		division = own.division
+}
+
+// proposeForDesk gives step i, which names a desk, its role. Between the rows of the province, its desk is one of them.
+func (t *table) proposeForDesk(i int) {
+	s := &t.steps[i]
+	isProvinceDesk := t.isOfCommune() && s.isOfProvince && !s.isOfCommune
+	worksOutside := func(o step) bool { return o.rank != desk && !o.home.is(communeCommittee) }
+	s.IsOutside = isProvinceDesk && t.hasLeftDesk(i) && slices.ContainsFunc(t.steps[i:], worksOutside)
+
+	s.Owner = desk
+	if s.IsOutside {
+		s.Owner = procedure.RankOfficer + "@" + serviceCentre.id() + "_tinh"
 	}
+}
+
+// roleIn returns the role of a step that is done in a division, which may be zero.
+func (t *table) roleIn(s *step, division body) string {
+	isInCommune := s.home.is(communeCommittee)
 	var names []string
 	switch {
 	case division.isZero():
@@ -262,6 +303,7 @@ func (t *table) proposeFor(i int, own mention) {
 	default: // the divisions of different agencies may have one name
 		names = []string{division.id(), cmp.Or(s.home, anyAgency).id()}
 	}
+
 	switch {
 	case names != nil, isInCommune && t.isOfCommune():
 	case !s.home.needsName(), s.IsOutside, !s.agency.isZero(): // a bare "Chuyên viên" keeps its plain rank
@@ -269,8 +311,10 @@ func (t *table) proposeFor(i int, own mention) {
 	case s.rank == procedure.RankSigner:
 		names = []string{cmp.Or(s.home, anyAgency).id()}
 	}
+
 	name := strings.TrimLeft(strings.Join(names, "_"), "0123456789_")
-	s.Owner = strings.TrimSuffix(s.rank+"@"+strings.TrimRight(name[:min(len(name), maxBody)], "_"), "@")
+	name = strings.TrimRight(name[:min(len(name), maxBody)], "_")
+	return strings.TrimSuffix(s.rank+"@"+name, "@")
 }
 
 // maxBody is the most letters of a body in a role.
@@ -310,12 +354,17 @@ func (t *table) isDivisionInDoubt(agency body) bool {
 // looks for one whose division is known, and anybody for a leader or clerk whose role is settled.
 func (t *table) colleague(i int) *step {
 	s := &t.steps[i]
+	hasSettledBody := func(o *step) bool { return o.isSettled && strings.Contains(o.Owner, "@") }
 	inDivision := func(o *step) bool {
-		return !s.isLeaderOrClerk() && !o.isLeaderOrClerk() && !o.isConsulted() && (!o.division.isZero() || o.isSettled && strings.Contains(o.Owner, "@"))
+		if s.isLeaderOrClerk() || o.isLeaderOrClerk() || o.isConsulted() {
+			return false
+		}
+		return !o.division.isZero() || hasSettledBody(o)
 	}
 	inAgency := func(o *step) bool {
-		return o.isSettled && o.isLeaderOrClerk() && strings.Contains(o.Owner, "@") && s.agency.needsName() && s.isLeaderOrClerk()
+		return s.isLeaderOrClerk() && s.agency.needsName() && o.isLeaderOrClerk() && hasSettledBody(o)
 	}
+
 	for distance := 1; distance < len(t.steps) && s.division.isZero(); distance++ {
 		for _, j := range []int{i - distance, i + distance} {
 			if j < 0 || j >= len(t.steps) {
@@ -334,44 +383,67 @@ var roleSeparator = pattern(`[;,/]| và | hoặc | - `)
 
 // checkOwners notes what the roles leave out, and reports whether the table has to be told its own body.
 func (t *table) checkOwners() (needsBody bool) {
-	isUnnamed := false
-	for i, s := range t.steps {
-		ranks := map[string]bool{}
-		for _, part := range roleSeparator().Split(s.Role, -1) {
-			ranks[rankOf(part)] = true
-		}
-		if ranks[desk] && !has(words(s.Role), "phong") { // as in "Công chức, viên chức tại Trung tâm"
-			delete(ranks, procedure.RankOfficer)
-		}
-		if delete(ranks, ""); len(ranks) > 1 || len(ranks) == 1 && has(words(s.Role), "phoi hop") {
-			t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
-		}
-		post := func(s step) [2]bool { // a deputy, or the leader of some unit, may not be the leader of the next row
-			w := words(inFull(s.Role))
-			return [2]bool{begins(w, "pho"), begins(w, "lanh dao don vi", "thu truong don vi")}
-		}
-		if j := slices.IndexFunc(t.steps[:i], func(o step) bool { return o.Owner == s.Owner && post(o) != post(s) }); j >= 0 {
-			t.note("line %d: «%s» and «%s» have one role, so one person can do both steps", s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
-		}
+	hasNotedVague := false
+	for i, current := range t.steps {
+		t.checkPeople(i)
 		t.checkSigning(i)
-		if s.IsOutside && s.rank == procedure.RankClerk && s.agency.isZero() && !s.isSettled && t.isOfCommune() {
-			t.note("line %d: «%s» was taken to belong to an outside body, as %s", s.line, shorten(s.written, 80), s.Owner)
+
+		written := shorten(current.written, 80)
+		isBareClerk := current.rank == procedure.RankClerk && current.agency.isZero()
+		if current.IsOutside && isBareClerk && !current.isSettled && t.isOfCommune() {
+			t.note("line %d: «%s» was taken to belong to an outside body, as %s", current.line, written, current.Owner)
 		}
-		if s.isGuessed && !s.isSettled {
+		if current.isGuessed && !current.isSettled {
 			needsBody = true
-			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", s.line, shorten(s.written, 80), s.Owner)
+			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", current.line, written, current.Owner)
 		}
-		if s.rank == desk || s.isSettled && s.division.isZero() {
+		if current.rank == desk || (current.isSettled && current.division.isZero()) {
 			continue
 		}
-		isVague := s.home.needsName() && !s.IsOutside && strings.HasSuffix(strings.Replace(s.Owner, "@", "_", 1), "_"+cmp.Or(s.home, anyAgency).id())
-		if isVague && !isUnnamed {
-			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", s.line, shorten(s.written, 80), s.Owner)
+
+		// One note is enough, since naming the table's body answers for all its rows.
+		isVague := current.hasVagueAgency()
+		if isVague && !hasNotedVague {
+			hasNotedVague = true
+			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", current.line, written, current.Owner)
 		}
-		isUnnamed = isUnnamed || isVague
-		needsBody = needsBody || isVague || s.Owner == procedure.RankOfficer || s.Owner == procedure.RankHead
+		if isVague || current.Owner == procedure.RankOfficer || current.Owner == procedure.RankHead {
+			needsBody = true
+		}
 	}
 	return needsBody
+}
+
+// hasVagueAgency reports whether the role of a step ends in the mere kind of its agency, as "signer@so" does.
+func (s *step) hasVagueAgency() bool {
+	role := strings.Replace(s.Owner, "@", "_", 1)
+	return s.home.needsName() && !s.IsOutside && strings.HasSuffix(role, "_"+cmp.Or(s.home, anyAgency).id())
+}
+
+// checkPeople notes if step i names several people, or shares its role with an earlier step of another post.
+func (t *table) checkPeople(i int) {
+	s := &t.steps[i]
+	ranks := map[string]bool{}
+	for _, part := range roleSeparator().Split(s.Role, -1) {
+		ranks[rankOf(part)] = true
+	}
+	delete(ranks, "")
+	if ranks[desk] && !has(words(s.Role), "phong") { // as in "Công chức, viên chức tại Trung tâm"
+		delete(ranks, procedure.RankOfficer)
+	}
+	if len(ranks) > 1 || (len(ranks) == 1 && has(words(s.Role), "phoi hop")) {
+		t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
+	}
+
+	// A deputy, or the leader of some unit, may not be the leader of the next row.
+	post := func(role string) [2]bool {
+		w := words(inFull(role))
+		return [2]bool{begins(w, "pho"), begins(w, "lanh dao don vi", "thu truong don vi")}
+	}
+	hasOtherPost := func(o step) bool { return o.Owner == s.Owner && post(o.Role) != post(s.Role) }
+	if j := slices.IndexFunc(t.steps[:i], hasOtherPost); j >= 0 {
+		t.note("line %d: «%s» and «%s» have one role, so one person can do both steps", s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
+	}
 }
 
 // checkSigning notes a signature that step i gives to somebody who is no leader, or asks of a leader who has no step.
@@ -381,18 +453,22 @@ func (t *table) checkSigning(i int) {
 	if rank == procedure.RankSigner || s.IsOutside {
 		return
 	}
-	signs := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet") ||
-		rank == procedure.RankOfficer && begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
-	if signs && rank != procedure.RankHead {
+
+	approves := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet")
+	signs := begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
+	if (approves && rank != procedure.RankHead) || (signs && rank == procedure.RankOfficer) {
 		t.note("line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
 	}
-	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban", "trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
+
+	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban",
+		"trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
+	submits := needsSigner || has(duty, "trinh ky", "trinh lanh dao")
 	receives := func(o step) bool {
 		later, _ := procedure.SplitRole(o.Owner)
-		return later == procedure.RankSigner || later == procedure.RankHead && !needsSigner
+		return later == procedure.RankSigner || (later == procedure.RankHead && !needsSigner)
 	}
 	isSentUp := t.isSigned(i) && has(duty, "tinh") // the province's committee signs by rules of its own
-	if !isSentUp && (needsSigner || has(duty, "trinh ky", "trinh lanh dao")) && !slices.ContainsFunc(t.steps[i+1:], receives) {
+	if submits && !isSentUp && !slices.ContainsFunc(t.steps[i+1:], receives) {
 		t.note("line %d submits the case to a leader who has no step after it", s.line)
 	}
 }
@@ -425,13 +501,18 @@ type Answer struct {
 // proposedActor returns the actor of a step with the role that was proposed. One text is several actors if tables give
 // it different bodies, as two departments may each have a "Phòng Tổ chức".
 func (s *step) proposedActor() Actor {
-	w := Actor{Key: i18n.Fold(s.written), Written: s.written, Line: s.line, Answer: Answer{Owner: s.rank}, NamesBody: s.namesBody()}
-	if w.NamesBody {
-		if w.Answer, w.Key = s.Answer, w.Key+" "+s.Owner; s.IsOutside {
-			w.Key += " outside"
-		}
+	actor := Actor{Key: i18n.Fold(s.written), Written: s.written, Line: s.line, NamesBody: s.namesBody()}
+	if !actor.NamesBody {
+		actor.Answer = Answer{Owner: s.rank}
+		return actor
 	}
-	return w
+
+	actor.Answer = s.Answer
+	actor.Key += " " + s.Owner
+	if s.IsOutside {
+		actor.Key += " outside"
+	}
+	return actor
 }
 
 // keepOwner gives a step the role that its actor has in the amended procedure, and reports whether it did. A row that
@@ -442,45 +523,57 @@ func (t *table) keepOwner(s *step) bool {
 	j := slices.IndexFunc(old, func(o step) bool { return o.name == s.name && o.written != "" && o.means(&s.mention) })
 	if j >= 0 && !isWritten(old[j]) && t.amends.answers[j] != s.Answer {
 		t.note("line %d now says «%s»; its role stays %s as in the published version", s.line, shorten(s.written, 80), t.amends.answers[j].Owner)
-	} else if j = slices.IndexFunc(old, isWritten); j < 0 {
+	} else {
+		j = slices.IndexFunc(old, isWritten)
+	}
+	if j < 0 {
 		return false
 	}
-	s.Answer, s.isSettled = t.amends.answers[j], true
+
+	s.Answer = t.amends.answers[j]
+	s.isSettled = true
 	return true
 }
 
 // setOwners gives each step its role, and returns the actors that are new to the catalogue.
-func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []Actor) {
-	own := readActor(cmp.Or(o.Bodies[t.index], o.Body))
+func (t *table) setOwners(opts *Options, known map[string][]Answer) (unconfirmed []Actor) {
+	givenBody := cmp.Or(opts.Bodies[t.index], opts.Body)
+	own := readActor(givenBody)
 	if own.agency.kind == unknownKind { // a division without its "Phòng"
-		own = readActor("Phòng " + cmp.Or(o.Bodies[t.index], o.Body))
+		own = readActor("Phòng " + givenBody)
 	}
-	t.hasOwnBody = o.Bodies[t.index] != ""
+	t.hasOwnBody = opts.Bodies[t.index] != ""
 	t.propose(own)
+
 	for i := range t.steps {
 		s := &t.steps[i]
-		w := s.proposedActor()
+		actor := s.proposedActor()
 		if t.amends != nil && s.written != "" && t.keepOwner(s) {
 			continue
 		}
-		if len(known[w.Key]) == 1 {
-			w.Answer = known[w.Key][0]
+		if len(known[actor.Key]) == 1 {
+			actor.Answer = known[actor.Key][0]
 		} else if s.written != "" {
-			if answer, isAnswered := o.Answers[w.Key]; isAnswered && answer.Owner != "" {
-				w.Answer = answer
+			if answer, isAnswered := opts.Answers[actor.Key]; isAnswered && answer.Owner != "" {
+				actor.Answer = answer
 			}
-			unconfirmed = append(unconfirmed, w)
+			unconfirmed = append(unconfirmed, actor)
 		}
-		if s.isSettled = w.NamesBody || w.IsOutside || w.Owner == desk || strings.Contains(w.Owner, "@"); s.isSettled {
-			s.Answer = w.Answer
+
+		s.isSettled = actor.NamesBody || actor.IsOutside || actor.Owner == desk || strings.Contains(actor.Owner, "@")
+		if s.isSettled {
+			s.Answer = actor.Answer
 		} else {
-			s.rank = w.Owner
+			s.rank = actor.Owner
 		}
 	}
+
+	// Propose again, because the steps that have only a rank may take their body from those now settled.
 	t.propose(own)
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
 		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
-		last.Answer, last.written = Answer{Owner: desk}, ""
+		last.Answer = Answer{Owner: desk}
+		last.written = ""
 	}
 	return unconfirmed
 }

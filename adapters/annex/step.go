@@ -39,56 +39,105 @@ var (
 
 // readSteps returns the steps of a table, and the row of its total if it has one.
 func (t *table) readSteps() (steps []step, closing *row) {
-	c := &t.columns
+	cols := &t.columns
 	section := ""
 	var subtotals []row
-	for _, r := range t.rows {
-		s := step{line: r.line, label: r.own(c.label), duty: r.cell(c.duty), section: section}
-		s.Role = cmp.Or(r.cell(c.role), r.cell(c.agency))
-		s.Time = r.own(c.time)
-		s.isSub = subLabel().MatchString(s.label) && c.label >= 0
-		if c.duty < 0 || s.duty == "" && !plainLabel().MatchString(s.label) {
-			s.duty = r.cell(c.label)
+	for _, tableRow := range t.rows {
+		if len(steps) == 0 && t.readSubheadings(tableRow) {
+			continue
 		}
+
+		next := cols.stepOf(tableRow)
+		isLastRow := tableRow.line == t.rows[len(t.rows)-1].line
+		endsWithTime := len(steps) > 0 && isLastRow && tableRow.text() == next.Time && tableRow.merged == 0
 		switch {
-		case len(steps) == 0 && len(r.filled()) > 2 && columnNumbers().MatchString(r.text()):
-		case len(steps) == 0 && r.text() == s.Time && c.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
-			c.unit = unitOfHeading(s.Time) // the second row of the headings
-		case len(steps) == 0 && s.label+s.duty+s.Role == "" && oneAmount(s.Time, "ngày").isZero() && len(r.filled()) > 1:
-			t.note("the column «%s» was taken among «%s»", shorten(s.Time, 120), shorten(r.text(), 200))
-		case isTotal(r), len(steps) > 0 && r.text() == s.Time && r.line == t.rows[len(t.rows)-1].line && r.merged == 0:
-			if closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line && !begins(unnumbered(r.text()), "tong") {
-				t.note("line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
+		case isTotal(tableRow), endsWithTime:
+			followsTotal := closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line
+			if followsTotal && !begins(unnumbered(tableRow.text()), "tong") {
+				t.note("line %d, after the table, was not used: «%s»", tableRow.line, shorten(tableRow.text(), 200))
 				continue
 			}
 			if closing != nil {
 				subtotals = append(subtotals, *closing)
 			}
-			closing = &r
-		case s.Role == "" && c.number(r) == "" && (s.Time == "" || !s.isSub && c.label >= 0), len(r.filled()) == 1 && r.merged == 0:
-			section = r.text()
-			t.note("line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
+			closing = &tableRow
+		case cols.isSection(tableRow, &next):
+			section = tableRow.text()
+			t.note("line %d is not a step and is kept only as a comment: «%s»", tableRow.line, shorten(section, 200))
 		default:
-			s.amount = oneAmount(s.Time, cmp.Or(c.unit, "ngày"))
-			s.office = r.cell(c.agency)
-			steps, section = append(steps, s), ""
+			next.section = section
+			next.amount = oneAmount(next.Time, cmp.Or(cols.unit, "ngày"))
+			next.office = tableRow.cell(cols.agency)
+			steps = append(steps, next)
+			section = ""
 		}
 	}
-	// The last total belongs to a part if steps follow it, or if it counts only those since the one before.
-	if closing != nil && len(steps) > 0 && closing.line > steps[0].line {
-		isPartial := closing.line < steps[len(steps)-1].line
-		if list, _ := mainAmounts(closing.text(), ""); len(list) > 0 && len(subtotals) > 0 {
-			i := slices.IndexFunc(steps, func(s step) bool { return s.line > subtotals[len(subtotals)-1].line })
-			isPartial = isPartial || i > 0 && sum(steps[i:]) == list[0].minutes() && sum(steps[:i]) > 0
-		}
-		if isPartial && sum(steps) > sum(slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.line > closing.line })) || isPartial && len(subtotals) > 0 {
-			subtotals, closing = append(subtotals, *closing), nil
-		}
+
+	if closing != nil && isTotalOfPart(*closing, steps, subtotals) {
+		subtotals = append(subtotals, *closing)
+		closing = nil
 	}
 	for _, r := range subtotals {
 		t.noteSubtotal(r.line, r.text())
 	}
 	return steps, closing
+}
+
+// stepOf returns the label, duty, actor and time of a row, which may turn out to be no step.
+func (c columns) stepOf(r row) step {
+	s := step{line: r.line, label: r.own(c.label), duty: r.cell(c.duty)}
+	s.Role = cmp.Or(r.cell(c.role), r.cell(c.agency))
+	s.Time = r.own(c.time)
+	s.isSub = subLabel().MatchString(s.label) && c.label >= 0
+	if c.duty < 0 || (s.duty == "" && !plainLabel().MatchString(s.label)) {
+		s.duty = r.cell(c.label)
+	}
+	return s
+}
+
+// readSubheadings reports whether a row before the first step still belongs to the headings. Such a row may give the
+// unit of the time column.
+func (t *table) readSubheadings(r row) bool {
+	s := t.columns.stepOf(r)
+	switch {
+	case len(r.filled()) > 2 && columnNumbers().MatchString(r.text()):
+	case r.text() == s.Time && t.columns.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
+		t.columns.unit = unitOfHeading(s.Time)
+	case s.label+s.duty+s.Role == "" && oneAmount(s.Time, "ngày").isZero() && len(r.filled()) > 1:
+		t.note("the column «%s» was taken among «%s»", shorten(s.Time, 120), shorten(r.text(), 200))
+	default:
+		return false
+	}
+	return true
+}
+
+// isSection reports whether a row, which was read as s, only heads a part of the table.
+func (c columns) isSection(r row, s *step) bool {
+	if len(r.filled()) == 1 && r.merged == 0 {
+		return true
+	}
+	isTimedStep := s.Time != "" && (s.isSub || c.label < 0)
+	return s.Role == "" && c.number(r) == "" && !isTimedStep
+}
+
+// isTotalOfPart reports whether the last total of a table belongs to a part of it. That is so if steps follow it, or if
+// it counts only those since the subtotal before.
+func isTotalOfPart(total row, steps []step, subtotals []row) bool {
+	if len(steps) == 0 || total.line <= steps[0].line {
+		return false
+	}
+	stepsFollow := total.line < steps[len(steps)-1].line
+	if len(subtotals) == 0 {
+		before := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.line > total.line })
+		return stepsFollow && sum(steps) > sum(before)
+	}
+	if stepsFollow {
+		return true
+	}
+
+	amounts, _ := mainAmounts(total.text(), "")
+	i := slices.IndexFunc(steps, func(s step) bool { return s.line > subtotals[len(subtotals)-1].line })
+	return len(amounts) > 0 && i > 0 && sum(steps[i:]) == amounts[0].minutes() && sum(steps[:i]) > 0
 }
 
 func (t *table) noteSubtotal(line int, text string) {
@@ -98,7 +147,8 @@ func (t *table) noteSubtotal(line int, text string) {
 // sum returns the minutes of the steps.
 func sum(steps []step) (minutes int64) {
 	for _, s := range steps {
-		if minutes += s.amount.minutes(); hasPrefix(s.within, sameDay) {
+		minutes += s.amount.minutes()
+		if hasPrefix(s.within, sameDay) {
 			minutes += 8 * 60 // a day, as the checks of a procedure count it
 		}
 	}
@@ -125,11 +175,13 @@ func sameDayLimit(text string) string {
 // collect is the name of the hand-over.
 const collect = "collect"
 
-// isHandOver reports whether the last row of a table hands over the result. A row that also examines or signs is a step.
+// isHandOver reports whether the last row of a table hands over the result. A row that also examines or signs is a
+// step.
 func (s *step) isHandOver() bool {
 	rank := rankOf(s.Role)
-	works := s.approves() || isWork(s.acts()) && !delivery().MatchString(s.acts())
-	return rank == desk || has(words(s.duty), "tra ket qua", "tra cho") && (rank == procedure.RankClerk || !works)
+	works := s.approves() || (isWork(s.acts()) && !delivery().MatchString(s.acts()))
+	returnsResult := has(words(s.duty), "tra ket qua", "tra cho")
+	return rank == desk || (returnsResult && (rank == procedure.RankClerk || !works))
 }
 
 // stepName names a step after the first words of its duty. The name has at least two parts, so that it is no
@@ -157,10 +209,11 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		for !s.isSub && end < len(steps) && steps[end].isSub {
 			end++
 		}
+
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
 			t.note("line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
-		case (len(subs) > 1 || len(subs) == 1 && subs[0].isJoined) && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
+		case s.hasTimeOf(subs) && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:
 			kept = append(kept, s)
@@ -171,6 +224,12 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 	return kept
 }
 
+// hasTimeOf reports whether the time of a step is the sum of its sub-steps, which come from several rows.
+func (s *step) hasTimeOf(subs []step) bool {
+	areSeveral := len(subs) > 1 || (len(subs) == 1 && subs[0].isJoined)
+	return areSeveral && !s.amount.isZero() && sum(subs) == s.amount.minutes()
+}
+
 // notCounted is the limit of a step that pauses the clock.
 const notCounted = "Không tính thời gian"
 
@@ -178,41 +237,45 @@ const notCounted = "Không tính thời gian"
 func (t *table) setLimits(steps []step) {
 	shared := "" // the step whose limit an empty cell shares
 	for i := range steps {
-		s := &steps[i]
-		s.name = stepName(cmp.Or(s.duty, s.Role), steps[:i])
-		w := words(s.Time)
-		isFree := begins(w, "gio hanh chinh", "trong gio hanh chinh", "khong quy dinh")
-		isUncounted := has(w, "khong tinh")
+		current := &steps[i]
+		current.name = stepName(cmp.Or(current.duty, current.Role), steps[:i])
+		cell := current.Time
+		plain := words(cell)
+		isFree := begins(plain, "gio hanh chinh", "trong gio hanh chinh", "khong quy dinh")
+		isUncounted := has(plain, "khong tinh")
+
 		switch {
-		case !s.amount.isZero():
+		case !current.amount.isZero():
 			if strings.HasSuffix(t.columns.unit, working) {
-				s.amount = s.amount.inWorkingTime()
+				current.amount = current.amount.inWorkingTime()
 			}
-			s.within, shared = s.amount.String(), s.name
-			if !usualWords().MatchString(w) || t.columns.unit == "" && bareNumber().MatchString(s.Time) {
-				t.noteReading(s.line, s.Time, s.amount)
+			current.within = current.amount.String()
+			shared = current.name
+			if !usualWords().MatchString(plain) || (t.columns.unit == "" && bareNumber().MatchString(cell)) {
+				t.noteReading(current.line, cell, current.amount)
 			}
 			continue
-		case i == len(steps)-1 && s.isHandOver():
-			s.name = collect
+		case i == len(steps)-1 && current.isHandOver():
+			current.name = collect
 			if !isFree && !isUncounted {
-				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
+				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", current.line, shorten(cmp.Or(cell, current.duty), 200))
 			}
-		case s.Time == "" && shared != "":
-			s.within = "as " + shared
-			t.note("line %d has no time of its own; it shares the limit of the row above", s.line)
+		case cell == "" && shared != "":
+			current.within = "as " + shared
+			t.note("line %d has no time of its own; it shares the limit of the row above", current.line)
 			continue
 		case isUncounted:
-			s.within = notCounted
-			t.note("line %d is not counted: a case waits there, and the total is paused", s.line)
-		case sameDayLimit(s.Time) != "":
-			if s.within = sameDayLimit(s.Time); strings.Count(w, " ") > 4 {
-				t.note("line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.within)
+			current.within = notCounted
+			t.note("line %d is not counted: a case waits there, and the total is paused", current.line)
+		case sameDayLimit(cell) != "":
+			current.within = sameDayLimit(cell)
+			if strings.Count(plain, " ") > 4 {
+				t.note("line %d: «%s» was read as %s", current.line, shorten(cell, 200), current.within)
 			}
-		case s.Time == "":
-			t.note("line %d gives no time; only the total binds this step", s.line)
+		case cell == "":
+			t.note("line %d gives no time; only the total binds this step", current.line)
 		case !isFree:
-			t.note("line %d: «%s» is not one limit; only the total binds this step", s.line, shorten(s.Time, 200))
+			t.note("line %d: «%s» is not one limit; only the total binds this step", current.line, shorten(cell, 200))
 		}
 		shared = ""
 	}

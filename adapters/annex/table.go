@@ -18,78 +18,112 @@ type columns struct {
 }
 
 // readHeadings reports whether a row holds the headings of a table of steps.
-func readHeadings(r row) (columns, bool) {
-	c := columns{label: -1, duty: -1, role: -1, time: -1, agency: -1, name: -1, headings: r}
-	if len(r.cells) < 3 {
-		return c, false
+func readHeadings(headings row) (columns, bool) {
+	cols := columns{label: -1, duty: -1, role: -1, time: -1, agency: -1, name: -1, headings: headings}
+	if len(headings.cells) < 3 {
+		return cols, false
 	}
-	var labels, duties, roles, others []int
-	for i, text := range r.cells {
-		switch w := words(text); {
-		case stepLabel().MatchString(w):
-			return c, false
-		case w == "" || len(w) > 110:
-		case begins(w, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian", "dinh muc thoi gian", "tg"):
-			if c.time < 0 || has(w, "sau cat giam", "sau khi cat giam") {
-				c.time, c.unit = i, unitOfHeading(text)
-			}
-		case begins(w, "tt", "stt", "so tt", "so thu tu", "thu tu", "buoc", "cac buoc", "ten buoc"):
-			labels = append(labels, i)
-		case begins(w, "ten thu tuc", "ten tthc", "thu tuc hanh chinh", "ten quy trinh"):
-			c.name = i
-		case begins(w, "noi dung", "mo ta"):
-			duties = slices.Insert(duties, 0, i)
-		case begins(w, "trinh tu", "cong viec", "nhiem vu", "quy trinh", "ten cong viec"):
-			duties = append(duties, i)
-		case begins(w, "trach nhiem", "nguoi", "phan cong", "can bo", "cong chuc", "chuc danh"), begins(w, "don vi", "co quan", "bo phan") && has(w, "nguoi", "ca nhan", "can bo"):
-			roles = slices.Insert(roles, 0, i)
-		case begins(w, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") && !has(w, "phoi hop", "tinh"):
-			roles = append(roles, i)
-		case !strings.ContainsAny(w, "0123456789") && !begins(w, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
-			others = append(others, i)
-		}
+	candidates, ok := cols.classifyHeadings()
+	if !ok {
+		return cols, false
 	}
-	// In what is surely a row of headings, a column that is still missing may have its word anywhere.
-	if len(labels) > 0 || len(duties) > 0 && c.time >= 0 && !timeWords().MatchString(words(r.cells[c.time])) {
-		for _, i := range others {
-			switch w := words(r.cells[i]); {
-			case c.time < 0 && has(w, "thoi gian", "thoi han"):
-				c.time, c.unit = i, unitOfHeading(r.cells[i])
-			case len(duties) == 0 && has(w, "noi dung", "cong viec") && !has(w, "trach nhiem", "nguoi"):
-				duties = append(duties, i)
-			case len(roles) == 0 && has(w, "trach nhiem", "thuc hien", "xu ly", "giai quyet", "phu trach", "dam nhiem", "chu tri") && !has(w, "thoi gian", "phoi hop"):
-				roles = append(roles, i)
-			}
-		}
-	}
+	cols.searchOtherHeadings(&candidates)
+
 	// A column such as "Trình tự" or "Các bước" holds whichever of label and duty no other does.
+	labels, duties := candidates.labels, candidates.duties
 	switch {
 	case len(labels) == 0 && len(duties) > 1:
 		labels = duties[len(duties)-1:]
 		duties = duties[:len(duties)-1]
 	case len(labels) > 1 && len(duties) == 0:
-		labels, duties = labels[:1], labels[1:]
+		duties = labels[1:]
+		labels = labels[:1]
 	}
+
 	at := func(list []int, i int) int {
 		if i < 0 || i >= len(list) {
 			return -1
 		}
 		return list[i]
 	}
-	c.label = at(labels, 0)
-	c.duty = at(duties, 0)
-	c.role = at(roles, 0)
-	c.agency = at(roles, 1)
-	if c.name >= 0 { // the first column then numbers the procedures
-		c.label = at(labels, len(labels)-1)
+	cols.label = at(labels, 0)
+	cols.duty = at(duties, 0)
+	cols.role = at(candidates.roles, 0)
+	cols.agency = at(candidates.roles, 1)
+	if cols.name >= 0 { // the first column then numbers the procedures
+		cols.label = at(labels, len(labels)-1)
 	}
+
 	found := 0
-	for _, i := range []int{c.label, c.duty, c.role, c.time} {
+	for _, i := range []int{cols.label, cols.duty, cols.role, cols.time} {
 		if i >= 0 {
 			found++
 		}
 	}
-	return c, found >= 3 && !isLabel(r.cells[0])
+	return cols, found >= 3 && !isLabel(headings.cells[0])
+}
+
+// columnCandidates has the indexes of the columns that may have each meaning, the likeliest first.
+type columnCandidates struct{ labels, duties, roles, others []int }
+
+// classifyHeadings sorts the headings by their first words, and sets the columns for the time and the name. It reports
+// false if a cell is the label of a step.
+func (c *columns) classifyHeadings() (found columnCandidates, ok bool) {
+	for column, text := range c.headings.cells {
+		switch plain := words(text); {
+		case stepLabel().MatchString(plain):
+			return found, false
+		case plain == "" || len(plain) > 110:
+		case begins(plain, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian",
+			"dinh muc thoi gian", "tg"):
+			// The first such column counts, unless a later one gives the time after a reduction.
+			if c.time < 0 || has(plain, "sau cat giam", "sau khi cat giam") {
+				c.time = column
+				c.unit = unitOfHeading(text)
+			}
+		case begins(plain, "tt", "stt", "so tt", "so thu tu", "thu tu", "buoc", "cac buoc", "ten buoc"):
+			found.labels = append(found.labels, column)
+		case begins(plain, "ten thu tuc", "ten tthc", "thu tuc hanh chinh", "ten quy trinh"):
+			c.name = column
+		case begins(plain, "noi dung", "mo ta"):
+			found.duties = slices.Insert(found.duties, 0, column)
+		case begins(plain, "trinh tu", "cong viec", "nhiem vu", "quy trinh", "ten cong viec"):
+			found.duties = append(found.duties, column)
+		case begins(plain, "trach nhiem", "nguoi", "phan cong", "can bo", "cong chuc", "chuc danh"),
+			begins(plain, "don vi", "co quan", "bo phan") && has(plain, "nguoi", "ca nhan", "can bo"):
+			found.roles = slices.Insert(found.roles, 0, column)
+		case begins(plain, "don vi", "co quan", "bo phan", "chu the", "doi tuong thuc hien", "tham quyen") &&
+			!has(plain, "phoi hop", "tinh"):
+			found.roles = append(found.roles, column)
+		case !strings.ContainsAny(plain, "0123456789") &&
+			!begins(plain, "khong", "ket qua", "san pham", "bieu mau", "ho so", "ghi chu", "cach"):
+			found.others = append(found.others, column)
+		}
+	}
+	return found, true
+}
+
+// searchOtherHeadings looks for the columns that are still missing. In what is surely a row of headings, such a column
+// may have its word anywhere.
+func (c *columns) searchOtherHeadings(found *columnCandidates) {
+	hasTimeHeading := c.time >= 0 && !timeWords().MatchString(words(c.headings.cells[c.time]))
+	isSurelyHeadings := len(found.labels) > 0 || (len(found.duties) > 0 && hasTimeHeading)
+	if !isSurelyHeadings {
+		return
+	}
+
+	for _, i := range found.others {
+		switch w := words(c.headings.cells[i]); {
+		case c.time < 0 && has(w, "thoi gian", "thoi han"):
+			c.time = i
+			c.unit = unitOfHeading(c.headings.cells[i])
+		case len(found.duties) == 0 && has(w, "noi dung", "cong viec") && !has(w, "trach nhiem", "nguoi"):
+			found.duties = append(found.duties, i)
+		case len(found.roles) == 0 && !has(w, "thoi gian", "phoi hop") &&
+			has(w, "trach nhiem", "thuc hien", "xu ly", "giai quyet", "phu trach", "dam nhiem", "chu tri"):
+			found.roles = append(found.roles, i)
+		}
+	}
 }
 
 // table is a table of steps with the text that introduces it.
@@ -131,7 +165,10 @@ func (c columns) isStep(r row) bool {
 	if len(r.filled()) < 2 || isTotal(r) {
 		return false
 	}
-	return stepLabel().MatchString(words(r.cell(max(c.label, 0)))) || r.cell(c.role) != "" && timeWords().MatchString(words(r.cell(c.time)))
+	if stepLabel().MatchString(words(r.cell(max(c.label, 0)))) {
+		return true
+	}
+	return r.cell(c.role) != "" && timeWords().MatchString(words(r.cell(c.time)))
 }
 
 // timeWords matches the words of a cell that says how long a step may take.
@@ -151,15 +188,18 @@ type finder struct {
 func findTables(rows []row) []*table {
 	f := &finder{}
 	for _, r := range rows {
-		if c, ok := readHeadings(r); ok {
-			if f.headings != nil && f.split < len(f.pending) {
-				f.begin() // a table in which no step was recognised
-			}
-			f.headings, f.split = &c, len(f.pending)
-		} else {
+		c, isHeadings := readHeadings(r)
+		if !isHeadings {
 			f.add(r)
+			continue
 		}
+		if f.headings != nil && f.split < len(f.pending) {
+			f.begin() // a table in which no step was recognised
+		}
+		f.headings = &c
+		f.split = len(f.pending)
 	}
+
 	if f.headings != nil {
 		f.begin()
 	}
@@ -167,43 +207,63 @@ func findTables(rows []row) []*table {
 	return f.tables
 }
 
-func (f *finder) add(r row) {
-	t := f.current
+// add takes the next row that is no row of headings.
+func (f *finder) add(next row) {
+	current := f.current
 	switch {
-	case f.headings != nil && f.headings.isStep(r):
-		if t != nil && !t.isHeadless && f.continues(*f.headings, r) {
+	case f.headings != nil && f.headings.isStep(next):
+		if current != nil && !current.isHeadless && f.continues(*f.headings, next) {
 			f.headings = nil
-			f.keep(r)
-			return
+		} else {
+			f.begin()
 		}
-		f.begin()
-		f.keep(r)
+		f.keep(next)
 	case f.headings != nil:
-		f.pending = append(f.pending, r)
-	case t == nil && columns{role: -1}.isStep(r):
-		f.current = &table{isHeadless: true, columns: columns{role: -1}, line: r.line}
+		f.pending = append(f.pending, next)
+	case current == nil && columns{role: -1}.isStep(next): // a step before any headings
+		f.current = &table{isHeadless: true, columns: columns{role: -1}, line: next.line}
 		f.introduce(f.current, f.pending)
 		f.pending = nil
-	case t != nil && t.columns.isStep(r):
-		if f.beginsAnother(r) {
-			f.current = &table{columns: t.columns, isHeadless: t.isHeadless, line: r.line}
-			if n := len(f.pending); n > 0 && f.pending[n-1].isFull() { // headings that are not known
-				f.current.isHeadless, f.pending = true, f.pending[:n-1]
-			}
-			if name := r.own(t.columns.name); name != "" {
-				f.pending = append(f.pending, row{line: r.line, cells: []string{name}})
-			}
-			f.introduce(f.current, f.pending)
-			f.pending = nil
+	case current != nil && current.columns.isStep(next):
+		if f.beginsAnother(next) {
+			f.beginUnderSameHeadings(next)
 		}
-		f.keep(r)
-	case t != nil && len(f.pending) == 0 && (isTotal(r) || !t.isClosed() && r.cell(t.columns.role)+r.cell(t.columns.time) != ""):
-		f.keep(r)
-	case t != nil && !t.isClosed() && len(f.pending) < 4 && isTotal(r) && r.own(t.columns.time) != "" && begins(unnumbered(r.text()), "tong"):
-		f.keep(r)
+		f.keep(next)
+	case current != nil && f.extendsCurrent(next):
+		f.keep(next)
 	default:
-		f.pending = append(f.pending, r)
+		f.pending = append(f.pending, next)
 	}
+}
+
+// beginUnderSameHeadings starts a table whose first step is r, with the columns of the current table.
+func (f *finder) beginUnderSameHeadings(r row) {
+	t := f.current
+	f.current = &table{columns: t.columns, isHeadless: t.isHeadless, line: r.line}
+	if n := len(f.pending); n > 0 && f.pending[n-1].isFull() { // headings that are not known
+		f.current.isHeadless = true
+		f.pending = f.pending[:n-1]
+	}
+	if name := r.own(t.columns.name); name != "" {
+		f.pending = append(f.pending, row{line: r.line, cells: []string{name}})
+	}
+	f.introduce(f.current, f.pending)
+	f.pending = nil
+}
+
+// extendsCurrent reports whether a row belongs to the current table, although it is not clearly a step.
+func (f *finder) extendsCurrent(r row) bool {
+	t := f.current
+	if len(f.pending) == 0 {
+		hasActorOrTime := r.cell(t.columns.role) != "" || r.cell(t.columns.time) != ""
+		return isTotal(r) || (!t.isClosed() && hasActorOrTime)
+	}
+
+	// After a few other rows, only an unmistakable total does.
+	if t.isClosed() || len(f.pending) >= 4 {
+		return false
+	}
+	return isTotal(r) && r.own(t.columns.time) != "" && begins(unnumbered(r.text()), "tong")
 }
 
 // keep adds a row, and those that were pending, to the current table.
@@ -222,21 +282,24 @@ func (f *finder) continues(c columns, r row) bool {
 	if c.role != t.columns.role || c.time != t.columns.time || c.duty != t.columns.duty || number == "1" {
 		return false
 	}
-	return f.split == 0 && !t.isClosed() || number != "" && !slices.ContainsFunc(f.pending, namesProcedure)
+	return (f.split == 0 && !t.isClosed()) || (number != "" && !slices.ContainsFunc(f.pending, namesProcedure))
 }
 
 // beginsAnother reports whether the step r begins another procedure under the same headings.
 func (f *finder) beginsAnother(r row) bool {
 	t := f.current
-	if t.columns.number(r) != "1" || len(t.rows) == 0 && !t.isHeadless {
+	if t.columns.number(r) != "1" || (len(t.rows) == 0 && !t.isHeadless) {
 		return false
 	}
 	if n := len(f.pending); n > 0 && f.pending[n-1].isFull() {
 		return true
 	}
+	if t.isHeadless || r.own(t.columns.name) != "" || slices.ContainsFunc(f.pending, namesProcedure) {
+		return true
+	}
+
 	isPart := func(p row) bool { return partWords().MatchString(p.text()) }
-	return t.isHeadless || r.own(t.columns.name) != "" || slices.ContainsFunc(f.pending, namesProcedure) ||
-		t.isClosed() && len(f.pending) > 0 && !slices.ContainsFunc(f.pending, isPart)
+	return t.isClosed() && len(f.pending) > 0 && !slices.ContainsFunc(f.pending, isPart)
 }
 
 // isFull reports whether a row has as many texts as headings have.
@@ -249,7 +312,8 @@ var partWords = pattern(`^[IVXA-E]{1,4}[. ]|(?i:giai đoạn|^.{0,40}\btại (?:
 
 // namesProcedure reports whether a row names a procedure, or one of its cases.
 func namesProcedure(r row) bool {
-	return nationalCode().MatchString(r.text()) || isCase(r.text()) || begins(unnumbered(r.text()), "thu tuc", "ten thu tuc")
+	text := r.text()
+	return nationalCode().MatchString(text) || isCase(text) || begins(unnumbered(text), "thu tuc", "ten thu tuc")
 }
 
 func isCase(title string) bool { return begins(unnumbered(title), "truong hop", "doi voi") }
@@ -259,10 +323,14 @@ func (f *finder) begin() {
 	t := &table{columns: *f.headings, line: f.headings.headings.line}
 	above := f.pending[:f.split:f.split]
 	below := f.pending[f.split:]
+
 	// A table that holds several procedures names the first under its headings.
-	if i := slices.IndexFunc(below, namesProcedure); i >= 0 && !slices.ContainsFunc(above, namesProcedure) && len(above) != 1 {
-		above, below = append(above, below[i:]...), below[:i]
+	i := slices.IndexFunc(below, namesProcedure)
+	if i >= 0 && !slices.ContainsFunc(above, namesProcedure) && len(above) != 1 {
+		above = append(above, below[i:]...)
+		below = below[:i]
 	}
+
 	f.current = t
 	f.headings = nil
 	f.pending = nil
@@ -271,45 +339,69 @@ func (f *finder) begin() {
 }
 
 // introduce shares the text between two tables: notes go to the table before, and the title and
-// what follows it to t, which it adds to the tables. t is nil at the end of the sheet.
-func (f *finder) introduce(t *table, text []row) {
+// what follows it to next, which it adds to the tables. next is nil at the end of the sheet.
+func (f *finder) introduce(next *table, text []row) {
 	var before *table
 	if len(f.tables) > 0 {
 		before = f.tables[len(f.tables)-1]
 	}
 	at := len(text)
-	if t != nil {
+	if next != nil {
 		at = titleAmong(text)
 	}
-	for _, r := range text[:at] {
-		w := unnumbered(r.text())
-		isRow := before != nil && len(r.filled()) > 1 && !before.isClosed() && len(before.rows) > 0 && r.line == before.rows[len(before.rows)-1].line+1
-		if list, _ := amountsIn(r.text(), ""); before != nil && (isRow || len(list) > 0 || begins(w, "ghi chu", "luu y") || t == nil && namesProcedure(r)) {
-			before.note("line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
+
+	if before != nil {
+		before.noteTextAfter(text[:at], next == nil)
+	}
+	if next == nil {
+		return
+	}
+
+	f.tables = append(f.tables, next)
+	if at == len(text) { // there is no title
+		next.about = text
+		return
+	}
+	next.line = text[at].line
+	next.title = text[at].text()
+	next.about = text[at:]
+	next.readTextAbove(text[:at], before)
+}
+
+// noteTextAfter notes the rows after a table that may have been meant as part of it. After the last table of a sheet,
+// it also notes the titles of procedures.
+func (t *table) noteTextAfter(text []row, isLast bool) {
+	for _, r := range text {
+		isAdjacent := len(t.rows) > 0 && r.line == t.rows[len(t.rows)-1].line+1
+		isRow := isAdjacent && len(r.filled()) > 1 && !t.isClosed()
+		amounts, _ := amountsIn(r.text(), "")
+		isRemark := len(amounts) > 0 || begins(unnumbered(r.text()), "ghi chu", "luu y")
+		if isRow || isRemark || (isLast && namesProcedure(r)) {
+			t.note("line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
-	if t == nil {
-		return
-	}
-	f.tables = append(f.tables, t)
-	if at == len(text) {
-		t.about = text
-		return
-	}
-	t.line = text[at].line
-	t.title = text[at].text()
-	t.about = text[at:]
-	for _, r := range text[:at] {
-		if !isCase(t.title) && nationalCode().MatchString(t.title) && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
-			t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
+}
+
+// readTextAbove reads the rows between the table before, which may be nil, and the title of t. If that title names only
+// a case, it finds the title of the procedure.
+func (t *table) readTextAbove(text []row, before *table) {
+	hasCode := nationalCode().MatchString(t.title)
+	if !isCase(t.title) {
+		for _, r := range text {
+			if hasCode && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
+				t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
+			}
 		}
-	}
-	if !isCase(t.title) || nationalCode().MatchString(t.title) {
 		return
 	}
-	if i := titleAmong(text[:at]); i < at && (before == nil || !laterCase().MatchString(t.title)) {
+	if hasCode {
+		return
+	}
+
+	// A later case, such as "b)", belongs to the procedure of the table before.
+	if i := titleAmong(text); i < len(text) && (before == nil || !laterCase().MatchString(t.title)) {
 		t.parent = text[i].text()
-		for _, r := range text[i+1 : at] {
+		for _, r := range text[i+1:] {
 			t.parent += " " + strings.Join(nationalCode().FindAllString(r.text(), -1), " ")
 		}
 	} else if before != nil {
@@ -332,21 +424,36 @@ var keyed = pattern(`^[^:(]{1,50}:`)
 func titleAmong(text []row) int {
 	fallback := len(text)
 	for i, r := range slices.Backward(text) {
-		w := unnumbered(r.text())
-		isDetail := strings.Count(w, " ") < 1 || hasPrefix(r.text(), "(") || isTotal(r) ||
-			begins(w, "thoi han", "thoi gian", "ma tthc", "ma so", "ma thu tuc", "ghi chu", "luu y", "so do", "co quan thuc hien", "le phi", "phi le phi") ||
-			begins(w, "dia diem", "doi tuong", "co quan", "noi", "cach thuc", "ket qua", "thanh phan", "can cu", "yeu cau", "phi") && keyed().MatchString(r.text()) ||
-			begins(w, "quy trinh", "trinh tu", "cac buoc", "noi dung quy trinh") && strings.Count(w, " ") < 7 && !nationalCode().MatchString(r.text())
 		switch {
-		case isDetail:
+		case isDetail(r):
 		case len(r.filled()) == 1 && r.cell(0) != "", namesProcedure(r):
 			return i
 		case fallback == len(text):
 			fallback = i
 		}
 	}
+
 	if fallback == len(text) && len(text) > 0 {
 		return 0
 	}
 	return fallback
+}
+
+// isDetail reports whether a line above a table gives a detail of the procedure, such as its fee, and is no title.
+func isDetail(r row) bool {
+	text := r.text()
+	w := unnumbered(text)
+	switch {
+	case !strings.Contains(w, " "), hasPrefix(text, "("), isTotal(r):
+		return true
+	case begins(w, "thoi han", "thoi gian", "ma tthc", "ma so", "ma thu tuc", "ghi chu", "luu y", "so do",
+		"co quan thuc hien", "le phi", "phi le phi"):
+		return true
+	case begins(w, "dia diem", "doi tuong", "co quan", "noi", "cach thuc", "ket qua", "thanh phan", "can cu",
+		"yeu cau", "phi") && keyed().MatchString(text):
+		return true
+	}
+
+	isShort := strings.Count(w, " ") < 7 && !nationalCode().MatchString(text)
+	return isShort && begins(w, "quy trinh", "trinh tu", "cac buoc", "noi dung quy trinh")
 }

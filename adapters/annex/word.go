@@ -14,18 +14,21 @@ import (
 
 // words returns the beginning of a text as lower-case words without diacritics or punctuation.
 func words(s string) string {
-	list := strings.FieldsFunc(s[:min(len(s), 600)], func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.Mn) })
+	list := strings.FieldsFunc(s[:min(len(s), 600)], isWordBreak)
 	for i, w := range list {
 		list[i] = i18n.Fold(w)
 	}
 	return strings.Join(list, " ")
 }
 
+// isWordBreak reports whether r is no letter, digit or combining accent.
+func isWordBreak(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.Mn) }
+
 // accented returns the beginning of a text as lower-case words that keep their diacritics, each between spaces. A comma
 // stands as a word for each mark that ends a clause.
 func accented(s string) string {
 	s = clauseEnd().ReplaceAllString(strings.ToLower(s[:min(len(s), 1500)]), " , ")
-	list := strings.FieldsFunc(s, func(r rune) bool { return r != ',' && !unicode.In(r, unicode.L, unicode.N, unicode.Mn) })
+	list := strings.FieldsFunc(s, func(r rune) bool { return r != ',' && isWordBreak(r) })
 	return " " + strings.Join(list, " ") + " "
 }
 
@@ -83,15 +86,21 @@ func unnumbered(s string) string { return words(numbering().ReplaceAllString(s, 
 // isTotal reports whether a row gives a total or a subtotal.
 func isTotal(r row) bool {
 	texts := r.filled()
-	if len(texts) > 1 && (isLabel(texts[0]) || texts[0][0] >= '0' && texts[0][0] <= '9' && len(texts) == 2) { // its label, or its amount
-		texts = texts[1:]
-	}
 	if len(texts) == 0 {
 		return false
 	}
+
+	// The words of a total may come after the row's label, or after its amount.
+	isAmountFirst := len(texts) == 2 && texts[0][0] >= '0' && texts[0][0] <= '9'
+	if len(texts) > 1 && (isLabel(texts[0]) || isAmountFirst) {
+		texts = texts[1:]
+	}
+
 	first := unnumbered(texts[0])
-	return totalWords().MatchString(first) || begins(first, "tong cong") ||
-		len(texts) <= 2 && begins(first, "thoi gian giai quyet", "thoi han giai quyet", "thoi gian thuc hien")
+	if totalWords().MatchString(first) || begins(first, "tong cong") {
+		return true
+	}
+	return len(texts) <= 2 && begins(first, "thoi gian giai quyet", "thoi han giai quyet", "thoi gian thuc hien")
 }
 
 // findDecision returns the number and date of the decision that an annex says it belongs to, or "".
@@ -117,7 +126,8 @@ func findDecision(sheets [][]row) string {
 //i18n:keep vocabulary
 var decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)(?:,? ngày (\d\d?)(?:/| tháng )(\d\d?)(?:/| năm )(\d{4}))?`)
 
-// levelHeading matches a heading under which the procedures of one level stand, and levelNote a title that gives its own.
+// levelHeading matches a heading under which the procedures of one level stand, and levelNote a title that gives its
+// own.
 //
 //i18n:keep vocabulary
 var (

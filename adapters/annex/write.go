@@ -28,6 +28,7 @@ func (t *table) read() error {
 	case c.name >= 0 && c.duty < 0:
 		return i18n.NewError("this is a list of procedures, not a table of steps")
 	}
+
 	steps, closing := t.readSteps()
 	total := t.readTotal(closing)
 	steps, err := t.joinAlternatives(steps)
@@ -36,23 +37,28 @@ func (t *table) read() error {
 	}
 	steps = t.dropGroups(steps, total)
 	t.checkAlternatives(steps)
+
+	// A limit of "the same day" has no amount, so the sum leaves it out until setLimits has run.
+	isSameDay := func(s step) bool { return sameDayLimit(s.Time) != "" }
 	switch {
 	case len(steps) == 0:
 		return i18n.NewError("the table has no steps")
 	case len(steps) > maxSteps:
 		return i18n.NewError("the table has %d steps, which is more than %d", len(steps), maxSteps)
-	case sum(steps) == 0 && !slices.ContainsFunc(steps, func(s step) bool { return sameDayLimit(s.Time) != "" }):
+	case sum(steps) == 0 && !slices.ContainsFunc(steps, isSameDay):
 		return i18n.NewError("no step has a limit of its own (line %d says «%s»); write this procedure by hand", steps[0].line, shorten(steps[0].Time, 80))
 	}
+
 	t.setLimits(steps)
-	t.steps, t.total = steps, total
+	t.steps = steps
+	t.total = total
 	t.readActors()
 	t.checkColumns()
+
 	t.checkTitle()
+	t.title = cmp.Or(t.title, t.rows[0].cell(t.columns.name))
 	if t.title == "" {
-		if t.title = t.rows[0].cell(t.columns.name); t.title == "" {
-			t.note("the table has no title; give the procedure one")
-		}
+		t.note("the table has no title; give the procedure one")
 	}
 	if t.parent != "" {
 		t.note("it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
@@ -62,63 +68,91 @@ func (t *table) read() error {
 
 // procedure turns a table whose steps have owners into a procedure, which has the given name unless it amends another.
 // The error says why it does not compile.
-func (t *table) procedure(name string, o *Options) (Procedure, error) {
-	p := Procedure{Line: t.line, Index: t.index, Title: t.title, Level: t.level, Name: name, NeedsBody: t.checkOwners(), Problems: []string{}}
+func (t *table) procedure(name string, opts *Options) (Procedure, error) {
+	result := Procedure{Line: t.line, Index: t.index, Title: t.title, Level: t.level, Name: name, Problems: []string{}}
 	if !t.total.isZero() {
-		p.Total = new(t.total.String())
+		result.Total = new(t.total.String())
 	}
+
+	// These checks come before the file is written, because it lists their notes as unverified.
+	result.NeedsBody = t.checkOwners()
 	total := t.checkSum(t.steps, t.total)
 	t.checkPostings()
 	decision := t.setDecision(func() int {
-		file := source.Amend(t.amends.file, t.format(name, total, o), t.amends.next).File
+		file := source.Amend(t.amends.file, t.format(name, total, opts), t.amends.next).File
 		return slices.IndexFunc(source.Read(file).Rows(), func(r source.Row) bool { return r.Decides })
 	})
-	p.Decider = decision.decider().In(o.Lang)
+
+	result.Decider = decision.decider().In(opts.Lang)
 	for _, s := range t.steps {
-		p.Steps = append(p.Steps, s.Step)
+		result.Steps = append(result.Steps, s.Step)
 	}
 	for _, i := range t.unusedColumns() {
-		p.UnusedColumns = append(p.UnusedColumns, shorten(t.columns.headings.cells[i], 120))
+		result.UnusedColumns = append(result.UnusedColumns, shorten(t.columns.headings.cells[i], 120))
 	}
-	p.Text = t.format(name, total, o)
-	if old := t.amends; old != nil {
-		a := source.Amend(old.file, p.Text, old.next)
-		p.Name = old.Name
-		p.Amends = old.Version
-		p.Text = a.File
-		for _, lost := range a.Lost {
-			p.Lost = append(p.Lost, lost.In(o.Lang))
-		}
-		isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(o.Decision)
-		for _, kept := range a.Kept {
-			if !isSameDecision { // it may have been amended by hand, and this decision goes back
-				a.IsChanged = true
-				t.note("%v stays as it was corrected by hand, because the table is unchanged there", kept)
-			}
-		}
-		// A procedure of the province needs no district in order to stand. Any other that runs nowhere gets a version to adopt.
-		stands := old.isAdopted || old.Level == province && !old.isWithdrawn && !isSameDecision
-		if p.IsUnchanged = !a.IsChanged && (stands || isSameDecision && old.From == o.From); p.IsUnchanged {
-			if p.Text, p.NeedsBody = nil, false; isSameDecision {
-				p.Text = old.file
-			}
-			if o.From != 0 && (o.From < old.From || isSameDecision && o.From != old.From) {
-				p.Problems = append(p.Problems, i18n.T("An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.").In(o.Lang))
-			}
-			return p, nil
+
+	result.Text = t.format(name, total, opts)
+	if t.amends != nil {
+		t.makeAmendment(&result, opts)
+		if result.IsUnchanged {
+			return result, nil
 		}
 	}
-	machine, _, faults := source.Procedure("", p.Text, nil)
-	for _, f := range faults {
-		if machine == nil && !f.Warning {
-			return Procedure{}, i18n.NewError("%s %s", f.Code, f.Text())
+
+	machine, _, faults := source.Procedure("", result.Text, nil)
+	for _, fault := range faults {
+		if machine == nil && !fault.Warning {
+			return Procedure{}, i18n.NewError("%s %s", fault.Code, fault.Text())
 		}
-		t.note("%s %s", f.Code, f.Text())
+		t.note("%s %s", fault.Code, fault.Text())
 	}
 	for _, problem := range t.problems {
-		p.Problems = append(p.Problems, problem.In(o.Lang))
+		result.Problems = append(result.Problems, problem.In(opts.Lang))
 	}
-	return p, nil
+	return result, nil
+}
+
+// makeAmendment turns result, which has the table as a first version, into the next version of t.amends. If no new
+// version is needed, it marks result as unchanged.
+func (t *table) makeAmendment(result *Procedure, opts *Options) {
+	old := t.amends
+	amended := source.Amend(old.file, result.Text, old.next)
+	result.Name = old.Name
+	result.Amends = old.Version
+	result.Text = amended.File
+	for _, lost := range amended.Lost {
+		result.Lost = append(result.Lost, lost.In(opts.Lang))
+	}
+
+	// The procedure may have been amended by hand, and another decision may mean to go back to what the table says.
+	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
+	if !isSameDecision {
+		for _, kept := range amended.Kept {
+			amended.IsChanged = true
+			t.note("%v stays as it was corrected by hand, because the table is unchanged there", kept)
+		}
+	}
+
+	// A procedure of the province needs no district in order to stand. Any other that runs nowhere gets a version
+	// to adopt.
+	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
+	isSameImport := isSameDecision && old.From == opts.From
+	result.IsUnchanged = !amended.IsChanged && (stands || isSameImport)
+	if !result.IsUnchanged {
+		return
+	}
+
+	result.NeedsBody = false
+	result.Text = nil
+	if isSameDecision {
+		result.Text = old.file
+	}
+
+	asksOtherDate := opts.From < old.From || (isSameDecision && opts.From != old.From)
+	if opts.From != 0 && asksOtherDate {
+		problem := i18n.T("An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.")
+		result.Problems = append(result.Problems, problem.In(opts.Lang))
+	}
 }
 
 // unusedColumns returns the indexes of the columns that say nothing about the steps, such as forms and products.
@@ -134,17 +168,20 @@ func (t *table) unusedColumns() (unused []int) {
 
 // checkColumns notes the unused columns that speak of times or of who acts.
 func (t *table) checkColumns() {
-	c := t.columns
+	headings := t.columns.headings
 	for _, i := range t.unusedColumns() {
-		heading := c.headings.cells[i]
+		heading := headings.cells[i]
 		if begins(words(heading), "thoi gian", "thoi han") {
-			t.note("the column «%s» was taken, not «%s»", c.headings.cell(c.time), shorten(heading, 120))
+			t.note("the column «%s» was taken, not «%s»", headings.cell(t.columns.time), shorten(heading, 120))
 			continue
 		}
-		namesActor := has(words(heading), "phoi hop", "tham quyen", "co quan", "don vi", "nguoi")
+
+		isForActors := has(words(heading), "phoi hop", "tham quyen", "co quan", "don vi", "nguoi")
 		for _, r := range t.rows {
 			cell := r.own(i)
-			if amounts, _ := amountsIn(cell, ""); !isTotal(r) && (len(amounts) > 0 || namesActor && len(words(cell)) > 2 && !begins(words(cell), "khong")) {
+			amounts, _ := amountsIn(cell, "")
+			namesActor := isForActors && len(words(cell)) > 2 && !begins(words(cell), "khong")
+			if !isTotal(r) && (len(amounts) > 0 || namesActor) {
 				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
 			}
 		}
@@ -155,10 +192,12 @@ func (t *table) checkColumns() {
 func (t *table) checkSum(steps []step, total amount) amount {
 	inDays := func(s step) bool {
 		//i18n:keep vocabulary
-		return hasPrefix(s.within, sameDay) || !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút")
+		return hasPrefix(s.within, sameDay) || (!s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút"))
 	}
+	inHours := !slices.ContainsFunc(steps, inDays)
 	isWorking := slices.ContainsFunc(steps, func(s step) bool { return s.amount.isWorking() })
-	all := amountOfMinutes(sum(steps), !slices.ContainsFunc(steps, inDays), isWorking)
+	all := amountOfMinutes(sum(steps), inHours, isWorking)
+
 	switch {
 	case total.isZero():
 		t.note("the table states no total; the sum of its steps, %s, was taken", all)
@@ -196,21 +235,32 @@ var laterTitle = pattern(` (?:\d{1,2}|[IVX]{1,4})[.)] \p{Lu}`)
 
 // checkTitle notes words of the title that plainTitle takes for a mere label, and a title that may hold more than one.
 func (t *table) checkTitle() {
-	title := titleTime().ReplaceAllString(titleCode().ReplaceAllString(t.title, " "), "")
-	if m := titleLabel().FindStringSubmatch(numbering().ReplaceAllString(title, "")); m != nil && !usualLabel().MatchString(words(m[1])) {
-		t.note("the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
+	plain := plainTitle(t.title)
+
+	label := titleLabel().FindStringSubmatch(trimTitle(t.title))
+	if label != nil && !usualLabel().MatchString(words(label[1])) {
+		t.note("the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plain, 200))
 	}
-	if plain := plainTitle(t.title); len([]rune(plain)) > longTitle || laterTitle().MatchString(plain) {
+	if len([]rune(plain)) > longTitle || laterTitle().MatchString(plain) {
 		t.note("the title is long or has a number inside, and may name several procedures: «%s»", shorten(plain, 120))
 	}
+}
+
+// trimTitle returns a title without its codes, its total and its number.
+func trimTitle(title string) string {
+	title = titleCode().ReplaceAllString(title, " ")
+	title = titleTime().ReplaceAllString(title, "")
+	return numbering().ReplaceAllString(title, "")
 }
 
 // plainTitle returns a title without the headings before it, and without its number, codes and total.
 func plainTitle(title string) string {
 	title = titleHeadings().ReplaceAllString(title, "")
-	title = titleTime().ReplaceAllString(titleCode().ReplaceAllString(title, " "), "")
-	title = titleLead().ReplaceAllString(numbering().ReplaceAllString(title, ""), "")
-	letters := []rune(strings.Trim(strings.Join(strings.Fields(strings.NewReplacer("“", "", "”", "").Replace(title)), " "), ` .:"`))
+	title = titleLead().ReplaceAllString(trimTitle(title), "")
+	title = strings.NewReplacer("“", "", "”", "").Replace(title)
+	title = strings.Join(strings.Fields(title), " ")
+
+	letters := []rune(strings.Trim(title, ` .:"`))
 	if len(letters) == 0 {
 		return ""
 	}
@@ -244,7 +294,7 @@ func NameOf(title string) string {
 		if len(name)+len(w) > 44 {
 			break
 		}
-		if strings.Trim(w, "abcdefghijklmnopqrstuvwxyz0123456789") == "" && (name != "" || w[0] > '9') {
+		if isAlphanumeric(w) && (name != "" || w[0] > '9') {
 			name += "-" + w
 		}
 	}
@@ -272,72 +322,103 @@ func ownerText(role string) string {
 }
 
 // format returns the file of the table as the first version of a procedure.
-func (t *table) format(name string, total amount, o *Options) []byte {
-	var b bytes.Buffer
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	line("language: 1\nprocedure: %s\nversion: 1", name)
+func (t *table) format(name string, total amount, opts *Options) []byte {
+	file := &procedureFile{}
+	file.line("language: 1\nprocedure: %s\nversion: 1", name)
 	if codes := t.codes(); len(codes) > 0 {
-		line(`code: ["%s"]`, strings.Join(codes, `", "`))
+		file.line(`code: ["%s"]`, strings.Join(codes, `", "`))
 	}
 	if t.level != "" {
-		line("level: %s", t.level)
+		file.line("level: %s", t.level)
 	}
-	line("title: %s\nlegal:", quote(t.fullTitle()))
-	if o.Decision != "" {
-		line("  decision: %s", quote(o.Decision))
+	file.line("title: %s", quote(t.fullTitle()))
+
+	file.legal(t.problems, opts)
+	file.line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
+	file.outsideRoles(t.steps)
+
+	file.line("steps:")
+	for i := range t.steps {
+		file.step(&t.steps[i])
+	}
+	return file.Bytes()
+}
+
+// procedureFile is the YAML of a procedure while it is being written.
+type procedureFile struct{ bytes.Buffer }
+
+func (f *procedureFile) line(format string, args ...any) { fmt.Fprintf(f, format+"\n", args...) }
+
+// legal writes the decision, its date, and the problems that somebody should verify.
+func (f *procedureFile) legal(problems []i18n.Text, opts *Options) {
+	f.line("legal:")
+	if opts.Decision != "" {
+		f.line("  decision: %s", quote(opts.Decision))
 	} else {
-		line("  basis: [%s]", quote(source.UnnamedDecision))
+		f.line("  basis: [%s]", quote(source.UnnamedDecision))
 	}
-	if o.From != 0 {
-		line("  from: %q", o.From)
+	if opts.From != 0 {
+		f.line("  from: %q", opts.From)
 	}
-	if len(t.problems) > 0 {
-		line("  unverified:")
+
+	if len(problems) > 0 {
+		f.line("  unverified:")
 	}
-	for _, problem := range t.problems {
+	for _, problem := range problems {
 		text := problem.EN // the built-in wording, because it enters the procedure's rules hash
-		if o.Lang.Known() == i18n.VI {
+		if opts.Lang.Known() == i18n.VI {
 			text = problem.VI
 		}
-		line("    - %s", quote(text))
+		f.line("    - %s", quote(text))
 	}
-	line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
-	titled := map[string]bool{} // the outside bodies, which pages and reports name
-	for _, s := range t.steps {
+}
+
+// outsideRoles writes a title for each outside body, by which pages and reports name it.
+func (f *procedureFile) outsideRoles(steps []step) {
+	titled := map[string]bool{}
+	for _, s := range steps {
+		if !s.IsOutside || !s.namesBody() || s.home.is(consulted) {
+			continue
+		}
 		_, name := procedure.SplitRole(s.Owner)
-		if title := bodyTitle(s.written); s.IsOutside && s.namesBody() && name != "" && title != "" && !titled[name] && !s.home.is(consulted) {
-			if titled[name] = true; len(titled) == 1 {
-				line("roles:")
-			}
-			line("  %s: %s", ownerText(name), quote(title))
+		title := bodyTitle(s.written)
+		if name == "" || title == "" || titled[name] {
+			continue
 		}
+
+		if len(titled) == 0 {
+			f.line("roles:")
+		}
+		titled[name] = true
+		f.line("  %s: %s", ownerText(name), quote(title))
 	}
-	line("steps:")
-	for _, s := range t.steps {
-		if s.section != "" {
-			line("  # %s", s.section)
-		}
-		duty := cmp.Or(s.duty, s.label, s.Role, s.name)
-		line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
-		line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
-		if s.written != "" {
-			line("    written: %s", quote(s.written))
-		}
-		if s.Decides {
-			line("    decides: true")
-		}
-		if s.IsOutside {
-			line("    waits_for: agency")
-		}
-		if s.within != "" {
-			line("    within: %s", quote(s.within))
-		}
-		if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
-			line("    title: %s", quote(title))
-		}
-		line("    duty: %s", quote(duty))
+}
+
+func (f *procedureFile) step(s *step) {
+	duty := cmp.Or(s.duty, s.label, s.Role, s.name)
+	if s.section != "" {
+		f.line("  # %s", s.section)
 	}
-	return b.Bytes()
+	f.line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
+
+	f.line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
+	if s.written != "" {
+		f.line("    written: %s", quote(s.written))
+	}
+	if s.Decides {
+		f.line("    decides: true")
+	}
+	if s.IsOutside {
+		f.line("    waits_for: agency")
+	}
+	if s.within != "" {
+		f.line("    within: %s", quote(s.within))
+	}
+
+	if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
+		f.line("    title: %s", quote(title))
+	}
+	f.line("    duty: %s", quote(duty))
 }
 
 // checkPostings notes the rows of a public posting. Only a person can tell whether the row's whole time must pass.
