@@ -34,82 +34,98 @@ func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 
 // 17/12/2026, 2026-12-17 or a spreadsheet's serial number. The day precedes the month.
 // An empty text or an implausible written year gives the zero Moment. The result is
 // false if the text is not a date.
-func parseMoment(s string, epoch int) (externallist.Moment, bool) {
-	none := externallist.Moment{}
-	if s == "" {
-		return none, true
+func parseMoment(text string, epoch int) (externallist.Moment, bool) {
+	if text == "" {
+		return externallist.Moment{}, true
 	}
-	if v, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64); err == nil {
-		if d, ok := parseDigits(s); ok {
-			return externallist.Moment{Date: d}, true
+
+	if serial, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); err == nil {
+		if date, ok := parseDigits(text); ok {
+			return externallist.Moment{Date: date}, true
 		}
-		return fromSerial(v, epoch)
+		return fromSerial(serial, epoch)
 	}
-	if at, err := time.Parse(time.RFC3339, s); err == nil { // the only form with an offset
+
+	if at, err := time.Parse(time.RFC3339, text); err == nil { // the only form with an offset
 		at = calendar.Vietnam.Local(at)
 		return externallist.Moment{Date: calendar.DateOf(at.Date()), Clock: at.Hour()*60 + at.Minute()}, true
 	}
-	s = strings.ToLower(s)
-	d, from, to := findDate(s)
+	return parseWritten(strings.ToLower(text))
+}
+
+// parseWritten is [parseMoment] for a lower-case text that has a date among other words.
+func parseWritten(text string) (externallist.Moment, bool) {
+	date, from, to := findDate(text)
 	if from < 0 {
-		return none, false
+		return externallist.Moment{}, false
 	}
-	if _, again, _ := findDate(s[:from] + " " + s[to:]); again >= 0 {
-		return none, false // two dates are ambiguous
+
+	before, after := text[:from], text[to:]
+	if _, again, _ := findDate(before + " " + after); again >= 0 {
+		return externallist.Moment{}, false // two dates are ambiguous
 	}
-	if !isPlausible(d) {
-		return none, true
+	if !isPlausible(date) {
+		return externallist.Moment{}, true
 	}
-	at, ok := timeOfDay(s[:from], s[to:])
-	return externallist.Moment{Date: d, Clock: at}, ok
+
+	minutes, ok := timeOfDay(before, after)
+	return externallist.Moment{Date: date, Clock: minutes}, ok
 }
 
 // findDate finds a date in lower-case text and returns its byte range, or -1 if there is
 // none.
-func findDate(s string) (d calendar.Date, from, to int) {
-	at := yearFirst.FindStringSubmatchIndex(s)
-	part := func(i int) int { n, _ := strconv.Atoi(s[at[2*i]:at[2*i+1]]); return n }
-	var year, month, day int
-	if at != nil {
-		year = part(2)
-		month = part(3)
-		day = part(4)
-	} else if at = dayFirst.FindStringSubmatchIndex(s); at != nil {
-		year = part(4)
-		month = part(3)
-		day = part(2)
-		if at[9]-at[8] == 2 {
+func findDate(text string) (date calendar.Date, from, to int) {
+	match := yearFirst.FindStringSubmatchIndex(text)
+	isYearFirst := match != nil
+	if !isYearFirst {
+		match = dayFirst.FindStringSubmatchIndex(text)
+	}
+	if match == nil {
+		return 0, -1, -1
+	}
+
+	// In both patterns, group 1 is the whole date and groups 2 to 4 are its numbers.
+	group := func(i int) string { return text[match[2*i]:match[2*i+1]] }
+	year, _ := strconv.Atoi(group(2))
+	month, _ := strconv.Atoi(group(3))
+	day, _ := strconv.Atoi(group(4))
+	if !isYearFirst {
+		year, day = day, year
+		if len(group(4)) == 2 {
 			year += 2000
 		}
-	} else {
+	}
+
+	// A day that does not exist, such as 31 February, comes back as another.
+	date = calendar.DateOf(year, time.Month(month), day)
+	if y, m, d := date.Civil(); y != year || int(m) != month || d != day {
 		return 0, -1, -1
 	}
-	d = calendar.DateOf(year, time.Month(month), day)
-	if y, m, n := d.Civil(); y != year || int(m) != month || n != day {
-		return 0, -1, -1
-	}
-	return d, at[2], at[3]
+	return date, match[2], match[3]
 }
 
 // timeOfDay parses the minutes after 00:00 from the text around a date. It returns 0 if
 // there is no time, and for 24:00, the end of the date.
 func timeOfDay(left, right string) (int, bool) {
-	at := clockAfter.FindStringSubmatch(right)
-	if at == nil {
-		at = clockBefore.FindStringSubmatch(left)
+	match := clockAfter.FindStringSubmatch(right)
+	if match == nil {
+		match = clockBefore.FindStringSubmatch(left)
 	}
-	if at == nil {
+	if match == nil {
 		return 0, true
 	}
-	hour, _ := strconv.Atoi(at[1])
-	minute, _ := strconv.Atoi("0" + at[2])
-	if half := at[3]; half != "" && hour <= 12 {
+
+	hour, _ := strconv.Atoi(match[1])
+	minute, _ := strconv.Atoi("0" + match[2])
+	if half := match[3]; half != "" && hour <= 12 {
 		hour %= 12
-		if half == "ch" || half == "pm" {
+		if half == "ch" || half == "pm" { // "ch" is short for "chiều", the afternoon
 			hour += 12
 		}
 	}
-	return (hour*60 + minute) % (24 * 60), hour < 24 && minute < 60 || hour == 24 && minute == 0
+
+	isValid := (hour < 24 && minute < 60) || (hour == 24 && minute == 0)
+	return (hour*60 + minute) % (24 * 60), isValid
 }
 
 // fromSerial converts a spreadsheet's serial date: days since the epoch, with the time
@@ -146,27 +162,45 @@ func parseDigits(s string) (calendar.Date, bool) {
 func dateInName(name string) (day calendar.Date, found bool) {
 	runs := digitRun.FindAllStringIndex(name, -1)
 	for i := 0; i < len(runs); i++ {
-		at, end := runs[i][0], runs[i][1]
-		if n := end - at; n == 12 || n == 14 {
-			end = at + 8
+		from, to := runs[i][0], runs[i][1]
+		if length := to - from; length == 12 || length == 14 { // a date with a time
+			to = from + 8
 		}
-		if i+2 < len(runs) && runs[i+1][0] == end+1 && runs[i+2][0] == runs[i+1][1]+1 && runs[i+2][1]-at == 10 {
-			if d, ok := parseDigits(name[at:end] + name[runs[i+1][0]:runs[i+1][1]] + name[runs[i+2][0]:runs[i+2][1]]); ok {
-				day, found = d, true
-				i += 2
-				continue
-			}
-		}
-		if d, ok := parseDigits(name[at:end]); ok {
-			day, found = d, true
+
+		if date, ok := parseSeparated(name, runs[i:]); ok {
+			day = date
+			found = true
+			i += 2
+		} else if date, ok := parseDigits(name[from:to]); ok {
+			day = date
+			found = true
 		}
 	}
-	for i := len(runs) - 3; i >= 0 && !found; i-- {
-		day, found = calendar.ParseTypedDate(strings.ReplaceAll(name[runs[i][0]:runs[i+2][1]], "_", "-"))
-		found = found && isPlausible(day)
+	if found {
+		return day, true
 	}
-	if !found {
+
+	for i := len(runs) - 3; i >= 0; i-- {
+		short := strings.ReplaceAll(name[runs[i][0]:runs[i+2][1]], "_", "-")
+		if date, ok := calendar.ParseTypedDate(short); ok && isPlausible(date) {
+			return date, true
+		}
+	}
+	return 0, false
+}
+
+// parseSeparated parses a date such as 2026-12-17 or 17.12.2026 from the first three runs of digits, which are ranges
+// of bytes in name. Any single character may separate them.
+func parseSeparated(name string, runs [][]int) (calendar.Date, bool) {
+	if len(runs) < 3 {
 		return 0, false
 	}
-	return day, true
+
+	first, second := runs[0], runs[1]
+	third := runs[2]
+	areAdjacent := second[0] == first[1]+1 && third[0] == second[1]+1
+	if !areAdjacent || third[1]-first[0] != len("2026-12-17") {
+		return 0, false
+	}
+	return parseDigits(name[first[0]:first[1]] + name[second[0]:second[1]] + name[third[0]:third[1]])
 }

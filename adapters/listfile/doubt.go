@@ -51,20 +51,22 @@ func (r *parser) readRemark(cells []string) {
 		return
 	}
 	line = strings.ToLower(officefile.Clean(line))
+
 	number := func(s string) int {
 		n, _ := strconv.Atoi(strings.NewReplacer(".", "", ",", "").Replace(s))
 		return n
 	}
-	if at := totalLine.FindStringSubmatch(line); at != nil {
-		r.seen.totals = append(r.seen.totals, number(at[1]+at[2]))
-	} else if at := rangeLine.FindStringSubmatch(line); at != nil {
-		r.seen.totals = append(r.seen.totals, number(at[1]))
+	if match := totalLine.FindStringSubmatch(line); match != nil {
+		r.seen.totals = append(r.seen.totals, number(match[1]+match[2])) // only one of the two groups matches
+	} else if match := rangeLine.FindStringSubmatch(line); match != nil {
+		r.seen.totals = append(r.seen.totals, number(match[1]))
 	}
-	if at := pageLine.FindStringSubmatch(line); at != nil {
-		r.seen.lastPage = max(r.seen.lastPage, number(at[1]))
-		r.seen.pages = number(at[2])
+
+	if match := pageLine.FindStringSubmatch(line); match != nil {
+		r.seen.lastPage = max(r.seen.lastPage, number(match[1]))
+		r.seen.pages = number(match[2])
 	}
-	if r.layout == nil && madeLine.MatchString(line) {
+	if isAboveHeader := r.layout == nil; isAboveHeader && madeLine.MatchString(line) {
 		r.list.made, _, _ = findDate(line)
 	}
 }
@@ -75,27 +77,42 @@ func (e *evidence) addDue(raw string, due externallist.Moment) {
 		e.hasMonthFirst = e.hasMonthFirst || monthDay.MatchString(strings.TrimSpace(raw))
 		return
 	}
+
 	_, _, day := due.Date.Civil()
-	_, err := strconv.ParseFloat(raw, 64)
-	switch isCell := err == nil || strings.Contains(raw, "T"); { // an XML spreadsheet writes date cells as 2026-12-17T16:30
-	case isCell && day <= 12:
+	couldBeMonth := day <= 12
+	switch isCell := isDateCell(raw); {
+	case isCell && couldBeMonth:
 		e.lowCells++
 	case isCell:
 		e.highCells++
-	case day <= 12:
+	case couldBeMonth:
 		e.lowTexts++
 	default:
 		e.highTexts++
 	}
 }
 
+// isDateCell reports whether a spreadsheet has stored a date as a date, and not as text. It then writes a serial
+// number or, in XML, a form such as 2026-12-17T16:30.
+func isDateCell(raw string) bool {
+	if _, err := strconv.ParseFloat(raw, 64); err == nil {
+		return true
+	}
+	return strings.Contains(raw, "T")
+}
+
 // addRepeated compares two rows of one code, of which b comes later. Within one table they may be the steps of a
 // case. Otherwise one of them is an old copy, and nothing says which.
 func (e *evidence) addRepeated(a, b *externallist.Case, isOneTable bool) {
+	isOtherCase := isAnother(a.Procedure, b.Procedure) ||
+		isAnother(a.Received.Date, b.Received.Date) ||
+		isAnother(a.Filed.Date, b.Filed.Date)
+
 	switch kind := a.Disagreement(b); {
-	case isAnother(a.Procedure, b.Procedure) || isAnother(a.Received.Date, b.Received.Date) || isAnother(a.Filed.Date, b.Filed.Date):
+	case isOtherCase:
 		e.otherCase = append(e.otherCase, a.Code)
 	case isOneTable && isNextStep(a, b):
+		// The case has moved on, so the rows may differ.
 	case kind == externallist.DoubtDue:
 		e.otherDue = append(e.otherDue, a.Code)
 	case kind == externallist.DoubtHolder:
@@ -134,49 +151,62 @@ func isNextStep(a, b *externallist.Case) bool {
 // areDatesSwapped reports whether the due dates have been through a spreadsheet that puts the month first.
 // It turns the dates that it can read its way into date cells, and leaves the others as text.
 func (e *evidence) areDatesSwapped() bool {
-	return e.hasMonthFirst || e.lowCells > 0 && e.highTexts > 0 && e.highCells == 0 && e.lowTexts == 0
+	onlyLowAreCells := e.lowCells > 0 && e.highCells == 0
+	onlyHighAreTexts := e.highTexts > 0 && e.lowTexts == 0
+	return e.hasMonthFirst || (onlyLowAreCells && onlyHighAreTexts)
 }
 
 // isTotalWrong reports whether the file states totals and none of them, nor their sum, is the number
 // of its rows or of its cases. Several smaller totals may be those of some units only.
-func (e *evidence) isTotalWrong(rows int) bool {
-	sum := 0
-	for _, n := range e.totals {
-		if sum += n; n == e.rows || n == rows {
-			return false
-		}
+func (e *evidence) isTotalWrong(cases int) bool {
+	if len(e.totals) == 0 {
+		return false
 	}
-	return len(e.totals) > 0 && sum != e.rows && sum != rows && (len(e.totals) == 1 || slices.Max(e.totals) > e.rows)
+
+	isRight := func(total int) bool { return total == e.rows || total == cases }
+	sum := 0
+	for _, total := range e.totals {
+		sum += total
+	}
+	if isRight(sum) || slices.ContainsFunc(e.totals, isRight) {
+		return false
+	}
+	return len(e.totals) == 1 || slices.Max(e.totals) > e.rows
 }
 
 // doubts returns the ways in which the file contradicts itself.
-func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
-	if e.isTotalWrong(len(rows)) {
-		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The list gives a total of %d cases but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
+func (e *evidence) doubts(cases []externallist.Case) (all []externallist.Doubt) {
+	// A stated total is the better evidence, so the page numbers count only if there is none.
+	if e.isTotalWrong(len(cases)) {
+		message := i18n.T("The list gives a total of %d cases but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: message})
 	} else if e.lastPage < e.pages && len(e.totals) == 0 {
-		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The list ends with page %d of %d. Export it again with all pages.", e.lastPage, e.pages)})
+		message := i18n.T("The list ends with page %d of %d. Export it again with all pages.", e.lastPage, e.pages)
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: message})
 	}
+
 	var swapped, hidden []string
-	for _, d := range rows {
-		if d.Condition != externallist.InProgress {
+	for _, c := range cases {
+		if c.Condition != externallist.InProgress {
 			continue
 		}
-		if _, ambiguous := d.Due.Swapped(); e.areDatesSwapped() && (ambiguous || e.unreadableDue[d.Code]) {
-			swapped = append(swapped, d.Code)
+		if _, ambiguous := c.Due.Swapped(); e.areDatesSwapped() && (ambiguous || e.unreadableDue[c.Code]) {
+			swapped = append(swapped, c.Code)
 		}
-		if e.hidden[d.Code] {
-			hidden = append(hidden, d.Code)
+		if e.hidden[c.Code] {
+			hidden = append(hidden, c.Code)
 		}
 	}
-	for _, d := range []externallist.Doubt{
+
+	for _, doubt := range []externallist.Doubt{
 		externallist.SwappedDates(swapped),
 		{Kind: externallist.DoubtDue, Codes: e.otherCase, Message: i18n.T("Rows of one code disagree on the procedure or the receipt. Look it up in the official system.")},
 		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.T("Rows of one code disagree on the due date or the status. Look it up in the official system.")},
 		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.T("Rows of one code disagree on who has it. Look it up in the official system.")},
 		{Kind: externallist.DoubtHolder, Codes: hidden, Message: i18n.T("Some rows are hidden or filtered out, and may be old. Show them or delete them.")},
 	} {
-		if len(d.Codes) > 0 {
-			all = append(all, d)
+		if len(doubt.Codes) > 0 {
+			all = append(all, doubt)
 		}
 	}
 	return all
@@ -184,7 +214,9 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 
 // setDay dates the list, and doubts it if its title gives another day.
 func (l *List) setDay(day calendar.Date) {
-	if l.Day = day; l.made != 0 && l.made != day {
-		l.Doubts = append(l.Doubts, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The file is dated %s but the list's title says %s. Export a new list, or correct the date in the file's name.", view.FormatDate(day), view.FormatDate(l.made))})
+	l.Day = day
+	if l.made != 0 && l.made != day {
+		message := i18n.T("The file is dated %s but the list's title says %s. Export a new list, or correct the date in the file's name.", view.FormatDate(day), view.FormatDate(l.made))
+		l.Doubts = append(l.Doubts, externallist.Doubt{Kind: externallist.DoubtList, Message: message})
 	}
 }

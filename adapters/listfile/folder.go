@@ -78,16 +78,19 @@ func (f *Folder) ListsToStore() []externallist.List {
 }
 
 // DailyReport analyses the lists as [externallist.Read] does, and adds the folder's notes.
-func (f *Folder) DailyReport(cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*externallist.DailyReport, error) {
-	m, err := externallist.Read(f.ExternalLists(), cal, framework, asOf)
+func (f *Folder) DailyReport(
+	cal *calendar.Calendar, framework *finding.Framework, asOf time.Time,
+) (*externallist.DailyReport, error) {
+	report, err := externallist.Read(f.ExternalLists(), cal, framework, asOf)
 	if errors.Is(err, externallist.ErrNoList) { // only the sample gets here; Open checks real lists
 		return nil, i18n.NewError("the sample begins on %s", f.Lists[0].Day.String())
 	}
 	if err != nil {
-		return m, err
+		return report, err
 	}
-	m.Notes = f.Notes(nil)
-	return m, nil
+
+	report.Notes = f.Notes(nil)
+	return report, nil
 }
 
 // file is a file to read.
@@ -112,80 +115,141 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	if err != nil {
 		return nil, err
 	}
+
+	allNames := strings.Join(names, ", ")
 	if len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: i18n.NewError("there is no .xlsx, .xls or .csv file")}
+		return nil, &FileError{File: allNames, Err: i18n.NewError("there is no .xlsx, .xls or .csv file")}
 	}
-	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: i18n.NewError("there is no list dated %s or earlier", today)}
+	asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today })
+	if len(asked) == 0 {
+		return nil, &FileError{File: allNames, Err: i18n.NewError("there is no list dated %s or earlier", today)}
 	}
-	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
-	files, missed := slices.Clone(asked), []string(nil)
-	for _, name := range names {
-		siblings, err := listFiles([]string{filepath.Dir(name)}, today)
-		if info, e := os.Stat(name); err != nil || e != nil || info.IsDir() {
-			continue // a requested file may be readable even if its folder is not
-		}
-		for _, f := range siblings {
-			if f.day < latest {
-				files = append(files, f)
-			} else if f.day == latest && !slices.ContainsFunc(asked, func(a file) bool { return a.name == f.name }) &&
-				!slices.Contains(missed, f.name) {
-				missed = append(missed, f.name)
-			}
-		}
-	}
+
+	earlier, sameDay := findSiblings(names, asked, today)
+	files := slices.Concat(asked, earlier)
 	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.name, b.name)) })
 	files = slices.CompactFunc(files, func(a, b file) bool { return a.name == b.name })
-	f, err := readAll(files, corrections)
+
+	folder, err := readAll(files, corrections)
 	if err != nil {
 		return nil, err
 	}
-	f.siblings = missed
-	if len(f.Skipped) > 0 {
-		day := slices.MaxFunc(f.Skipped, func(a, b FileError) int { return cmp.Compare(a.Day, b.Day) }).Day
-		if len(f.Lists) == 0 || f.Lists[len(f.Lists)-1].Day < day {
-			return f, &f.Skipped[slices.IndexFunc(f.Skipped, func(r FileError) bool { return r.Day == day })]
+	folder.siblings = sameDay
+	return folder, folder.checkLatestDay()
+}
+
+// findSiblings looks in the folder of each name that is a file. It returns the files from before the latest day that
+// was asked for, and the names of those of that day which were not asked for.
+func findSiblings(names []string, asked []file, today calendar.Date) (earlier []file, sameDay []string) {
+	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
+	isAsked := func(name string) bool {
+		return slices.ContainsFunc(asked, func(f file) bool { return f.name == name })
+	}
+
+	for _, name := range names {
+		if !isFile(name) {
+			continue
+		}
+		siblings, err := listFiles([]string{filepath.Dir(name)}, today)
+		if err != nil {
+			continue // a requested file may be readable even if its folder is not
+		}
+
+		for _, f := range siblings {
+			if f.day < latest {
+				earlier = append(earlier, f)
+			} else if f.day == latest && !isAsked(f.name) && !slices.Contains(sameDay, f.name) {
+				sameDay = append(sameDay, f.name)
+			}
 		}
 	}
-	return f, nil
+	return earlier, sameDay
+}
+
+// isFile reports whether name exists and is no folder.
+func isFile(name string) bool {
+	info, err := os.Stat(name)
+	if err != nil {
+		return false
+	}
+	return !info.IsDir()
+}
+
+// checkLatestDay returns the first skipped file of the latest day if that day has no list, and otherwise nil. The error
+// points into f.Skipped, which is how [Folder.Notes] recognises it.
+func (f *Folder) checkLatestDay() error {
+	if len(f.Skipped) == 0 {
+		return nil
+	}
+	day := slices.MaxFunc(f.Skipped, func(a, b FileError) int { return cmp.Compare(a.Day, b.Day) }).Day
+	if len(f.Lists) > 0 && f.Lists[len(f.Lists)-1].Day >= day {
+		return nil
+	}
+
+	first := slices.IndexFunc(f.Skipped, func(skipped FileError) bool { return skipped.Day == day })
+	return &f.Skipped[first]
 }
 
 // listFiles expands folders to their files and determines the day of each.
 func listFiles(names []string, today calendar.Date) ([]file, error) {
 	var files []file
-	add := func(name string, info fs.FileInfo, inside bool) {
-		day, dated := dateInName(strings.TrimSuffix(info.Name(), filepath.Ext(info.Name())))
-		if !dated && today != 0 {
-			day = today
-		} else if !dated {
-			day = calendar.DateOf(calendar.Vietnam.Local(info.ModTime()).Date())
-		}
-		files = append(files, file{name, day, inside && !dated})
-	}
 	for _, name := range names {
 		info, err := os.Stat(name)
 		if err != nil {
 			return nil, statError(name, err)
 		}
 		if !info.IsDir() {
-			add(filepath.Clean(name), info, false)
+			day, _ := dayOfFile(info, today)
+			files = append(files, file{name: filepath.Clean(name), day: day})
 			continue
 		}
-		entries, err := os.ReadDir(name)
+
+		inside, err := listFolder(name, today)
 		if err != nil {
-			return nil, statError(name, err)
+			return nil, err
 		}
-		for _, e := range entries {
-			hidden := strings.HasPrefix(e.Name(), ".") || strings.HasPrefix(e.Name(), "~$") // system files and Excel's lock files
-			isList := !hidden && slices.Contains(extensions, strings.ToLower(filepath.Ext(e.Name())))
-			if info, err := os.Stat(filepath.Join(name, e.Name())); err == nil && info.Mode().IsRegular() && isList {
-				add(filepath.Join(name, e.Name()), info, true)
-			}
+		files = append(files, inside...)
+	}
+	return files, nil
+}
+
+// listFolder returns the files of a folder whose names suggest a list.
+func listFolder(dir string, today calendar.Date) ([]file, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, statError(dir, err)
+	}
+
+	var files []file
+	for _, entry := range entries {
+		// These prefixes mark system files and Excel's lock files.
+		isHidden := strings.HasPrefix(entry.Name(), ".") || strings.HasPrefix(entry.Name(), "~$")
+		if isHidden || !slices.Contains(extensions, strings.ToLower(filepath.Ext(entry.Name()))) {
+			continue
+		}
+
+		name := filepath.Join(dir, entry.Name())
+		info, err := os.Stat(name) // unlike entry.Info, it follows a link
+		if err != nil {
+			continue
+		}
+		if info.Mode().IsRegular() {
+			day, isInName := dayOfFile(info, today)
+			files = append(files, file{name: name, day: day, incidental: !isInName})
 		}
 	}
 	return files, nil
+}
+
+// dayOfFile returns the date in a file's name, or else today if that is not 0, or else the day of its last change.
+func dayOfFile(info fs.FileInfo, today calendar.Date) (day calendar.Date, isInName bool) {
+	if day, ok := dateInName(strings.TrimSuffix(info.Name(), filepath.Ext(info.Name()))); ok {
+		return day, true
+	}
+	if today != 0 {
+		return today, false
+	}
+	return calendar.DateOf(calendar.Vietnam.Local(info.ModTime()).Date()), false
 }
 
 // extensions are the file types that a folder is searched for.
@@ -213,6 +277,7 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 		stored.merge(corrections)
 		byFolder[dir] = stored
 	}
+
 	lists := make([]*List, len(files))
 	errs := make([]error, len(files))
 	next := make(chan int)
@@ -224,25 +289,28 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 			}
 		})
 	}
+
 	for i := range files {
 		next <- i
 	}
 	close(next)
 	readers.Wait()
-	out := &Folder{}
+
+	folder := &Folder{}
 	for i, f := range files {
 		if errs[i] != nil {
+			// An unrelated table gets no day, or Open would take it for a failed list of the latest day.
 			if errors.As(errs[i], new(*noListError)) && f.incidental {
 				f.day = 0
 			}
-			out.Skipped = append(out.Skipped, FileError{f.name, f.day, errs[i]})
+			folder.Skipped = append(folder.Skipped, FileError{File: f.name, Day: f.day, Err: errs[i]})
 			continue
 		}
 		lists[i].File = filepath.ToSlash(f.name)
 		lists[i].setDay(f.day)
-		out.Lists = append(out.Lists, *lists[i])
+		folder.Lists = append(folder.Lists, *lists[i])
 	}
-	return out, nil
+	return folder, nil
 }
 
 func readFile(name string, corrections Corrections) (*List, error) {
@@ -273,25 +341,27 @@ var sample embed.FS
 // Sample returns five days of lists from a fictitious district, for users who have none at
 // hand.
 func Sample() (*Folder, error) {
-	f := &Folder{}
 	names, err := fs.Glob(sample, "sample/*.csv")
 	if err != nil {
 		return nil, err
 	}
+
+	folder := &Folder{}
 	for _, name := range names {
-		b, err := sample.ReadFile(name)
+		content, err := sample.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
-		l, err := parseFile(b, nil)
+		list, err := parseFile(content, nil)
 		if err != nil {
 			return nil, err
 		}
-		l.File = path.Base(name)
-		l.Day, _ = dateInName(l.File)
-		f.Lists = append(f.Lists, *l)
+
+		list.File = path.Base(name)
+		list.Day, _ = dateInName(list.File)
+		folder.Lists = append(folder.Lists, *list)
 	}
-	return f, nil
+	return folder, nil
 }
 
 // maxWarnings is the number of warnings shown for one list. The rest are only counted.
@@ -302,27 +372,32 @@ const maxWarnings = 5
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {
-		if left := &f.Skipped[i]; error(left) != err {
-			notes = append(notes, left.Text())
+		// Open returns a pointer into f.Skipped, so compare the pointers.
+		if skipped := &f.Skipped[i]; error(skipped) != err {
+			notes = append(notes, skipped.Text())
 		}
 	}
 	if siblings := strings.Join(f.siblings, ", "); siblings != "" {
 		notes = append(notes, i18n.T("the same day also has %s; pass the folder to read them together", siblings))
 	}
-	for _, l := range f.Lists {
-		if l.Day != f.Lists[len(f.Lists)-1].Day {
+
+	for _, list := range f.Lists {
+		if isLatest := list.Day == f.Lists[len(f.Lists)-1].Day; !isLatest {
 			continue
 		}
-		first, number := externallist.CopyOf(l.File)
-		if number > 0 && slices.ContainsFunc(f.Lists, func(o List) bool { return o.File == first && o.Day == l.Day }) {
-			notes = append(notes, i18n.T("%s is taken as a later download of %s, so its rows count where the two differ", path.Base(l.File), path.Base(first)))
+
+		original, copyNumber := externallist.CopyOf(list.File)
+		isOriginal := func(other List) bool { return other.File == original && other.Day == list.Day }
+		if copyNumber > 0 && slices.ContainsFunc(f.Lists, isOriginal) {
+			notes = append(notes, i18n.T("%s is taken as a later download of %s, so its rows count where the two differ", path.Base(list.File), path.Base(original)))
 		}
-		for _, d := range l.Warnings[:min(len(l.Warnings), maxWarnings)] {
-			where := strings.TrimSpace(l.File + " " + d.Sheet)
-			notes = append(notes, i18n.T("%s, line %d: %v", where, d.Line, d.Text))
+
+		for _, warning := range list.Warnings[:min(len(list.Warnings), maxWarnings)] {
+			where := strings.TrimSpace(list.File + " " + warning.Sheet)
+			notes = append(notes, i18n.T("%s, line %d: %v", where, warning.Line, warning.Text))
 		}
-		if more := len(l.Warnings) - maxWarnings; more > 0 {
-			notes = append(notes, i18n.T("%s: and %d more that cannot be read", l.File, more))
+		if more := len(list.Warnings) - maxWarnings; more > 0 {
+			notes = append(notes, i18n.T("%s: and %d more that cannot be read", list.File, more))
 		}
 	}
 	return notes

@@ -47,7 +47,9 @@ var headings = []struct {
 	names   []string
 }{
 	{Code, []string{"Số hồ sơ", "Mã hồ sơ", "Mã số hồ sơ", "Số HS", "Mã HS", "Mã tiếp nhận", "Số biên nhận"}},
-	{Due, []string{"Ngày hẹn trả", "Ngày hẹn trả kết quả", "Hẹn trả", "Hạn trả kết quả", "Hạn trả", "Hạn giải quyết", "Hạn xử lý"}},
+	{Due, []string{
+		"Ngày hẹn trả", "Ngày hẹn trả kết quả", "Hẹn trả", "Hạn trả kết quả", "Hạn trả", "Hạn giải quyết", "Hạn xử lý",
+	}},
 	{Unit, []string{
 		"Phòng ban", "Bộ phận đang xử lý", "Đơn vị giải quyết", "Đơn vị xử lý", "Địa bàn xử lý",
 		"Cơ quan thực hiện", "Cơ quan/đơn vị", "Đơn vị tiếp nhận", "Địa bàn tiếp nhận",
@@ -58,7 +60,9 @@ var headings = []struct {
 	{Received, []string{"Ngày tiếp nhận", "Ngày nhận"}},
 	{Filed, []string{"Ngày nộp hồ sơ", "Ngày nộp"}},
 	{Ended, []string{"Ngày kết thúc xử lý", "Ngày kết thúc", "Ngày hoàn tất"}},
-	{Procedure, []string{"Tên thủ tục hành chính", "Thủ tục hành chính", "Tên thủ tục", "Thủ tục", "Tên hồ sơ", "Loại hồ sơ"}},
+	{Procedure, []string{
+		"Tên thủ tục hành chính", "Thủ tục hành chính", "Tên thủ tục", "Thủ tục", "Tên hồ sơ", "Loại hồ sơ",
+	}},
 	{Field, []string{"Tên lĩnh vực", "Lĩnh vực"}},
 	{Personal, []string{
 		"Chủ hồ sơ", "Tên chủ hồ sơ", "Họ và tên", "Người nộp", "Chủ sử dụng",
@@ -109,32 +113,36 @@ type layout struct {
 // findLayout returns the layout of a header row, which has a heading for the code and
 // two more known ones, or nil for any other row. Empty cells take their heading from the
 // row above.
-func findLayout(above, r []string, corrections Corrections) *layout {
-	if !slices.ContainsFunc(r, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
+func findLayout(above, cells []string, corrections Corrections) *layout {
+	if !slices.ContainsFunc(cells, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
 		return nil // the common case
 	}
-	l := &layout{at: map[Meaning]int{}}
-	all := 0
-	rank := map[Meaning]int{}
-	for i := range max(len(above), len(r)) {
-		heading := cmp.Or(cell(r, i), cell(above, i))
+
+	found := &layout{at: map[Meaning]int{}}
+	known := 0
+	bestRank := map[Meaning]int{}
+	for i := range max(len(above), len(cells)) {
+		heading := cmp.Or(cell(cells, i), cell(above, i))
 		m := corrections.lookup(heading)
-		l.columns = append(l.columns, Column{Heading: heading, Meaning: m.meaning})
+		found.columns = append(found.columns, Column{Heading: heading, Meaning: m.meaning})
 		if m.meaning == "" || m.meaning == None {
 			continue
 		}
-		all++
-		if _, taken := l.at[m.meaning]; !taken || m.rank < rank[m.meaning] {
-			l.at[m.meaning], rank[m.meaning] = i, m.rank
+
+		known++
+		if _, taken := found.at[m.meaning]; !taken || m.rank < bestRank[m.meaning] {
+			found.at[m.meaning] = i
+			bestRank[m.meaning] = m.rank
 		}
 	}
-	if _, ok := l.at[Code]; !ok || all < 3 {
+	if _, hasCode := found.at[Code]; !hasCode || known < 3 {
 		return nil
 	}
-	for word, i := range l.at {
-		l.columns[i].Used = word != Personal
+
+	for meaning, i := range found.at {
+		found.columns[i].Used = meaning != Personal
 	}
-	return l
+	return found
 }
 
 // cell returns the clean text of a cell, or "" if the row is too short.
@@ -200,41 +208,46 @@ const correctionsFile = "motcua-columns.txt"
 
 // loadCorrections reads the corrections stored in a folder.
 func loadCorrections(dir string) (Corrections, error) {
-	c := Corrections{}
 	name := filepath.Join(dir, correctionsFile)
-	b, err := os.ReadFile(name)
+	content, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return c, nil
+		return Corrections{}, nil
 	}
 	if err != nil {
 		return nil, &FileError{File: name, Err: err}
 	}
-	for line := range strings.Lines(officefile.Decode(b)) {
-		if line = strings.TrimSpace(line); line == "" {
+
+	corrections := Corrections{}
+	for line := range strings.Lines(officefile.Decode(content)) {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
-		if err := c.Add(line); err != nil {
+		if err := corrections.Add(line); err != nil {
 			return nil, &FileError{File: name, Err: err}
 		}
 	}
-	return c, nil
+	return corrections, nil
 }
 
 // Save adds the corrections to those stored in the lists' folder, where Open finds them,
 // and returns the name of that file. name is a list or its folder.
 func (c Corrections) Save(name string) (string, error) {
-	if info, err := os.Stat(name); err == nil && !info.IsDir() {
-		name = filepath.Dir(name)
+	dir := name
+	if isFile(name) {
+		dir = filepath.Dir(name)
 	}
-	all, err := loadCorrections(name)
+
+	all, err := loadCorrections(dir)
 	if err != nil {
 		return "", err
 	}
 	all.merge(c)
+
 	var text strings.Builder
 	for _, heading := range slices.Sorted(maps.Keys(all)) {
 		text.WriteString(heading + "=" + string(all[heading]) + "\n")
 	}
-	name = filepath.Join(name, correctionsFile)
-	return name, os.WriteFile(name, []byte(text.String()), 0o666)
+	saved := filepath.Join(dir, correctionsFile)
+	return saved, os.WriteFile(saved, []byte(text.String()), 0o666)
 }

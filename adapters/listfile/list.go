@@ -86,27 +86,38 @@ type table struct {
 
 // parse finds the cases in a file. The error is a *noListError, or a hint if the
 // codes are under another heading.
-func parse(b *officefile.Book, corrections Corrections) (*List, error) {
-	r := &parser{
-		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, rowsByUnit: map[string]int{}, epoch: b.Epoch,
-		texts: map[string]string{}, dates: map[string]externallist.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
+func parse(book *officefile.Book, corrections Corrections) (*List, error) {
+	list := &List{}
+	reader := &parser{
+		corrections: corrections,
+		list:        list,
+		indexByCode: map[string]int{},
+		epoch:       book.Epoch,
+		seen:        evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
+		rowsByUnit:  map[string]int{},
+		texts:       map[string]string{},
+		dates:       map[string]externallist.Moment{},
 	}
-	for i := range b.Sheets {
-		r.parseSheet(&b.Sheets[i])
+	for i := range book.Sheets {
+		reader.parseSheet(&book.Sheets[i])
 	}
-	r.list.Doubts = r.seen.doubts(r.list.Cases)
-	r.list.Place = cmp.Or(r.list.Place, r.placeOfRows())
-	empty := len(r.list.Cases) == 0
-	if empty && r.codeHeading != "" {
-		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
+
+	list.Doubts = reader.seen.doubts(list.Cases)
+	list.Place = cmp.Or(list.Place, reader.placeOfRows())
+	if len(list.Cases) > 0 {
+		return list, nil
 	}
-	if r.layout == nil || empty && r.notCodes {
-		return nil, &noListError{likelyHeadings(b)}
+
+	// A list may be empty, but only if it has a header and nothing suggests that its codes were missed.
+	header := reader.layout
+	if reader.codeHeading != "" {
+		return nil, &misplacedCodes{found: reader.codeHeading, expected: header.columns[header.at[Code]].Heading}
 	}
-	if empty {
-		r.list.addColumns(r.layout)
+	if header == nil || reader.notCodes {
+		return nil, &noListError{likelyHeadings(book)}
 	}
-	return r.list, nil
+	list.addColumns(header)
+	return list, nil
 }
 
 // addColumns adds the columns of a layout that the list does not have yet.
@@ -132,6 +143,7 @@ func (r *parser) parseSheet(s *officefile.Sheet) {
 	}
 }
 
+// parseRow reads a row as a case, as a header, or else as a remark. above has the cells of the row before.
 func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []string) {
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.Cells, Code), " ")
@@ -144,25 +156,38 @@ func (r *parser) parseRow(sheet *officefile.Sheet, row officefile.Row, above []s
 			return
 		}
 	}
-	if l := findLayout(above, row.Cells, r.corrections); l != nil {
-		r.layout = l
+
+	if header := findLayout(above, row.Cells, r.corrections); header != nil {
+		r.layout = header
 		return
 	}
+
 	r.readRemark(row.Cells)
 	if r.layout == nil {
 		r.findPlace(row.Cells)
 		return
 	}
-	for i, c := range row.Cells {
-		if i < len(r.layout.columns) && codePattern.MatchString(c) {
+	r.checkMissedCase(sheet, row)
+}
+
+// checkMissedCase looks for signs that a row under a header is a case, although its code column has no valid code.
+func (r *parser) checkMissedCase(sheet *officefile.Sheet, row officefile.Row) {
+	for i, text := range row.Cells {
+		if i < len(r.layout.columns) && codePattern.MatchString(text) {
 			r.codeHeading = r.layout.columns[i].Heading
 			r.notCodes = true
 		}
 	}
+
+	// A plain number suggests that the column counts cases, as in a table of statistics.
 	code := r.layout.value(row.Cells, Code)
 	if _, err := strconv.Atoi(code); err == nil {
 		r.notCodes = true
-	} else if due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
+		return
+	}
+
+	due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch)
+	if ok && code != "" && !due.IsZero() {
 		r.seen.rows++
 		r.warn(sheet.Name, row.Line, "the code %s is malformed; the row is skipped", strconv.Quote(code))
 	}
@@ -175,47 +200,67 @@ func (r *parser) warn(sheet string, line int, msg i18n.Msg, args ...any) {
 // addCase adds the case in a row. Among rows with the same code, the last counts,
 // but a hidden row never replaces a visible one.
 func (r *parser) addCase(code string, sheet *officefile.Sheet, row officefile.Row) {
-	date := func(w Meaning) externallist.Moment {
-		m, ok := r.date(r.layout.raw(row.Cells, w))
-		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
-			s := strconv.Quote(r.layout.value(row.Cells, w))
-			r.warn(sheet.Name, row.Line, "cannot read the date %s of case %s", s, code)
-		}
-		return m
-	}
-	text := func(w Meaning) string { return r.text(r.layout.raw(row.Cells, w)) }
-	d := externallist.Case{
-		Code: unique.Make(code).Value(), Unit: text(Unit), Officer: text(Officer), Status: text(Status), Procedure: text(Procedure), Field: text(Field),
-		Applicant: text(Applicant), Phone: text(Phone),
-		Due: date(Due), Received: date(Received), Filed: date(Filed), Ended: date(Ended),
-	}
-	d.Condition = externallist.ConditionOf(d.Status, d.Ended)
+	found := r.readCase(code, sheet, row)
 	r.seen.rows++
-	r.seen.addDue(r.layout.raw(row.Cells, Due), d.Due)
-	if d.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
-		r.seen.unreadableDue[d.Code] = true
+	r.seen.addDue(r.layout.raw(row.Cells, Due), found.Due)
+	if found.Due.IsZero() && r.layout.value(row.Cells, Due) != "" {
+		r.seen.unreadableDue[found.Code] = true
 	}
+
 	isHidden := sheet.Hidden[row.Line]
-	if i, ok := r.indexByCode[code]; ok {
+	if i, isRepeated := r.indexByCode[code]; isRepeated {
+		// A visible row replaces a hidden one without raising a doubt.
 		if isHidden == r.seen.hidden[code] {
-			r.seen.addRepeated(&r.list.Cases[i], &d, r.tables[i].sheet == sheet || r.tables[i].layout == r.layout)
+			isOneTable := r.tables[i].sheet == sheet || r.tables[i].layout == r.layout
+			r.seen.addRepeated(&r.list.Cases[i], &found, isOneTable)
 		} else if isHidden {
 			return
 		}
-		r.list.Cases[i] = d
+		r.list.Cases[i] = found
 		r.tables[i] = table{sheet, r.layout}
-		r.seen.hidden[d.Code] = isHidden
+		r.seen.hidden[found.Code] = isHidden
 		return
 	}
+
 	for i, column := range r.layout.columns {
 		if column.Meaning == Unit && i < len(row.Cells) {
 			r.rowsByUnit[r.text(row.Cells[i])]++
 		}
 	}
-	r.seen.hidden[d.Code] = isHidden
-	r.indexByCode[d.Code] = len(r.list.Cases)
-	r.list.Cases = append(r.list.Cases, d)
+	r.seen.hidden[found.Code] = isHidden
+	r.indexByCode[found.Code] = len(r.list.Cases)
+	r.list.Cases = append(r.list.Cases, found)
 	r.tables = append(r.tables, table{sheet, r.layout})
+}
+
+// readCase returns the case in a row. It warns of a due date or an end date that cannot be read.
+func (r *parser) readCase(code string, sheet *officefile.Sheet, row officefile.Row) externallist.Case {
+	text := func(meaning Meaning) string { return r.text(r.layout.raw(row.Cells, meaning)) }
+	date := func(meaning Meaning) externallist.Moment {
+		moment, ok := r.date(r.layout.raw(row.Cells, meaning))
+		if !ok && (meaning == Due || meaning == Ended) { // no result depends on the other dates
+			written := strconv.Quote(r.layout.value(row.Cells, meaning))
+			r.warn(sheet.Name, row.Line, "cannot read the date %s of case %s", written, code)
+		}
+		return moment
+	}
+
+	found := externallist.Case{
+		Code:      unique.Make(code).Value(),
+		Unit:      text(Unit),
+		Officer:   text(Officer),
+		Status:    text(Status),
+		Procedure: text(Procedure),
+		Field:     text(Field),
+		Applicant: text(Applicant),
+		Phone:     text(Phone),
+		Due:       date(Due),
+		Received:  date(Received),
+		Filed:     date(Filed),
+		Ended:     date(Ended),
+	}
+	found.Condition = externallist.ConditionOf(found.Status, found.Ended)
+	return found
 }
 
 // text cleans and interns a text, so that all lists share one copy and none retains the
@@ -229,14 +274,17 @@ func (r *parser) text(raw string) string {
 	return s
 }
 
+// date is [parseMoment] with a cache.
 func (r *parser) date(raw string) (externallist.Moment, bool) {
-	m, ok := r.dates[raw]
-	if !ok {
-		if m, ok = parseMoment(officefile.Clean(raw), r.epoch); ok {
-			r.dates[raw] = m
-		}
+	if moment, ok := r.dates[raw]; ok {
+		return moment, true
 	}
-	return m, ok
+
+	moment, ok := parseMoment(officefile.Clean(raw), r.epoch)
+	if ok {
+		r.dates[raw] = moment
+	}
+	return moment, ok
 }
 
 // committee lists the folded ways to write "People's Committee".
@@ -256,7 +304,8 @@ func (r *parser) findPlace(cells []string) {
 
 func isCommittee(title string) bool {
 	name := fold(title)
-	return len(title) < 200 && slices.ContainsFunc(committee, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	beginsName := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
+	return len(title) < 200 && slices.ContainsFunc(committee, beginsName)
 }
 
 // placeOfRows returns the committee that more than half of the rows name in a column for units, or "".

@@ -45,8 +45,10 @@ func readBook(b []byte) (*officefile.Book, error) {
 func readCSV(text string) (*officefile.Book, error) {
 	separators := ";,\t|"
 	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
-		separators, text = first[4:5], rest
+		separators = first[4:5]
+		text = rest
 	}
+
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
@@ -55,55 +57,67 @@ func readCSV(text string) (*officefile.Book, error) {
 			return nil, officefile.ErrLarge
 		}
 	}
-	var best *officefile.Book
+
+	// If no separator yields a known header, take the one that yields the most cells. The user's corrections may
+	// still give those a meaning.
+	var largest *officefile.Book
 	for _, separator := range separators {
-		b, truncated, err := splitCSV(text, separator)
+		book, truncated, err := splitCSV(text, separator)
 		if err != nil {
 			return nil, err
 		}
-		if best == nil || b.Size() > best.Size() {
-			best = b
-		}
-		if hasHeadings(b) {
+		if hasHeadings(book) {
 			if truncated { // the missing cases would be reported as closed
 				return nil, officefile.ErrDamaged
 			}
-			return b, nil
+			return book, nil
+		}
+		if largest == nil || book.Size() > largest.Size() {
+			largest = book
 		}
 	}
-	return best, nil
+	return largest, nil
 }
 
-// splitCSV also reports whether the text ends inside a row.
-func splitCSV(text string, separator rune) (out *officefile.Book, truncated bool, err error) {
-	out = &officefile.Book{}
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma = separator
-	r.FieldsPerRecord = -1
-	r.LazyQuotes = true
-	r.ReuseRecord = true
+// splitCSV reads text with one separator. It also reports whether the text ends inside a row.
+func splitCSV(text string, separator rune) (book *officefile.Book, truncated bool, err error) {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma = separator
+	reader.FieldsPerRecord = -1
+	reader.LazyQuotes = true
+	reader.ReuseRecord = true
+
+	book = &officefile.Book{}
 	width := 0
 	for {
-		cells, err := r.Read()
+		cells, err := reader.Read()
 		if errors.Is(err, io.EOF) {
-			return out, truncated && !strings.HasSuffix(text, "\n"), nil
+			return book, truncated && !strings.HasSuffix(text, "\n"), nil
 		}
 		if err != nil {
 			return nil, false, officefile.ErrDamaged
 		}
-		truncated = len(cells) < width &&
-			(slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
+
+		// A total or a signature may be shorter than the row above. The row of a case may not.
+		truncated = len(cells) < width && looksLikeCase(cells)
 		width = len(cells)
-		line, _ := r.FieldPos(0)
-		for i, c := range cells {
-			if inner, ok := strings.CutPrefix(c, `="`); ok { // Excel's way to keep text from becoming a number
-				c = strings.TrimSuffix(inner, `"`)
+
+		line, _ := reader.FieldPos(0)
+		for column, value := range cells {
+			if inner, ok := strings.CutPrefix(value, `="`); ok { // Excel's way to keep text from becoming a number
+				value = strings.TrimSuffix(inner, `"`)
 			}
-			if err := out.Put(line, i, c); err != nil {
+			if err := book.Put(line, column, value); err != nil {
 				return nil, false, err
 			}
 		}
 	}
+}
+
+// looksLikeCase reports whether a row has a code, or begins with a row number.
+func looksLikeCase(cells []string) bool {
+	isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789") == ""
+	return isNumbered || slices.ContainsFunc(cells, codePattern.MatchString)
 }
 
 // fold reduces a heading to its lower-case letters and digits.

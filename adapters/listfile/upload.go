@@ -21,28 +21,41 @@ const MaxFile = officefile.MaxFile
 // replaces it, also if both are uploaded together.
 func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
 	name = officefile.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
-	l, err := parseFile(content, corrections)
-	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok { // an upload has no flags
+	list, err := parseFile(content, corrections)
+	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok {
+		// The usual message advises a flag of the command line, which an upload does not have.
 		err = i18n.NewError("the codes are in column %q; give it the heading %q, and delete the column that has it", misplaced.found, misplaced.expected)
 	}
 	if err != nil {
 		f.Skipped = append(f.Skipped, FileError{File: name, Err: err})
 		return
 	}
-	l.File, l.copyNumber = externallist.CopyOf(name)
-	day, _ := dateInName(strings.TrimSuffix(l.File, path.Ext(l.File)))
-	l.setDay(cmp.Or(day, l.made, today))
-	switch i := slices.IndexFunc(f.Lists, func(old List) bool { return old.Day == l.Day && old.File == l.File && old.copyNumber != l.copyNumber }); {
-	case i < 0:
-		f.Lists = append(f.Lists, *l)
-	case f.Lists[i].copyNumber < l.copyNumber:
-		f.Lists[i] = *l
+
+	list.File, list.copyNumber = externallist.CopyOf(name)
+	day, _ := dateInName(strings.TrimSuffix(list.File, path.Ext(list.File)))
+	list.setDay(cmp.Or(day, list.made, today))
+
+	isOtherDownload := func(old List) bool {
+		return old.Day == list.Day && old.File == list.File && old.copyNumber != list.copyNumber
 	}
-	slices.SortStableFunc(f.Lists, func(a, b List) int { return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.File, b.File)) })
+	switch i := slices.IndexFunc(f.Lists, isOtherDownload); {
+	case i < 0:
+		f.Lists = append(f.Lists, *list)
+	case f.Lists[i].copyNumber < list.copyNumber:
+		f.Lists[i] = *list
+	}
+	slices.SortStableFunc(f.Lists, func(a, b List) int {
+		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.File, b.File))
+	})
 }
 
 // KeepApplicants returns the corrections that keep the names of applicants, under their usual headings.
 func KeepApplicants() Corrections {
 	//i18n:keep vocabulary
-	return Corrections{"Chủ hồ sơ": Applicant, "Tên chủ hồ sơ": Applicant, "Người nộp": Applicant, "Chủ sử dụng": Applicant}
+	return Corrections{
+		"Chủ hồ sơ":     Applicant,
+		"Tên chủ hồ sơ": Applicant,
+		"Người nộp":     Applicant,
+		"Chủ sử dụng":   Applicant,
+	}
 }
