@@ -22,6 +22,9 @@ const (
 	maxSheets  = 1000      // sheets in an archive
 )
 
+// stringOverhead is the memory that a string takes besides its bytes. It makes empty strings count towards maxText.
+const stringOverhead = 16
+
 // The errors of a file that exceeds a limit, and of one that cannot be read to its end.
 var (
 	ErrLarge   = i18n.NewError("the file is too large; split it into several")
@@ -87,12 +90,15 @@ func (b *Book) current() *Sheet {
 
 // hide records that a line of the current sheet is hidden or filtered out.
 func (b *Book) hide(line int) {
-	s := b.current()
-	if s.Hidden == nil {
-		s.Hidden = map[int]bool{}
+	sheet := b.current()
+	if sheet.Hidden == nil {
+		sheet.Hidden = map[int]bool{}
 	}
-	if b.cells++; b.cells <= maxCells {
-		s.Hidden[line] = true
+
+	// A hidden line counts as a cell, so that the map cannot grow without bound.
+	b.cells++
+	if b.cells <= maxCells {
+		sheet.Hidden[line] = true
 	}
 }
 
@@ -108,14 +114,17 @@ func (b *Book) Put(line, column int, text string) error {
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
 	}
-	s := b.current()
-	if len(s.Rows) == 0 || s.Rows[len(s.Rows)-1].Line != line {
-		s.Rows = append(s.Rows, Row{Line: line})
-		b.cells += 2
+
+	sheet := b.current()
+	if len(sheet.Rows) == 0 || sheet.Rows[len(sheet.Rows)-1].Line != line {
+		sheet.Rows = append(sheet.Rows, Row{Line: line})
+		b.cells += 2 // a row takes about the memory of two cells
 	}
-	r := &s.Rows[len(s.Rows)-1]
-	b.cells += r.set(column, text)
-	if b.text += len(text); b.cells > maxCells || b.text > maxText {
+	row := &sheet.Rows[len(sheet.Rows)-1]
+	b.cells += row.set(column, text)
+	b.text += len(text)
+
+	if b.cells > maxCells || b.text > maxText {
 		return ErrLarge
 	}
 	return nil
@@ -123,17 +132,20 @@ func (b *Book) Put(line, column int, text string) error {
 
 // fillMerged copies the text of each merged cell into all its rows.
 func (b *Book) fillMerged() error {
-	steps := 0
-	for _, s := range b.Sheets {
-		for _, m := range s.Merged {
-			i, found := slices.BinarySearchFunc(s.Rows, m.From, func(r Row, line int) int { return r.Line - line })
-			if !found || m.Column < 0 || m.Column >= len(s.Rows[i].Cells) {
+	filled := 0
+	for _, sheet := range b.Sheets {
+		rows := sheet.Rows
+		for _, merged := range sheet.Merged {
+			top, found := slices.BinarySearchFunc(rows, merged.From, func(r Row, line int) int { return r.Line - line })
+			if !found || merged.Column < 0 || merged.Column >= len(rows[top].Cells) {
 				continue
 			}
-			text := s.Rows[i].Cells[m.Column]
-			for i++; i < len(s.Rows) && s.Rows[i].Line <= m.To; i++ {
-				s.Rows[i].set(m.Column, text)
-				if steps++; steps > maxCells {
+
+			text := rows[top].Cells[merged.Column]
+			for i := top + 1; i < len(rows) && rows[i].Line <= merged.To; i++ {
+				rows[i].set(merged.Column, text)
+				filled++
+				if filled > maxCells { // ranges may overlap, so the size of the book does not bound the work
 					return ErrLarge
 				}
 			}

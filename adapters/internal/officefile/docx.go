@@ -9,27 +9,29 @@ import (
 // does. A document becomes one sheet, in which each paragraph outside tables and each row of a
 // table is a line. Tracked changes count as accepted. Numbers that Word generates for lists are
 // not part of the text.
-func ReadPackage(b []byte) (*Book, error) {
-	a, err := openArchive(b)
+func ReadPackage(content []byte) (*Book, error) {
+	zipped, err := openArchive(content)
 	if err != nil {
 		return nil, err
 	}
-	root, err := a.relations("")
+	root, err := zipped.relations("")
 	if err != nil {
 		return nil, err
 	}
-	part := root["officeDocument"]
-	if !strings.HasPrefix(strings.ToLower(part), "word/") {
-		return ReadXLSX(b)
+
+	mainPart := root["officeDocument"]
+	if !strings.HasPrefix(strings.ToLower(mainPart), "word/") {
+		return ReadXLSX(content)
 	}
-	w := &wordReader{book: &Book{}}
-	if err := a.walkPart(part, w.visit); err != nil {
+
+	reader := &wordReader{book: &Book{}}
+	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
 		return nil, err
 	}
-	if !w.whole {
+	if !reader.whole {
 		return nil, ErrDamaged
 	}
-	return w.book, w.book.fillMerged()
+	return reader.book, reader.book.fillMerged()
 }
 
 // wordReader reads the body of a document.
@@ -64,73 +66,85 @@ type wordCell struct {
 // leftOut lists the elements that hold an earlier state of the document, or a copy of some text.
 var leftOut = []string{"fallback", "movefrom", "tcprchange", "trprchange"}
 
-func (w *wordReader) visit(m *markup) error {
+func (w *wordReader) visit(token *markup) error {
 	if w.size > maxText {
 		return ErrLarge
 	}
+
 	switch {
 	case w.skipped != "":
-		if m.opens(w.skipped) && !m.empty {
-			w.nested++
-		} else if m.closes(w.skipped) {
-			if w.nested--; w.nested == 0 {
-				w.skipped = ""
-			}
-		}
-	case m.isText():
+		w.skip(token)
+	case token.isText():
 		if w.inside {
-			n, _ := w.text.Write(m.Text())
+			n, _ := w.text.Write(token.Text())
 			w.size += n
 		}
-	case m.opens("t"), m.closes("t"):
-		w.inside = m.opens("t") && !m.empty
-	case m.opens("br"), m.opens("cr"), m.opens("tab"):
+	case token.opens("t"), token.closes("t"):
+		w.inside = token.opens("t") && !token.empty
+	case token.opens("br"), token.opens("cr"), token.opens("tab"):
 		w.text.WriteByte(' ')
-	case m.opens("nobreakhyphen"):
+	case token.opens("nobreakhyphen"):
 		w.text.WriteByte('-')
-	case m.closes("p"), m.opens("p") && m.empty:
-		if w.depth > 0 {
+	case token.closes("p"), token.opens("p") && token.empty:
+		if w.depth > 0 { // the paragraphs of a cell are one text
 			w.text.WriteByte(' ')
 			return nil
 		}
 		w.line++
 		return w.book.Put(w.line, 0, w.take())
-	case m.closes("body"):
+	case token.closes("body"):
 		w.whole = w.depth == 0
-	case !m.empty && slices.ContainsFunc(leftOut, m.opens):
-		w.skipped, w.nested = string(m.name), 1
+	case !token.empty && slices.ContainsFunc(leftOut, token.opens):
+		w.skipped = string(token.name)
+		w.nested = 1
 	default:
-		return w.visitTable(m)
+		return w.visitTable(token)
 	}
 	return nil
 }
 
-// visitTable reads the structure of tables. A table within a cell interrupts the outer table.
-func (w *wordReader) visitTable(m *markup) error {
+// skip passes over a token inside an element that is left out, and finds the end of that element.
+func (w *wordReader) skip(token *markup) {
 	switch {
-	case m.opens("tbl") && !m.empty:
-		if w.depth++; w.depth > 1 {
+	case token.opens(w.skipped) && !token.empty:
+		w.nested++
+	case token.closes(w.skipped):
+		w.nested--
+		if w.nested == 0 {
+			w.skipped = ""
+		}
+	}
+}
+
+// visitTable reads the structure of tables. A table within a cell interrupts the outer table.
+func (w *wordReader) visitTable(token *markup) error {
+	switch {
+	case token.opens("tbl") && !token.empty:
+		w.depth++
+		if w.depth > 1 {
 			w.endCell()
 			w.endRow()
 		}
 		return w.writeRows()
 	case w.depth == 0:
-	case m.closes("tbl"):
+		// The elements below matter only inside a table.
+	case token.closes("tbl"):
 		w.depth--
 		return w.writeRows()
-	case m.opens("trpr"), m.closes("trpr"):
-		w.inRowPr = m.opens("trpr") && !m.empty
-	case m.opens("del"):
+	case token.opens("trpr"), token.closes("trpr"):
+		w.inRowPr = token.opens("trpr") && !token.empty
+	case token.opens("del"):
+		// Only among the properties of a row does it delete the whole row.
 		w.deleted = w.deleted || w.inRowPr
-	case m.opens("gridbefore"):
-		w.grid = min(max(m.number("val", 0), 0), maxColumns)
-	case m.opens("gridspan"):
-		w.cell.span = min(m.number("val", 1), maxColumns)
-	case m.opens("vmerge"):
-		w.cell.continues = m.attr("val") != "restart"
-	case m.closes("tc"):
+	case token.opens("gridbefore"):
+		w.grid = min(max(token.number("val", 0), 0), maxColumns)
+	case token.opens("gridspan"):
+		w.cell.span = min(token.number("val", 1), maxColumns)
+	case token.opens("vmerge"):
+		w.cell.continues = token.attr("val") != "restart"
+	case token.closes("tc"):
 		w.endCell()
-	case m.closes("tr"):
+	case token.closes("tr"):
 		w.endRow()
 	}
 	return nil
@@ -164,6 +178,7 @@ func (w *wordReader) writeRows() error {
 	if len(w.rows) == 0 {
 		return nil
 	}
+
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
 	var open [maxColumns]Span // by column, the cell that the next row may continue
 	end := func(column int) {
@@ -171,28 +186,32 @@ func (w *wordReader) writeRows() error {
 			w.book.merge(s)
 		}
 	}
+
 	for _, row := range w.rows {
 		w.line++
 		column := -1
-		for _, c := range row {
+		for _, cell := range row {
+			// In a shorter row, a cell goes to the column of the widest row in which it starts.
 			column++
-			for len(row) < len(widest) && column+1 < len(widest) && widest[column+1].start <= c.start {
+			for len(row) < len(widest) && column+1 < len(widest) && widest[column+1].start <= cell.start {
 				column++
 			}
 			if column >= maxColumns {
 				break
 			}
-			if c.continues && c.text == "" && open[column].To == w.line-1 {
+
+			if cell.continues && cell.text == "" && open[column].To == w.line-1 {
 				open[column].To = w.line
 				continue
 			}
 			end(column)
-			open[column] = Span{column, w.line, w.line}
-			if err := w.book.Put(w.line, column, c.text); err != nil {
+			open[column] = Span{Column: column, From: w.line, To: w.line}
+			if err := w.book.Put(w.line, column, cell.text); err != nil {
 				return err
 			}
 		}
 	}
+
 	for column := range min(len(widest), maxColumns) {
 		end(column)
 	}

@@ -97,120 +97,105 @@ func (m *markup) number(name string, fallback int) int {
 
 // ReadXML reads an Excel 2003 XML spreadsheet.
 func ReadXML(text string) (*Book, error) {
-	out := &Book{}
-	line := 0
-	column := 0
-	next := 0
-	down := 0
-	var value strings.Builder
-	inside, whole := false, false
-	err := walk(strings.NewReader(text), false, func(m *markup) error {
-		switch {
-		case m.isText():
-			if inside {
-				value.Write(m.Text())
-			}
-		case m.closes("workbook"):
-			whole = true
-		case m.opens("worksheet"):
-			out.addSheet(m.attr("name"))
-			line = 0
-		case m.opens("date1904"):
-			out.Epoch = epoch1904
-		case m.opens("row"):
-			line, next = m.number("index", line+1), 0
-			if m.flag("hidden") {
-				out.hide(line)
-			}
-		case m.opens("visible"):
-			inside = !m.empty
-			value.Reset()
-		case m.closes("visible"):
-			inside = false
-			out.current().IsHidden = strings.HasSuffix(value.String(), "Hidden")
-		case m.opens("cell"):
-			column = m.number("index", next+1) - 1
-			down = m.number("mergedown", 0)
-			next = column + 1 + max(0, m.number("mergeacross", 0))
-		case m.opens("data"):
-			inside = !m.empty
-			value.Reset()
-		case m.closes("data"):
-			inside = false
-			if err := out.Put(line, column, value.String()); err != nil {
-				return err
-			}
-			if down > 0 {
-				out.merge(Span{column, line, line + down})
-			}
-		}
-		return nil
-	})
-	if err != nil {
+	reader := &xmlReader{book: &Book{}}
+	if err := walk(strings.NewReader(text), false, reader.visit); err != nil {
 		return nil, err
 	}
-	if !whole {
+	if !reader.whole {
 		return nil, ErrDamaged
 	}
-	return out, out.fillMerged()
+	return reader.book, reader.book.fillMerged()
+}
+
+// xmlReader reads the sheets of an Excel 2003 XML spreadsheet.
+type xmlReader struct {
+	book         *Book
+	line, column int // of the current cell
+	nextColumn   int // of the next cell, unless that gives its own
+	mergeDown    int // how many further rows the current cell covers
+	value        strings.Builder
+	inside       bool // within an element whose text goes to value
+	whole        bool // the workbook has ended
+}
+
+func (x *xmlReader) visit(token *markup) error {
+	switch {
+	case token.isText():
+		if x.inside {
+			x.value.Write(token.Text())
+		}
+	case token.closes("workbook"):
+		x.whole = true
+	case token.opens("worksheet"):
+		x.book.addSheet(token.attr("name"))
+		x.line = 0
+	case token.opens("date1904"):
+		x.book.Epoch = epoch1904
+	case token.opens("row"):
+		x.line = token.number("index", x.line+1)
+		x.nextColumn = 0
+		if token.flag("hidden") {
+			x.book.hide(x.line)
+		}
+	case token.opens("cell"):
+		x.column = token.number("index", x.nextColumn+1) - 1 // the file counts from 1
+		x.mergeDown = token.number("mergedown", 0)
+		x.nextColumn = x.column + 1 + max(0, token.number("mergeacross", 0))
+	case token.opens("visible"), token.opens("data"):
+		x.inside = !token.empty
+		x.value.Reset()
+	case token.closes("visible"): // its text is SheetVisible, SheetHidden or SheetVeryHidden
+		x.inside = false
+		x.book.current().IsHidden = strings.HasSuffix(x.value.String(), "Hidden")
+	case token.closes("data"):
+		x.inside = false
+		if err := x.book.Put(x.line, x.column, x.value.String()); err != nil {
+			return err
+		}
+		if x.mergeDown > 0 {
+			x.book.merge(Span{Column: x.column, From: x.line, To: x.line + x.mergeDown})
+		}
+	}
+	return nil
 }
 
 // ReadHTML reads the tables of a web page, which many systems name .xls. Each table,
 // even a nested one, becomes a sheet.
 func ReadHTML(text string) (*Book, error) {
-	out := &Book{}
-	var open []*table
-	err := walk(strings.NewReader(text), true, func(m *markup) error {
-		if m.opens("table") {
-			if len(open) == 100 {
+	book := &Book{}
+	var open []*table // the tables that have not ended, the innermost last
+	err := walk(strings.NewReader(text), true, func(token *markup) error {
+		if token.opens("table") {
+			if len(open) == maxNestedTables {
 				return ErrDamaged
 			}
-			out.addSheet("")
-			open = append(open, &table{book: out, sheet: out.active})
+			book.addSheet("")
+			open = append(open, &table{book: book, sheet: book.active})
 			return nil
 		}
 		if len(open) == 0 {
 			return nil
 		}
-		t := open[len(open)-1]
-		switch {
-		case m.isText():
-			if t.inside {
-				t.text.Write(m.Text())
-			}
-		case m.opens("br"), m.opens("p"), m.opens("div"), m.opens("li"):
-			t.text.WriteByte(' ')
-		case m.opens("tr"):
-			err := t.endRow()
-			t.begun = true
-			if strings.Contains(strings.ReplaceAll(m.attr("style"), " ", ""), "display:none") {
-				out.active = t.sheet
-				out.hide(t.line + 1)
-			}
-			return err
-		case m.closes("tr"):
-			return t.endRow()
-		case m.opens("td"), m.opens("th"):
-			if err := t.closeCell(); err != nil {
-				return err
-			}
-			return t.openCell(m.number("colspan", 1), m.number("rowspan", 1))
-		case m.closes("td"), m.closes("th"):
-			return t.closeCell()
-		case m.closes("table"):
+
+		innermost := open[len(open)-1]
+		if token.closes("table") {
 			open = open[:len(open)-1]
-			return t.endRow()
+			return innermost.endRow()
 		}
-		return nil
+		return innermost.visit(token)
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	if len(open) > 0 {
 		return nil, ErrDamaged
 	}
-	return out, nil
+	return book, nil
 }
+
+// maxNestedTables is the most tables of a web page that may be open at once.
+const maxNestedTables = 100
 
 // table is an HTML table being read. A cell that spans rows shifts the cells of the
 // following rows to the right.
@@ -232,11 +217,43 @@ type spanningCell struct {
 }
 
 func (t *table) openCell(colspan, rowspan int) error {
-	t.begun, t.inside = true, true
+	t.begun = true
+	t.inside = true
 	t.colspan = min(max(colspan, 1), maxColumns)
 	t.rowspan = max(rowspan, 1)
 	t.text.Reset()
 	return t.fillSpanned()
+}
+
+// visit reads a token inside the table. HTML may omit end tags, so a new row or cell also ends the one before.
+func (t *table) visit(token *markup) error {
+	switch {
+	case token.isText():
+		if t.inside {
+			t.text.Write(token.Text())
+		}
+	case token.opens("br"), token.opens("p"), token.opens("div"), token.opens("li"):
+		t.text.WriteByte(' ')
+	case token.opens("tr"):
+		if err := t.endRow(); err != nil {
+			return err
+		}
+		t.begun = true
+		if style := strings.ReplaceAll(token.attr("style"), " ", ""); strings.Contains(style, "display:none") {
+			t.book.active = t.sheet // a nested table may have made its own sheet the current one
+			t.book.hide(t.line + 1)
+		}
+	case token.closes("tr"):
+		return t.endRow()
+	case token.opens("td"), token.opens("th"):
+		if err := t.closeCell(); err != nil {
+			return err
+		}
+		return t.openCell(token.number("colspan", 1), token.number("rowspan", 1))
+	case token.closes("td"), token.closes("th"):
+		return t.closeCell()
+	}
+	return nil
 }
 
 // fillSpanned fills and skips the next columns that cells from above cover.
@@ -261,18 +278,22 @@ func (t *table) closeCell() error {
 		return nil
 	}
 	t.inside = false
+
 	text := strings.TrimSpace(t.text.String())
 	if err := t.put(text); err != nil {
 		return err
 	}
-	for i := 0; i < t.colspan && t.column < maxColumns; i, t.column = i+1, t.column+1 {
+
+	// Move past the columns of the cell. If it spans rows, reserve those columns in the rows below.
+	end := min(t.column+t.colspan, maxColumns)
+	for ; t.column < end; t.column++ {
 		if t.rowspan == 1 {
 			continue
 		}
 		for len(t.above) <= t.column {
 			t.above = append(t.above, spanningCell{})
 		}
-		t.above[t.column] = spanningCell{t.rowspan - 1, text}
+		t.above[t.column] = spanningCell{rows: t.rowspan - 1, text: text}
 		text = "" // only its first column gets the text
 	}
 	return nil
@@ -280,16 +301,22 @@ func (t *table) closeCell() error {
 
 // endRow ends the current row, if any.
 func (t *table) endRow() error {
-	if err := t.closeCell(); err != nil || !t.begun {
+	if err := t.closeCell(); err != nil {
 		return err
 	}
+	if !t.begun {
+		return nil
+	}
+
+	// Cells from above may also cover columns after the row's last cell.
 	for t.column < len(t.above) {
 		if err := t.fillSpanned(); err != nil {
 			return err
 		}
 		t.column++
 	}
-	t.line = t.line + 1
+
+	t.line++
 	t.column = 0
 	t.begun = false
 	return nil

@@ -49,13 +49,10 @@ func partialRuneLen(b []byte) int {
 // Clean normalises a text for display and comparison: NFC, single spaces, none at the
 // ends, and no control characters, invisible ones or look-alikes.
 func Clean(s string) string {
-	simple := true // the common case
-	for i := 0; i < len(s) && simple; i++ {
-		simple = s[i] > ' ' && s[i] < 0x7f || s[i] == ' ' && i > 0 && i < len(s)-1 && s[i-1] != ' '
-	}
-	if simple {
+	if isCleanASCII(s) { // the common case
 		return s
 	}
+
 	s = strings.Map(func(r rune) rune {
 		if unicode.In(r, unicode.Cc, unicode.Cf) && !unicode.IsSpace(r) {
 			return -1
@@ -63,4 +60,18 @@ func Clean(s string) string {
 		return r
 	}, s)
 	return strings.Join(strings.Fields(i18n.Plain(s)), " ")
+}
+
+// isCleanASCII reports whether s has only printable ASCII characters, with single spaces between words.
+func isCleanASCII(s string) bool {
+	for i := range len(s) {
+		if isVisible := s[i] > ' ' && s[i] < 0x7f; isVisible {
+			continue
+		}
+		isInner := i > 0 && i < len(s)-1
+		if s[i] != ' ' || !isInner || s[i-1] == ' ' {
+			return false
+		}
+	}
+	return true
 }

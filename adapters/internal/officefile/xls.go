@@ -15,30 +15,38 @@ import (
 
 // ReadXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
 // stored values of formulas and merged cells. Nothing in it is executed.
-func ReadXLS(b []byte) (*Book, error) {
-	files, err := mscfb.New(bytes.NewReader(b))
+func ReadXLS(content []byte) (*Book, error) {
+	streams, err := mscfb.New(bytes.NewReader(content))
 	if err != nil {
 		return nil, ErrDamaged
 	}
-	for f, err := files.Next(); err == nil; f, err = files.Next() {
-		switch f.Name {
+
+	for stream, err := streams.Next(); err == nil; stream, err = streams.Next() {
+		switch stream.Name {
 		case "Workbook":
-			// A stream can be longer than its file only if its sectors form a cycle. The library's
-			// time is quadratic in the size of one read, so keep reads small.
-			var stream bytes.Buffer
-			if _, err := io.CopyBuffer(struct{ io.Writer }{&stream}, io.LimitReader(f, int64(len(b))), make([]byte, 32<<10)); err != nil {
-				return nil, ErrDamaged
-			}
-			w := &workbook{book: &Book{}, sheets: map[int]Sheet{}}
-			if err := w.read(stream.Bytes()); err != nil {
-				return nil, err
-			}
-			return w.book, w.book.fillMerged()
+			// A stream can be longer than its file only if its sectors form a cycle.
+			return readWorkbookStream(io.LimitReader(stream, int64(len(content))))
 		case "EncryptedPackage":
 			return nil, errLocked
 		}
 	}
 	return nil, i18n.NewError("the .xls file is too old or is not a spreadsheet; open it in Excel and save it as .xlsx")
+}
+
+// readWorkbookStream reads the stream of an .xls file that holds its records.
+func readWorkbookStream(stream io.Reader) (*Book, error) {
+	// The library's time is quadratic in the size of one read, so keep reads small. The wrapper hides the
+	// buffer's ReadFrom, which would choose the size itself.
+	var records bytes.Buffer
+	if _, err := io.CopyBuffer(struct{ io.Writer }{&records}, stream, make([]byte, 32<<10)); err != nil {
+		return nil, ErrDamaged
+	}
+
+	w := &workbook{book: &Book{}, sheets: map[int]Sheet{}}
+	if err := w.read(records.Bytes()); err != nil {
+		return nil, err
+	}
+	return w.book, w.book.fillMerged()
 }
 
 var errLocked = i18n.NewError("the file is password-protected; save it without a password")
@@ -74,45 +82,54 @@ type workbook struct {
 	line, column int
 }
 
+// read reads all records. They form substreams: one for the workbook as a whole, and then one for each sheet.
 func (w *workbook) read(stream []byte) error {
 	for at := 0; at < len(stream); {
-		id, data, next := recordAt(stream, at)
+		id, parts, next := continuedRecordAt(stream, at)
 		if next < 0 {
 			return ErrDamaged
 		}
-		parts := [][]byte{data}
-		for next < len(stream) {
-			follows, more, after := recordAt(stream, next)
-			if follows != recContinue || after < 0 {
-				break
+
+		switch {
+		case id == recBegin:
+			w.depth++
+			if sheet, ok := w.sheets[at]; ok && w.depth == 1 {
+				w.book.addSheet(sheet.Name)
+				w.book.current().IsHidden = sheet.IsHidden
 			}
-			parts, next = append(parts, more), after
-		}
-		var err error
-		switch id {
-		case recBegin:
-			if w.depth++; w.depth == 1 {
-				if s, ok := w.sheets[at]; ok {
-					w.book.addSheet(s.Name)
-					w.book.current().IsHidden = s.IsHidden
-				}
-			}
-		case recEnd:
+		case id == recEnd:
 			w.depth--
-		default:
-			if w.depth == 1 {
-				err = w.readRecord(id, &recordReader{parts: parts})
+		case w.depth == 1: // deeper records belong to a chart
+			if err := w.readRecord(id, &recordReader{parts: parts}); err != nil {
+				return err
 			}
-		}
-		if err != nil {
-			return err
 		}
 		at = next
 	}
+
 	if w.depth != 0 {
 		return ErrDamaged
 	}
 	return nil
+}
+
+// continuedRecordAt is like [recordAt], but also takes the CONTINUE records that follow.
+func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int) {
+	id, data, next := recordAt(stream, at)
+	if next < 0 {
+		return 0, nil, -1
+	}
+
+	parts = [][]byte{data}
+	for next < len(stream) {
+		followingID, more, after := recordAt(stream, next)
+		if followingID != recContinue || after < 0 {
+			break
+		}
+		parts = append(parts, more)
+		next = after
+	}
+	return id, parts, next
 }
 
 // recordAt returns the record at an offset and the offset of the next, or -1 if the
@@ -129,83 +146,110 @@ func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	return id, stream[at+4 : next], next
 }
 
-// readRecord reads a record of the workbook or of a sheet.
-func (w *workbook) readRecord(id int, p *recordReader) error {
+// readRecord reads a record of the workbook or of a sheet. Records count rows from 0, whereas lines count from 1.
+func (w *workbook) readRecord(id int, record *recordReader) error {
 	switch id {
 	case recPassword:
 		return errLocked
 	case recDateMode:
-		w.book.Epoch = epoch1904 * min(p.u16(), 1)
+		w.book.Epoch = epoch1904 * min(record.u16(), 1)
 	case recSheet:
-		begin, flags := p.u32(), p.u16()
-		w.sheets[begin] = Sheet{Name: p.chars(p.u8(), p.u8()), IsHidden: flags&3 != 0}
+		offset := record.u32()
+		isHidden := record.u16()&3 != 0
+		nameLength := record.u8()
+		nameFlags := record.u8()
+		w.sheets[offset] = Sheet{Name: record.chars(nameLength, nameFlags), IsHidden: isHidden}
 	case recRow:
-		line := p.u16() + 1
-		if p.skip(10); p.u16()&0x20 != 0 {
+		line := record.u16() + 1
+		record.skip(10) // to the row's flags
+		if isHidden := record.u16()&0x20 != 0; isHidden {
 			w.book.hide(line)
 		}
 	case recTexts:
-		p.skip(4)
-		for n, size := p.u32(), 0; n > 0 && !p.short; n-- {
-			text := p.text()
-			w.shared = append(w.shared, text)
-			if size += len(text) + 16; size > maxText {
-				return ErrLarge
-			}
+		if err := w.readSharedTexts(record); err != nil {
+			return err
 		}
-	case recString:
-		return w.book.Put(w.line, w.column, p.text())
+	case recString: // the text of the formula before
+		return w.book.Put(w.line, w.column, record.text())
 	case recMerged:
-		for n := p.u16(); n > 0 && !p.short; n-- {
-			from := p.u16()
-			to := p.u16()
-			column := p.u16()
-			if p.skip(2); to > from {
-				w.book.merge(Span{column, from + 1, to + 1})
-			}
-		}
+		w.readMerged(record)
 	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recFormula:
-		w.line, w.column = p.u16()+1, p.u16()
-		return w.readCell(id, p)
+		w.line = record.u16() + 1
+		w.column = record.u16()
+		return w.readCell(id, record)
 	}
-	if p.short {
+
+	if record.short {
 		return ErrDamaged
 	}
 	return nil
 }
 
+// readSharedTexts reads the table of texts that cells refer to by index.
+func (w *workbook) readSharedTexts(record *recordReader) error {
+	record.skip(4) // how often the texts are used
+	size := 0
+	for left := record.u32(); left > 0 && !record.short; left-- {
+		text := record.text()
+		w.shared = append(w.shared, text)
+		size += len(text) + stringOverhead
+		if size > maxText {
+			return ErrLarge
+		}
+	}
+	return nil
+}
+
+// readMerged reads a list of merged cells, and keeps those that span several rows.
+func (w *workbook) readMerged(record *recordReader) {
+	for left := record.u16(); left > 0 && !record.short; left-- {
+		firstRow := record.u16()
+		lastRow := record.u16()
+		column := record.u16()
+		record.skip(2) // the last column
+		if lastRow > firstRow {
+			w.book.merge(Span{Column: column, From: firstRow + 1, To: lastRow + 1})
+		}
+	}
+}
+
 // readCell reads the value of a cell, or of several adjacent cells.
-func (w *workbook) readCell(id int, p *recordReader) error {
+func (w *workbook) readCell(id int, record *recordReader) error {
+	const formatSize = 2 // each value follows the index of its format
+
 	if id == recRKs {
-		for column := w.column; p.left() >= 6; column++ {
-			p.skip(2)
-			if err := w.book.Put(w.line, column, formatRK(p.u32())); err != nil {
+		for column := w.column; record.left() >= formatSize+4; column++ {
+			record.skip(formatSize)
+			if err := w.book.Put(w.line, column, formatRK(record.u32())); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	p.skip(2)
+
+	record.skip(formatSize)
 	text := ""
 	switch id {
 	case recShared:
-		n := p.u32()
-		if n >= len(w.shared) {
+		index := record.u32()
+		if index >= len(w.shared) {
 			return ErrDamaged
 		}
-		text = w.shared[n]
+		text = w.shared[index]
 	case recLabel, recRich:
-		text = p.text()
+		text = record.text()
 	case recNumber:
-		text = formatNumber(p.f64())
+		text = formatNumber(record.f64())
 	case recRK:
-		text = formatRK(p.u32())
+		text = formatRK(record.u32())
 	case recFormula:
-		if v := p.f64(); math.Float64bits(v)>>48 != 0xFFFF { // 0xFFFF marks a text, which follows, or no value
-			text = formatNumber(v)
+		// 0xFFFF in the top bits marks a text, which follows, or no value.
+		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
+			text = formatNumber(value)
 		}
 	}
-	if p.short {
+
+	if record.short {
 		return ErrDamaged
 	}
 	return w.book.Put(w.line, w.column, text)
@@ -241,9 +285,11 @@ func (p *recordReader) bytes(n int) []byte {
 		p.parts = p.parts[1:]
 	}
 	if n < 0 || len(p.parts[0]) < n {
-		p.parts, p.short = [][]byte{nil}, true
-		return make([]byte, 8)
+		p.parts = [][]byte{nil}
+		p.short = true
+		return make([]byte, 8) // enough for the widest number
 	}
+
 	b := p.parts[0][:n]
 	p.parts[0] = p.parts[0][n:]
 	return b

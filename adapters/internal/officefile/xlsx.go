@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,42 +34,51 @@ func openArchive(b []byte) (*archive, error) {
 // walkPart walks the XML of a part, matching its name in any case. A missing part is
 // treated as empty.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
-	for _, f := range a.File {
-		if !strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name) {
-			continue
-		}
-		r, err := f.Open()
-		if err != nil {
-			return ErrDamaged
-		}
-		defer r.Close()
-		a.left.R = r
-		err = walk(&a.left, false, visit)
-		if a.left.N <= 0 {
-			return ErrLarge
-		}
-		return err
+	i := slices.IndexFunc(a.File, func(f *zip.File) bool {
+		return strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name)
+	})
+	if i < 0 {
+		return nil
 	}
-	return nil
+
+	part, err := a.File[i].Open()
+	if err != nil {
+		return ErrDamaged
+	}
+	defer part.Close()
+
+	// To walk, a spent budget looks like the end of the part, so check the budget before the error.
+	a.left.R = part
+	err = walk(&a.left, false, visit)
+	if a.left.N <= 0 {
+		return ErrLarge
+	}
+	return err
 }
 
 // relations returns the parts that a part refers to, keyed both by relationship id and
 // by the last segment of the relationship type.
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
-	targets, count := map[string]string{}, 0
-	err := a.walkPart(dir+"_rels/"+base+".rels", func(m *markup) error {
-		if m.opens("relationship") {
-			if count++; count > maxParts {
-				return ErrLarge
-			}
-			target := strings.ReplaceAll(m.attr("target"), `\`, "/")
-			if !strings.HasPrefix(target, "/") {
-				target = dir + target
-			}
-			target = strings.TrimPrefix(path.Clean(target), "/")
-			targets[m.attr("id")], targets[path.Base(m.attr("type"))] = target, target
+	targets := map[string]string{}
+	count := 0
+	err := a.walkPart(dir+"_rels/"+base+".rels", func(token *markup) error {
+		if !token.opens("relationship") {
+			return nil
 		}
+		count++
+		if count > maxParts {
+			return ErrLarge
+		}
+
+		target := strings.ReplaceAll(token.attr("target"), `\`, "/")
+		if !strings.HasPrefix(target, "/") {
+			target = dir + target
+		}
+		target = strings.TrimPrefix(path.Clean(target), "/")
+
+		targets[token.attr("id")] = target
+		targets[path.Base(token.attr("type"))] = target
 		return nil
 	})
 	return targets, err
@@ -76,52 +86,63 @@ func (a *archive) relations(part string) (map[string]string, error) {
 
 // ReadXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
 // formulas and ignores macros.
-func ReadXLSX(b []byte) (*Book, error) {
-	a, err := openArchive(b)
+func ReadXLSX(content []byte) (*Book, error) {
+	zipped, err := openArchive(content)
 	if err != nil {
 		return nil, err
 	}
-	out := &Book{}
-	root, err := a.relations("")
+	root, err := zipped.relations("")
 	if err != nil {
 		return nil, err
 	}
-	workbook := root["officeDocument"]
-	targets, err := a.relations(workbook)
+
+	mainPart := root["officeDocument"]
+	targets, err := zipped.relations(mainPart)
 	if err != nil {
 		return nil, err
 	}
-	type sheetRef struct{ name, part, state string }
-	var sheets []sheetRef
-	err = a.walkPart(workbook, func(m *markup) error {
-		switch {
-		case m.opens("workbookpr") && m.flag("date1904"):
-			out.Epoch = epoch1904
-		case m.opens("sheet") && len(sheets) == maxSheets:
-			return ErrLarge
-		case m.opens("sheet"):
-			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")], m.attr("state")})
-		}
-		return nil
-	})
+	sheets, epoch, err := zipped.listSheets(mainPart)
 	if err != nil {
 		return nil, err
 	}
 	if len(sheets) == 0 {
 		return nil, i18n.NewError("the file is not a spreadsheet; save it as .xlsx or .csv")
 	}
-	shared, err := a.sharedStrings(targets["sharedStrings"])
+
+	shared, err := zipped.sharedStrings(targets["sharedStrings"])
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range sheets {
-		out.addSheet(p.name)
-		out.current().IsHidden = p.state == "hidden" || p.state == "veryHidden"
-		if err := a.walkPart(p.part, (&sheetReader{book: out, shared: shared}).visit); err != nil {
+
+	book := &Book{Epoch: epoch}
+	for _, sheet := range sheets {
+		book.addSheet(sheet.name)
+		book.current().IsHidden = sheet.state == "hidden" || sheet.state == "veryHidden"
+		reader := &sheetReader{book: book, shared: shared}
+		if err := zipped.walkPart(targets[sheet.id], reader.visit); err != nil {
 			return nil, err
 		}
 	}
-	return out, out.fillMerged()
+	return book, book.fillMerged()
+}
+
+// sheetRef is a sheet as its workbook lists it. id is that of the relationship which leads to its part.
+type sheetRef struct{ name, id, state string }
+
+// listSheets reads the main part of a workbook, which names its sheets and the epoch of its dates.
+func (a *archive) listSheets(part string) (sheets []sheetRef, epoch int, err error) {
+	err = a.walkPart(part, func(token *markup) error {
+		switch {
+		case token.opens("workbookpr") && token.flag("date1904"):
+			epoch = epoch1904
+		case token.opens("sheet") && len(sheets) == maxSheets:
+			return ErrLarge
+		case token.opens("sheet"):
+			sheets = append(sheets, sheetRef{name: token.attr("name"), id: token.attr("id"), state: token.attr("state")})
+		}
+		return nil
+	})
+	return sheets, epoch, err
 }
 
 // sharedStrings reads the table of strings that cells refer to by index, without
@@ -132,21 +153,23 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 	inside := false
 	phonetic := false
 	size := 0
-	err := a.walkPart(part, func(m *markup) error {
+
+	err := a.walkPart(part, func(token *markup) error {
 		switch {
-		case m.opens("t"):
-			inside = !phonetic && !m.empty
-		case m.closes("t"):
+		case token.opens("t"):
+			inside = !phonetic && !token.empty
+		case token.closes("t"):
 			inside = false
-		case m.opens("rph"):
-			phonetic = !m.empty
-		case m.closes("rph"):
+		case token.opens("rph"):
+			phonetic = !token.empty
+		case token.closes("rph"):
 			phonetic = false
-		case m.isText() && inside:
-			text.Write(m.Text())
-		case m.closes("si"), m.opens("si") && m.empty:
+		case token.isText() && inside:
+			text.Write(token.Text())
+		case token.closes("si"), token.opens("si") && token.empty: // an empty string has an index too
 			shared = append(shared, unescapeCR(text.String()))
-			if size += text.Len() + 16; size > maxText {
+			size += text.Len() + stringOverhead
+			if size > maxText {
 				return ErrLarge
 			}
 			text.Reset()
@@ -166,49 +189,67 @@ type sheetReader struct {
 	inside       bool // within the cell's value or text
 }
 
-func (c *sheetReader) visit(m *markup) error {
+func (c *sheetReader) visit(token *markup) error {
 	switch {
-	case m.isText():
+	case token.isText():
 		if c.inside {
-			c.value.Write(m.Text())
+			c.value.Write(token.Text())
 		}
-	case m.opens("c"):
-		c.column++
-		if at := m.attr("r"); at != "" {
-			c.column, _ = parseCellRef(at)
-		}
-		c.kind = m.attr("t")
-		c.value.Reset()
-	case m.opens("v"), m.opens("t"):
-		c.inside = !m.empty
-	case m.closes("v"), m.closes("t"):
-		c.inside = false
-	case m.closes("c"):
-		text := c.value.String()
-		if c.kind == "s" {
-			n, err := strconv.Atoi(strings.TrimSpace(text))
-			if err != nil || n < 0 || n >= len(c.shared) {
-				return ErrDamaged
-			}
-			text = c.shared[n]
-		} else if c.kind != "" {
-			text = unescapeCR(text)
-		}
-		return c.book.Put(c.line, c.column, text)
-	case m.opens("row"):
-		c.line, c.column = m.number("r", c.line+1), -1
-		if m.flag("hidden") {
+	case token.opens("row"):
+		// A row or a cell may omit its position, and then follows the one before.
+		c.line = token.number("r", c.line+1)
+		c.column = -1
+		if token.flag("hidden") {
 			c.book.hide(c.line)
 		}
-	case m.opens("mergecell"):
-		from, to, _ := strings.Cut(m.attr("ref"), ":")
-		column, top := parseCellRef(from)
-		if _, bottom := parseCellRef(to); bottom > top {
-			c.book.merge(Span{column, top, bottom})
+	case token.opens("c"):
+		c.column++
+		if ref := token.attr("r"); ref != "" {
+			c.column, _ = parseCellRef(ref)
 		}
-		if len(c.book.current().Merged) > maxCells {
-			return ErrLarge
+		c.kind = token.attr("t")
+		c.value.Reset()
+	case token.opens("v"), token.opens("t"):
+		c.inside = !token.empty
+	case token.closes("v"), token.closes("t"):
+		c.inside = false
+	case token.closes("c"):
+		return c.endCell()
+	case token.opens("mergecell"):
+		return c.merge(token.attr("ref"))
+	}
+	return nil
+}
+
+// endCell writes the cell that has just been read.
+func (c *sheetReader) endCell() error {
+	text := c.value.String()
+	if c.kind == "s" {
+		index, err := strconv.Atoi(strings.TrimSpace(text))
+		if err != nil {
+			return ErrDamaged
 		}
+		if index < 0 || index >= len(c.shared) {
+			return ErrDamaged
+		}
+		text = c.shared[index]
+	} else if c.kind != "" { // a cell without a type is a number
+		text = unescapeCR(text)
+	}
+	return c.book.Put(c.line, c.column, text)
+}
+
+// merge records a range of merged cells, such as "A2:B5", if it spans several rows.
+func (c *sheetReader) merge(ref string) error {
+	from, to, _ := strings.Cut(ref, ":")
+	column, top := parseCellRef(from)
+	_, bottom := parseCellRef(to)
+	if bottom > top {
+		c.book.merge(Span{Column: column, From: top, To: bottom})
+	}
+
+	if len(c.book.current().Merged) > maxCells {
+		return ErrLarge
 	}
 	return nil
 }
