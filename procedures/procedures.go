@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml LANGUAGE.md procedure.schema.json
+//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
+//go:embed LANGUAGE.md procedure.schema.json
 var files embed.FS
 
 // collection is one kind of shipped file.

@@ -33,50 +33,68 @@ func PlainSkeleton(name string) []byte { return skeleton("plain-procedure", name
 // CalendarSkeleton returns a commented calendar for the year first and the next. It has the
 // national days off or, for a year beyond the national calendar, those that the law and the
 // lunar calendar make likely. If neither covers a year, the error is a *calendar.RangeError.
-func CalendarSkeleton(name string, l i18n.Lang, first int) ([]byte, error) {
+func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 	national, err := Calendar("vietnam")
 	if err != nil {
 		return nil, err
 	}
-	var off []calendar.Closure
+
+	var closures []calendar.Closure
 	var worked strings.Builder
 	var undecided []string
 	for year := first; year <= first+1; year++ {
-		known, err := national.Year(year)
+		days, err := national.Year(year)
 		if err != nil {
-			var ok bool
-			if known.Closures, ok = lunar.Propose(year); !ok {
+			// The year is beyond the national calendar.
+			proposed, ok := lunar.Propose(year)
+			if !ok {
 				return nil, err
 			}
-			known.Provisional = true
+			days.Closures = proposed
+			days.Provisional = true
 		}
-		off = append(off, known.Closures...)
-		for _, w := range known.Worked {
+
+		closures = append(closures, days.Closures...)
+		for _, w := range days.Worked {
 			fmt.Fprintf(&worked, "  - {date: %q, for: %q, title: %s | %s}\n", w.Date, w.For, w.Title.VI, w.Title.EN)
 		}
-		if known.Provisional {
+		if days.Provisional {
 			undecided = append(undecided, strconv.Itoa(year))
 		}
 	}
-	var closures strings.Builder
-	for len(off) > 0 {
+
+	emptyList := ""
+	if worked.Len() == 0 {
+		emptyList = " []"
+	}
+	return skeleton("calendar", name, lang,
+		"NONE", emptyList,
+		"FIRST", strconv.Itoa(first),
+		"LAST", strconv.Itoa(first+1),
+		"UNDECIDED", strings.Join(undecided, ", "),
+		"CLOSURES\n", formatClosures(closures),
+		"WORKED\n", worked.String(),
+	), nil
+}
+
+// formatClosures returns the items of a YAML list. Consecutive days with one title become one item.
+func formatClosures(closures []calendar.Closure) string {
+	var text strings.Builder
+	for len(closures) > 0 {
+		first := closures[0]
 		n := 1
-		for n < len(off) && off[n].Date == off[0].Date+calendar.Date(n) && off[n].Title == off[0].Title {
+		for n < len(closures) && closures[n].Date == first.Date+calendar.Date(n) && closures[n].Title == first.Title {
 			n++
 		}
-		fmt.Fprintf(&closures, "  - {date: %q, ", off[0].Date)
+
+		fmt.Fprintf(&text, "  - {date: %q, ", first.Date)
 		if n > 1 {
-			fmt.Fprintf(&closures, "to: %q, ", off[n-1].Date)
+			fmt.Fprintf(&text, "to: %q, ", closures[n-1].Date)
 		}
-		fmt.Fprintf(&closures, "title: %s | %s}\n", off[0].Title.VI, off[0].Title.EN)
-		off = off[n:]
+		fmt.Fprintf(&text, "title: %s | %s}\n", first.Title.VI, first.Title.EN)
+		closures = closures[n:]
 	}
-	none := ""
-	if worked.Len() == 0 {
-		none = " []"
-	}
-	return skeleton("calendar", name, l, "NONE", none, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(first+1),
-		"UNDECIDED", strings.Join(undecided, ", "), "CLOSURES\n", closures.String(), "WORKED\n", worked.String()), nil
+	return text.String()
 }
 
 // ZonedCalendarSkeleton is [CalendarSkeleton] for any country: a calendar of ten years in an IANA time
@@ -101,12 +119,15 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 		b, _ := Load("certified-copy") // embedded: cannot fail
 		runs = append(runs, source.Read(b).Definition)
 	}
-	return skeleton("district", name, l, append(staffing("trung-tam", "lanh-dao", "van-phong", runs), "CALENDAR", calendar)...)
+
+	replacements := append(staffing("trung-tam", "lanh-dao", "van-phong", runs), "CALENDAR", calendar)
+	return skeleton("district", name, l, replacements...)
 }
 
 // PlainDistrictSkeleton is [DistrictSkeleton] for another country, in English. It needs a procedure to run.
 func PlainDistrictSkeleton(name, calendar string, runs ...*procedure.Definition) []byte {
-	return skeleton("plain-district", name, i18n.EN, append(staffing("reception", "management", "casework", runs), "CALENDAR", calendar)...)
+	replacements := append(staffing("reception", "management", "casework", runs), "CALENDAR", calendar)
+	return skeleton("plain-district", name, i18n.EN, replacements...)
 }
 
 // The names that suggest a role of the desk, and one of the leaders. Any other is the office's.
@@ -120,24 +141,30 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 	roles := map[string][]string{} // by unit
 	units := map[string][]string{} // by role or body
 	var names []string             // the keys of units, in order
-	var bound, listed strings.Builder
-	for _, d := range runs {
-		if slices.ContainsFunc(runs, func(o *procedure.Definition) bool { return o.Name == d.Name && o.Version > d.Version }) {
+	var listed strings.Builder
+	for _, definition := range runs {
+		isNewer := func(other *procedure.Definition) bool {
+			return other.Name == definition.Name && other.Version > definition.Version
+		}
+		if slices.ContainsFunc(runs, isNewer) {
 			continue
 		}
-		fmt.Fprintf(&listed, "  %s: {}\n", d.Name)
-		for _, r := range d.Roles {
+		fmt.Fprintf(&listed, "  %s: {}\n", definition.Name)
+
+		for _, role := range definition.Roles {
 			unit := office
-			if deskRole.MatchString(r.Name) {
+			if deskRole.MatchString(role.Name) {
 				unit = desk
-			} else if leaderRole.MatchString(r.Name) {
+			} else if leaderRole.MatchString(role.Name) {
 				unit = leaders
 			}
-			held, body := procedure.SplitRole(r.Name)
-			if !slices.Contains(roles[unit], held) {
-				roles[unit] = append(roles[unit], held)
+
+			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit.
+			rank, body := procedure.SplitRole(role.Name)
+			if !slices.Contains(roles[unit], rank) {
+				roles[unit] = append(roles[unit], rank)
 			}
-			name := cmp.Or(body, r.Name)
+			name := cmp.Or(body, role.Name)
 			if units[name] == nil {
 				names = append(names, name)
 			}
@@ -146,12 +173,17 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 			}
 		}
 	}
+
+	var bound strings.Builder
 	for _, name := range names {
 		fmt.Fprintf(&bound, "  %s: [%s]\n", name, strings.Join(units[name], ", "))
 	}
 	return []string{
-		"ROLES", bound.String(), "PROCEDURES\n", listed.String(),
-		"DESK", strings.Join(roles[desk], ", "), "LEADERS", strings.Join(roles[leaders], ", "),
-		"OFFICE, ", strings.Join(append(roles[office], ""), ", "), "OFFICE", strings.Join(roles[office], ", "),
+		"ROLES", bound.String(),
+		"PROCEDURES\n", listed.String(),
+		"DESK", strings.Join(roles[desk], ", "),
+		"LEADERS", strings.Join(roles[leaders], ", "),
+		"OFFICE, ", strings.Join(append(roles[office], ""), ", "), // no comma is left if the office has no role
+		"OFFICE", strings.Join(roles[office], ", "),
 	}
 }

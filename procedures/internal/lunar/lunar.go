@@ -35,34 +35,38 @@ const epoch = 2440588
 
 // Of returns the lunar date of a Gregorian date.
 func Of(d calendar.Date) Date {
-	jd := int(d) + epoch
-	k := int((float64(jd) - 2415021.076998695) / synodic)
-	start := newMoonDay(k + 1)
-	if start > jd {
-		start = newMoonDay(k)
+	julianDay := int(d) + epoch
+	k := int((float64(julianDay) - 2415021.076998695) / synodic) // lunar months since 1900
+	monthStart := newMoonDay(k + 1)
+	if monthStart > julianDay {
+		monthStart = newMoonDay(k)
 	}
+
+	// Months are counted from the 11th month before this one. year is the one in which the next 11th month begins.
 	year := d.Year()
-	a11, b11 := month11(year), 0
-	if a11 >= start {
-		a11, b11 = month11(year-1), a11
-	} else {
-		b11 = month11(year + 1)
+	if month11(year) < monthStart {
 		year++
 	}
-	since := (start - a11) / 29
-	month, leap := since+11, false
-	if b11-a11 > 365 {
-		if at := leapOffset(a11); since >= at {
-			month, leap = since+10, since == at
+	previous11, next11 := month11(year-1), month11(year)
+	monthsSince := (monthStart - previous11) / 29
+
+	// If thirteen months lie between the two, the leap month repeats the number of the month before it.
+	month := monthsSince + 11
+	isLeap := false
+	if next11-previous11 > 365 {
+		if leapAt := leapOffset(previous11); monthsSince >= leapAt {
+			month--
+			isLeap = monthsSince == leapAt
 		}
 	}
 	if month > 12 {
 		month -= 12
 	}
-	if month >= 11 && since < 4 {
+
+	if month >= 11 && monthsSince < 4 { // the end of the lunar year before
 		year--
 	}
-	return Date{Year: year, Month: month, Day: jd - start + 1, Leap: leap}
+	return Date{Year: year, Month: month, Day: julianDay - monthStart + 1, Leap: isLeap}
 }
 
 // Find returns the Gregorian date of a day in an ordinary (not leap) month of the lunar
@@ -117,6 +121,8 @@ func newMoon(k int) float64 {
 	t2, t3 := t*t, t*t*t
 	jd := 2415020.75933 + 29.53058868*n + 0.0001178*t2 - 0.000000155*t3
 	jd += 0.00033 * sin(166.56+132.87*t-0.009173*t2)
+
+	// Correct the mean new moon for the uneven motions of the sun and the moon.
 	m := 359.2242 + 29.10535608*n - 0.0000333*t2 - 0.00000347*t3    // the sun's mean anomaly
 	mpr := 306.0253 + 385.81691806*n + 0.0107306*t2 + 0.00001236*t3 // the moon's
 	f := 21.2964 + 390.67050646*n - 0.0016528*t2 - 0.00000239*t3    // the moon's argument of latitude
@@ -125,6 +131,7 @@ func newMoon(k int) float64 {
 	c += 0.0104*sin(2*f) - 0.0051*sin(m+mpr) - 0.0074*sin(m-mpr)
 	c += 0.0004*sin(2*f+m) - 0.0004*sin(2*f-m) - 0.0006*sin(2*f+mpr)
 	c += 0.0010*sin(2*f-mpr) + 0.0005*sin(2*mpr+m)
+
 	deltaT := -0.000278 + 0.000265*t + 0.000262*t2 // dynamical time to UTC
 	if t < -11 {
 		deltaT = 0.001 + 0.000839*t + 0.0002261*t2 - 0.00000845*t3 - 0.000000081*t*t3
@@ -154,36 +161,42 @@ func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 // 28/2026/QH16), which is not a day of art. 112(1) and so is not compensated. It
 // proposes no swapped days, and returns false outside the years 2021 to 2100.
 func Propose(year int) ([]calendar.Closure, bool) {
-	tet, ok1 := Find(year, 1, 1)
-	gioTo, ok2 := Find(year, 3, 10)
-	if !ok1 || !ok2 || year < 2021 || year > 2100 {
+	tet, hasTet := Find(year, 1, 1)
+	kingsDay, hasKingsDay := Find(year, 3, 10)
+	if !hasTet || !hasKingsDay || year < 2021 || year > 2100 {
 		return nil, false
 	}
-	p := proposal{}
-	p.add(calendar.DateOf(year, 1, 1), newYear)
+
+	days := proposal{}
+	days.add(calendar.DateOf(year, 1, 1), newYear)
+
 	before := calendar.Date(2) // days of Tết before lunar 1/1
 	if tet.Weekday() == time.Tuesday {
 		before = 1
 	}
 	for d := tet - before; d < tet-before+5; d++ {
-		p.add(d, lunarNewYear)
+		days.add(d, lunarNewYear)
 	}
-	p.add(gioTo, kings)
-	p.add(calendar.DateOf(year, 4, 30), victory)
-	p.add(calendar.DateOf(year, 5, 1), labour)
+
+	days.add(kingsDay, kings)
+	days.add(calendar.DateOf(year, 4, 30), victory)
+	days.add(calendar.DateOf(year, 5, 1), labour)
+
 	national := calendar.DateOf(year, 9, 2)
-	p.add(national, independence)
+	days.add(national, independence)
 	switch national.Weekday() {
 	case time.Sunday, time.Monday, time.Thursday:
-		p.add(national+1, independence)
+		days.add(national+1, independence)
 	default:
-		p.add(national-1, independence)
+		days.add(national-1, independence)
 	}
-	p.compensate()
+
+	// 24 November is added last, because it is not compensated.
+	days.compensate()
 	if year >= 2026 {
-		p.add(calendar.DateOf(year, 11, 24), culture)
+		days.add(calendar.DateOf(year, 11, 24), culture)
 	}
-	return p.sorted(), true
+	return days.sorted(), true
 }
 
 // The days of the Labour Code 2019 art. 112(1), and of Resolution 28/2026.
