@@ -81,34 +81,55 @@ func Start(t testing.TB) *Browser {
 // test if there is no certutil of NSS.
 func StartTrusting(t testing.TB, root []byte) *Browser {
 	t.Helper()
-	if _, err := exec.LookPath("certutil"); err != nil || runtime.GOOS != "linux" {
+	if !hasNSSCertutil() {
 		t.Skip("SKIPPED: no certutil here, so no certificate can be installed in a browser")
 	}
+
+	// On Linux, Chromium takes the user's certificates from this database under the home folder.
 	home := t.TempDir()
 	database := filepath.Join(home, ".pki", "nssdb")
 	if err := os.MkdirAll(database, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for _, args := range [][]string{{"-N", "--empty-password"}, {"-A", "-n", "root", "-t", "C,,"}} {
-		c := exec.Command("certutil", append(args, "-d", "sql:"+database)...)
-		c.Stdin = bytes.NewReader(root)
-		if out, err := c.CombinedOutput(); err != nil {
+
+	create := []string{"-N", "--empty-password"}
+	addRoot := []string{"-A", "-n", "root", "-t", "C,,"}
+	for _, args := range [][]string{create, addRoot} {
+		certutil := exec.Command("certutil", append(args, "-d", "sql:"+database)...)
+		certutil.Stdin = bytes.NewReader(root)
+		if out, err := certutil.CombinedOutput(); err != nil {
 			t.Fatalf("certutil: %v: %s", err, out)
 		}
 	}
 	return start(t, chromedp.Env("HOME="+home))
 }
 
+// hasNSSCertutil reports whether this is a Linux machine with the program certutil.
+func hasNSSCertutil() bool {
+	if runtime.GOOS != "linux" {
+		return false
+	}
+	_, err := exec.LookPath("certutil")
+	return err == nil
+}
+
 func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
 	t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Chromium(t)), chromedp.NoSandbox, chromedp.DisableGPU,
-		chromedp.Flag("accept-lang", "vi"), chromedp.WSURLReadTimeout(timeout))
+	options := append(chromedp.DefaultExecAllocatorOptions[:],
+		chromedp.ExecPath(Chromium(t)),
+		chromedp.NoSandbox,
+		chromedp.DisableGPU,
+		chromedp.Flag("accept-lang", "vi"),
+		chromedp.WSURLReadTimeout(timeout),
+	)
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), append(options, more...)...)
 	t.Cleanup(stop)
 	ctx, closeTab := chromedp.NewContext(ctx)
 	t.Cleanup(closeTab)
+
+	// The browser lives as long as the context of its first action, so this one has no timeout.
 	b := &Browser{t: t, ctx: ctx}
-	b.check(chromedp.Do(ctx, chromedp.EmulateViewport(1366, 900))) // the browser lives as long as the context of its first action
+	b.check(chromedp.Do(ctx, chromedp.EmulateViewport(1366, 900)))
 	return b
 }
 
@@ -132,7 +153,8 @@ func run[T any](b *Browser, action chromedp.Action[T]) T {
 func (b *Browser) Scripts(on bool) {
 	b.t.Helper()
 	b.noScripts = !on
-	_, err := chromedp.Call(b.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !on})
+	params := emulation.SetScriptExecutionDisabledParams{Value: !on}
+	_, err := chromedp.Call(b.ctx, emulation.SetScriptExecutionDisabled, params)
 	b.check(err)
 }
 
@@ -289,15 +311,19 @@ func (b *Browser) Faults(name string) (faults []string) {
 			faults = append(faults, fmt.Sprintf("on a screen of %d it is too wide by %s", width, over))
 		}
 		if folder := os.Getenv("MOTCUA_TEST_PICTURES"); folder != "" {
-			b.check(os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%d.png", name, width)), run(b, chromedp.FullScreenshot(100)), 0o600))
+			file := filepath.Join(folder, fmt.Sprintf("%s-%d.png", name, width))
+			picture := run(b, chromedp.FullScreenshot(100))
+			b.check(os.WriteFile(file, picture, 0o600))
 		}
 	}
+
 	axe, err := os.ReadFile(FromNPM(b.t, "axe-core", "axe.min.js"))
 	b.check(err)
 	if b.noScripts { // axe needs timers
 		b.Scripts(true)
 		defer b.Scripts(false)
 	}
+
 	run(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
 	found := b.Eval(`axe.run({resultTypes: ["violations"]}).then((r) => r.violations.map((v) => v.id + " " + v.nodes[0].html).join("\0"))`)
 	return append(faults, strings.FieldsFunc(found, func(r rune) bool { return r == 0 })...)

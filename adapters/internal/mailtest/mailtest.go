@@ -7,7 +7,6 @@
 package mailtest
 
 import (
-	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -68,20 +67,26 @@ func (s *Server) Stop() { s.stop() }
 // Resume opens the port again after [Server.Stop].
 func (s *Server) Resume() {
 	s.t.Helper()
-	l, err := (&net.ListenConfig{}).Listen(s.t.Context(), "tcp", s.address)
+	listener, err := (&net.ListenConfig{}).Listen(s.t.Context(), "tcp", s.address)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: c}, nil }))
+	if strings.HasPrefix(s.URL, "smtps:") {
+		listener = tls.NewListener(listener, s.tls)
+	}
+	s.address = listener.Addr().String()
+
+	newSession := func(conn *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: conn}, nil }
+	server := smtp.NewServer(smtp.BackendFunc(newSession))
 	server.TLSConfig = s.tls
 	server.AllowInsecureAuth = s.tls == nil
 	server.ErrorLog = log.New(io.Discard, "", 0)
-	if strings.HasPrefix(s.URL, "smtps:") {
-		l = tls.NewListener(l, s.tls)
+
+	s.stop = func() {
+		_ = server.Close()
+		_ = listener.Close()
 	}
-	s.address = l.Addr().String()
-	s.stop = func() { _, _ = server.Close(), l.Close() }
-	go func() { _ = server.Serve(l) }() // it fails when it is stopped
+	go func() { _ = server.Serve(listener) }() // it fails when it is stopped
 }
 
 // Messages returns all that the server has accepted, in order.
@@ -106,7 +111,8 @@ func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
 func (s *session) Auth(string) (sasl.Server, error) {
 	s.server.signIns.Add(1)
 	return sasl.NewPlainServer(func(_, _, password string) error {
-		if s.isSignedIn = password == Password; !s.isSignedIn {
+		s.isSignedIn = password == Password
+		if !s.isSignedIn {
 			return errors.New("wrong password")
 		}
 		return nil
@@ -121,7 +127,8 @@ func (s *session) Mail(string, *smtp.MailOptions) error {
 }
 
 func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
-	switch s.to = to; {
+	s.to = to
+	switch {
 	case !strings.Contains(s.conn.Hostname(), "."):
 		return &smtp.SMTPError{Code: 504, EnhancedCode: smtp.EnhancedCode{5, 5, 2}, Message: "greet with a full host name"}
 	case strings.HasPrefix(to, "nobody"):
@@ -134,25 +141,37 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 
 // scripted returns the answer that the recipient's address names for a step, or nil.
 func (s *session) scripted(step string) error {
-	answer := &smtp.SMTPError{Message: "as scripted"}
-	if _, err := fmt.Sscanf(s.to, step+"-%d-%d.%d.%d@", &answer.Code, &answer.EnhancedCode[0], &answer.EnhancedCode[1], &answer.EnhancedCode[2]); err != nil {
-		return nil
+	var code int
+	var enhanced smtp.EnhancedCode
+	if _, err := fmt.Sscanf(s.to, step+"-%d-%d.%d.%d@", &code, &enhanced[0], &enhanced[1], &enhanced[2]); err != nil {
+		return nil // an ordinary address
 	}
-	return answer
+	return &smtp.SMTPError{Code: code, EnhancedCode: enhanced, Message: "as scripted"}
 }
 
 func (s *session) Data(r io.Reader) error {
-	m, err := mail.ReadMessage(r)
-	if err = cmp.Or(err, s.scripted("data")); err != nil {
+	received, err := mail.ReadMessage(r)
+	if err != nil {
 		return err
 	}
-	text, textErr := io.ReadAll(quotedprintable.NewReader(m.Body))
-	from, fromErr := new(mime.WordDecoder).DecodeHeader(m.Header.Get("From"))
-	subject, err := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
+	if err := s.scripted("data"); err != nil {
+		return err
+	}
+
+	text, textErr := io.ReadAll(quotedprintable.NewReader(received.Body))
+	from, fromErr := new(mime.WordDecoder).DecodeHeader(received.Header.Get("From"))
+	subject, subjectErr := new(mime.WordDecoder).DecodeHeader(received.Header.Get("Subject"))
+
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()
-	s.server.messages = append(s.server.messages, Message{m.Header.Get("Message-ID"), from, s.to, subject, strings.ReplaceAll(string(text), "\r\n", "\n")})
-	return errors.Join(textErr, fromErr, err)
+	s.server.messages = append(s.server.messages, Message{
+		ID:      received.Header.Get("Message-ID"),
+		From:    from,
+		To:      s.to,
+		Subject: subject,
+		Text:    strings.ReplaceAll(string(text), "\r\n", "\n"),
+	})
+	return errors.Join(textErr, fromErr, subjectErr)
 }
 
 func (*session) Reset() {}

@@ -37,21 +37,32 @@ func Start(t testing.TB) *Server {
 	if os.Getenv(EnvEnable) == "" {
 		t.Skip("SKIPPED: attachments in a bucket are not tested; ./test.sh bucket tests them")
 	}
+
 	dir := t.TempDir()
 	key := rand.Text()
 	secret := rand.Text()
-	users := filepath.Join(dir, "users.json")
-	check(t, os.WriteFile(users, fmt.Appendf(nil,
-		`{"identities": [{"name": "test", "credentials": [{"accessKey": %q, "secretKey": %q}], "actions": ["Admin"]}]}`, key, secret), 0o600))
-	args := []string{"server", "-dir=" + dir, "-ip=127.0.0.1", "-master.volumeSizeLimitMB=64", "-volume.max=100", "-s3", "-s3.config=" + users, "-s3.port.iceberg=0"}
-	flags := []string{"s3.port", "s3.port.grpc", "master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc"}
-	ports := freePorts(t, len(flags))
-	for i, flag := range flags {
+	usersFile := filepath.Join(dir, "users.json")
+	users := fmt.Appendf(nil, `{"identities": [{"name": "test", "credentials": [{"accessKey": %q, "secretKey": %q}], "actions": ["Admin"]}]}`, key, secret)
+	check(t, os.WriteFile(usersFile, users, 0o600))
+
+	args := []string{
+		"server", "-dir=" + dir, "-ip=127.0.0.1", "-master.volumeSizeLimitMB=64", "-volume.max=100",
+		"-s3", "-s3.config=" + usersFile, "-s3.port.iceberg=0",
+	}
+	portFlags := []string{
+		"s3.port", "s3.port.grpc", "master.port", "master.port.grpc",
+		"volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc",
+	}
+	ports := freePorts(t, len(portFlags))
+	for i, flag := range portFlags {
 		args = append(args, fmt.Sprintf("-%s=%d", flag, ports[i]))
 	}
+
 	var log bytes.Buffer
 	weed := exec.Command("weed", args...)
-	weed.Dir, weed.Stdout, weed.Stderr = dir, &log, &log
+	weed.Dir = dir
+	weed.Stdout = &log
+	weed.Stderr = &log
 	check(t, weed.Start())
 	stop := func() {
 		_ = weed.Process.Kill() // it may be gone
@@ -62,14 +73,23 @@ func Start(t testing.TB) *Server {
 	host := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	client, err := minio.New(host, &minio.Options{Creds: credentials.NewStaticV4(key, secret, ""), MaxRetries: 1})
 	check(t, err)
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(200 * time.Millisecond) {
-		if _, err = client.ListBuckets(t.Context()); err == nil {
-			return &Server{client, map[string]string{"AWS_ENDPOINT_URL": "http://" + host, "AWS_ACCESS_KEY_ID": key, "AWS_SECRET_ACCESS_KEY": secret}}
+	env := map[string]string{
+		"AWS_ENDPOINT_URL":      "http://" + host,
+		"AWS_ACCESS_KEY_ID":     key,
+		"AWS_SECRET_ACCESS_KEY": secret,
+	}
+
+	deadline := time.Now().Add(2 * time.Minute)
+	for {
+		_, err := client.ListBuckets(t.Context())
+		if err == nil {
+			return &Server{Client: client, Env: env}
 		}
 		if time.Now().After(deadline) {
-			stop()
+			stop() // so that nothing writes to log while it is printed
 			t.Fatalf("SeaweedFS does not start: %v\n%s", err, &log)
 		}
+		time.Sleep(200 * time.Millisecond)
 	}
 }
 
@@ -87,7 +107,8 @@ func (s *Server) NewBucket(t testing.TB) string {
 // Keys returns the keys of a bucket, one for each version of an object.
 func (s *Server) Keys(t testing.TB, bucket string) (keys []string) {
 	t.Helper()
-	for object := range s.Client.ListObjectsIter(t.Context(), bucket, minio.ListObjectsOptions{Recursive: true, WithVersions: true}) {
+	everything := minio.ListObjectsOptions{Recursive: true, WithVersions: true}
+	for object := range s.Client.ListObjectsIter(t.Context(), bucket, everything) {
 		check(t, object.Err)
 		if !strings.HasSuffix(object.Key, "/") { // SeaweedFS lists its empty folders
 			keys = append(keys, object.Key)
