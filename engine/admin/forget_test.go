@@ -79,7 +79,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 		"Lê Bình", "Lê Thị Bình", "Bình một cửa", "Bình một cửa; Lê Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
 	).Replace(wardWithLogin))
 	Must(t, c.RunOnce(ctx))
-	if got := kindsHolding(c, aboutBinh...); !slices.Equal(got, []string{"name", "notice-choice", "plan"}) {
+	if got := kindsHolding(c, aboutBinh...); !slices.Equal(got, []string{"name", "notification-choice", "plan"}) {
 		t.Fatalf("before the erasure, the search finds %v", got)
 	}
 
