@@ -27,13 +27,18 @@ func isPerson(actor string) bool { return actor != Engine && actor != Parent }
 
 func isOfficer(actor string) bool { return isPerson(actor) && actor != Applicant && actor != Program }
 
-// authorise checks that the actor may act under the by list, and returns whom they act for.
+// authorise checks that the actor may act under a by list, which names the roles and other parties that may make
+// a move. It returns whom the actor acts for.
 func (d *decider) authorise(by []string, now time.Time) (whom string, err error) {
+	// An officer may enter a move for the applicant only if the list includes both of them.
 	actor := d.cmd.Actor
-	if d.cmd.For == Applicant && isOfficer(actor) && slices.Contains(by, procedure.ByApplicant) && d.allows(by, actor) {
+	actsForApplicant := d.cmd.For == Applicant && isOfficer(actor)
+	if actsForApplicant && slices.Contains(by, procedure.ByApplicant) && d.allows(by, actor) {
 		return Applicant, nil
 	}
-	if whom, ok := d.findPrincipal(now, func(person string) bool { return d.allows(by, person) }); ok {
+
+	isAllowed := func(person string) bool { return d.allows(by, person) }
+	if whom, ok := d.findPrincipal(now, isAllowed); ok {
 		return whom, nil
 	}
 	return "", d.refuseActor(by)
@@ -43,20 +48,23 @@ func (d *decider) authorise(by []string, now time.Time) (whom string, err error)
 // officer in Command.For, else the actor ("" is returned), else the first officer that the
 // actor substitutes for. In a confidential case both must be readers.
 func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
-	test := func(person string) bool { return passes(person) && d.isOpenTo(person) }
-	actor, named := d.cmd.Actor, d.cmd.For
+	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
+	actor := d.cmd.Actor
+	named := d.cmd.For
+
 	switch {
 	case actor == Engine || named == Applicant || d.isShutOut(actor):
 		return "", false
-	case !isOfficer(actor):
-		return "", named == "" && test(actor)
+	case !isOfficer(actor): // only an officer can act for somebody else
+		return "", named == "" && qualifies(actor)
 	case named != "":
-		return named, d.view.IsSubstitute(actor, named, now) && test(named)
-	case test(actor):
+		return named, d.view.IsSubstitute(actor, named, now) && qualifies(named)
+	case qualifies(actor):
 		return "", true
 	}
+
 	for _, absent := range d.view.StandsInFor(actor, now) {
-		if test(absent) {
+		if qualifies(absent) {
 			return absent, true
 		}
 	}
@@ -66,31 +74,39 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 // refuseActor returns the refusal for an actor whom the by list does not include.
 func (d *decider) refuseActor(by []string) error {
 	refusal := d.refuse(CodeNotYours, textNotYours(d.m, by))
-	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) && !strings.Contains(actor, ":") {
+
+	// An officer of another district is not in this register, so it cannot tell whether they are serving.
+	actor := d.cmd.Actor
+	isLocalOfficer := isOfficer(actor) && !strings.Contains(actor, ":")
+	if d.cmd.For == "" && isLocalOfficer && !d.view.IsServing(actor) {
 		refusal = d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
+
 	refusal.(*Refusal).Args = d.notYoursArgs(by)
 	return refusal
 }
 
 // allows reports whether the by list includes a person in their own right.
 func (d *decider) allows(by []string, person string) bool {
-	if strings.Contains(person, ":") {
+	if isOfOtherDistrict := strings.Contains(person, ":"); isOfOtherDistrict {
 		return d.allowsOtherDesk(by)
 	}
-	for _, b := range by {
-		switch {
-		case person == Applicant || person == Parent || person == Program:
-			if b == person {
-				return true
-			}
-		case b == procedure.ByApplicant || b == procedure.ByParent || b == procedure.ByProgram:
-		case b == procedure.ByHolder:
+	if person == Applicant || person == Parent || person == Program {
+		return slices.Contains(by, person) // a by list names these by their ids
+	}
+
+	for _, party := range by {
+		switch party {
+		case procedure.ByApplicant, procedure.ByParent, procedure.ByProgram:
+			// These include no officer.
+		case procedure.ByHolder:
 			if d.isHolder(person) {
 				return true
 			}
-		case d.hasRole(person, b):
-			return true
+		default:
+			if d.hasRole(person, party) {
+				return true
+			}
 		}
 	}
 	return false
@@ -99,8 +115,9 @@ func (d *decider) allows(by []string, person string) bool {
 // isHolder reports whether an officer has the holder's role in the holding unit, and the case is not locked to
 // somebody else.
 func (d *decider) isHolder(officer string) bool {
-	h := d.c.Holder
-	return (!h.IsLocked() || h.Officer == officer) && h.Unit != "" && d.view.HasRole(officer, h.Unit, h.Role)
+	holder := d.c.Holder
+	isLockedToOther := holder.IsLocked() && holder.Officer != officer
+	return !isLockedToOther && holder.Unit != "" && d.view.HasRole(officer, holder.Unit, holder.Role)
 }
 
 // hasRole reports whether an officer has a role in a unit that is bound to it.
@@ -108,6 +125,7 @@ func (d *decider) hasRole(officer, role string) bool {
 	if d.isAskedFromElsewhere() {
 		return d.view.HasRole(officer, d.c.Holder.Unit, organisation.AnyRole)
 	}
+
 	for _, unit := range d.view.BoundUnits(d.m.Name, role) {
 		if d.view.HasRole(officer, unit, role) {
 			return true
@@ -116,45 +134,56 @@ func (d *decider) hasRole(officer, role string) bool {
 	return false
 }
 
-// checkRestrictions checks the separation of duties (not_by) for the actor and the
-// person they act for, and that the move is not used up (at_most).
-func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
-	if d.cmd.IsUnwitnessed && len(mv.NotBy) > 0 && isOfficer(d.cmd.Actor) {
+// checkRestrictions checks the separation of duties (not_by) for the actor and the person they act for, that
+// a program stays within its tasks, and that the move is not used up (at_most).
+func (d *decider) checkRestrictions(move *procedure.Move, whom string) error {
+	// A sender who can name any actor could evade not_by under a colleague's name.
+	if d.cmd.IsUnwitnessed && len(move.NotBy) > 0 && isOfficer(d.cmd.Actor) {
 		return d.refuse(CodeSeparation, textUnwitnessed)
 	}
 	if err := d.checkNotAsker(whom); err != nil {
 		return err
 	}
-	if d.cmd.Tasks != nil && d.cmd.Actor == Program && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
-		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(mv.By, ","))
+
+	isLimitedProgram := d.cmd.Actor == Program && d.cmd.Tasks != nil
+	if isLimitedProgram && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
+		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(move.By, ","))
 	}
-	for _, a := range d.c.fold.actions {
-		mine := a.person == d.cmd.Actor || whom != "" && a.person == whom
-		if mine && d.waive&WaiveNotBy == 0 && slices.Contains(mv.NotBy, a.event) {
-			return withArg(d.refuseWithNames(CodeSeparation, textSeparation(d.m, a), a.event), "officer", a.person)
+
+	for _, earlier := range d.c.fold.actions {
+		byActor := earlier.person == d.cmd.Actor
+		byPrincipal := whom != "" && earlier.person == whom
+		if (byActor || byPrincipal) && d.waive&WaiveNotBy == 0 && slices.Contains(move.NotBy, earlier.event) {
+			refusal := d.refuseWithNames(CodeSeparation, textSeparation(d.m, earlier), earlier.event)
+			return withArg(refusal, "officer", earlier.person)
 		}
 	}
-	if isUsedUp(d.c, mv) {
-		return d.refuseAtMost(mv)
+
+	if isUsedUp(d.c, move) {
+		return d.refuseAtMost(move)
 	}
 	return nil
 }
 
 // requirePrincipal is findPrincipal that refuses the command, with the given reason, if it finds nobody.
-func (d *decider) requirePrincipal(now time.Time, test func(person string) bool, otherwise i18n.Text) (whom string, err error) {
-	if whom, ok := d.findPrincipal(now, test); ok {
+func (d *decider) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
+	if whom, ok := d.findPrincipal(now, passes); ok {
 		return whom, nil
 	}
-	return "", d.refuse(CodeNotYours, otherwise)
+	return "", d.refuse(CodeNotYours, reason)
 }
 
 var byHolder = []string{procedure.ByHolder}
 
 // mayNote reports whether a person is the applicant or has a role of the procedure.
 func (d *decider) mayNote(person string) bool {
-	if person == Applicant || person == Parent {
-		return person == Applicant
+	switch person {
+	case Applicant:
+		return true
+	case Parent:
+		return false
 	}
+
 	for i := range d.m.Roles {
 		if d.hasRole(person, d.m.Roles[i].Name) {
 			return true
@@ -184,9 +213,13 @@ func (d *decider) leadsHoldingUnit(officer string) bool {
 
 // MayAnswer reports whether a person may answer a question, in their own right or as a
 // substitute. whom is as in Command.For.
-func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q Question, person, whom string, now time.Time) bool {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}}
+func MayAnswer(
+	m *procedure.Machine, org *organisation.Timeline, c *Case, q Question, person, whom string, now time.Time,
+) bool {
+	cmd := &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}
+	d := decider{m: m, org: org, c: c, cmd: cmd}
 	d.setView(now)
+
 	_, err := d.authoriseAnswer(now)
 	return err == nil
 }
@@ -206,6 +239,7 @@ const (
 func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) Access {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(now)
+
 	if m.Confidential && c.Started() && isOfficer(person) && d.isOpenTo(person) {
 		return MemberAccess
 	}
@@ -220,8 +254,12 @@ func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person 
 
 // isMember reports whether a person has MemberAccess in their own right.
 func (d *decider) isMember(person string) bool {
+	if person == Applicant {
+		return true
+	}
+
 	servesIn := func(unit string) bool { return d.view.IsMember(person, unit) }
-	return person == Applicant || slices.ContainsFunc(d.heldUnits(), func(unit string) bool {
+	return slices.ContainsFunc(d.heldUnits(), func(unit string) bool {
 		return servesIn(unit) || slices.ContainsFunc(d.view.Successors(unit), servesIn)
 	})
 }
@@ -238,13 +276,15 @@ func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) st
 // receivingPosts returns the roles and units in which the officer who opened a case did so.
 // These need not ever hold it. There are none if the applicant or a parent opened it.
 // If another district took the case in, they are those of this district's own desk.
-func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) (posts []roleUnit) {
+func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) []roleUnit {
 	if district, _ := c.TakenInBy(); district != "" {
 		return deskPosts(m, org.At(c.Opened))
 	}
-	for _, a := range c.fold.actions {
-		if a.event == EventOpen {
-			posts = append(posts, openingPosts(m, org.At(c.Opened), a.person)...)
+
+	var posts []roleUnit
+	for _, made := range c.fold.actions {
+		if made.event == EventOpen {
+			posts = append(posts, openingPosts(m, org.At(c.Opened), made.person)...)
 		}
 	}
 	return posts

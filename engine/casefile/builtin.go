@@ -60,12 +60,16 @@ func init() {
 	var (
 		reason         = []procedure.Need{{Name: procedure.NeedReason}}
 		optionalReason = []procedure.Need{{Name: procedure.NeedReason, Optional: true}}
-		byHead         = []string{ByHead}
-		byLeader       = []string{ByLeader}
-		byRespondent   = []string{ByRespondent}
-		byReceiver     = []string{ByReceiver}
-		byEither       = []string{ByReceiver, procedure.ByHolder}
+
+		byHead          = []string{ByHead}
+		byLeader        = []string{ByLeader}
+		byRespondent    = []string{ByRespondent}
+		byReceiver      = []string{ByReceiver}
+		byEither        = []string{ByReceiver, procedure.ByHolder}
+		byEitherOrMaker = []string{ByReceiver, procedure.ByHolder, ByMaker}
+		byAnyParty      = []string{ByOfficer, procedure.ByApplicant}
 	)
+
 	builtins = []builtin{
 		{
 			event: EventClaim, title: i18n.T("Claim"), group: ordinaryWork, by: byHolder,
@@ -91,7 +95,7 @@ func init() {
 			check: (*decider).checkHandBack, authorise: (*decider).authoriseHolder, take: (*decider).handBack,
 		},
 		{
-			event: EventNote, title: i18n.T("Note"), group: ordinaryWork, by: []string{ByOfficer, procedure.ByApplicant}, needs: reason,
+			event: EventNote, title: i18n.T("Note"), group: ordinaryWork, by: byAnyParty, needs: reason,
 			check: (*decider).checkOpen, authorise: (*decider).authoriseNote, take: (*decider).note,
 		},
 		{
@@ -103,8 +107,8 @@ func init() {
 			check: (*decider).checkTakeBack, authorise: (*decider).authoriseTakeBack, take: (*decider).takeBack,
 		},
 		{
-			event: EventErase, title: i18n.T("Erase personal data"), group: ordinaryWork, by: byHead, needs: reason, hasOwnInput: true,
-			authorise: (*decider).authoriseErase, take: (*decider).erase,
+			event: EventErase, title: i18n.T("Erase personal data"), group: ordinaryWork, by: byHead, needs: reason,
+			hasOwnInput: true, authorise: (*decider).authoriseErase, take: (*decider).erase,
 		},
 		{
 			event: EventAnswer, title: i18n.T("Answer a finding"), group: ordinaryWork, by: byRespondent, needs: reason,
@@ -125,7 +129,7 @@ func init() {
 		correctionRow(EventCorrect, i18n.T("Correct a value or a document"), byEither),
 		correctionRow(EventReceivedEarlier, i18n.T("Record an earlier receipt"), byReceiver),
 		correctionRow(EventVoid, i18n.T("Void a case entered by mistake or twice"), byEither),
-		correctionRow(EventReopen, i18n.T("Reopen a case ended by mistake"), []string{ByReceiver, procedure.ByHolder, ByMaker}),
+		correctionRow(EventReopen, i18n.T("Reopen a case ended by mistake"), byEitherOrMaker),
 
 		{
 			event: EventRemind, title: i18n.T("Send a reminder"), group: supervising, by: byLeader, needs: optionalReason,
@@ -156,6 +160,7 @@ func init() {
 			authorise: (*decider).authoriseExclude, take: (*decider).exclude, form: (*decider).excludeForm,
 		},
 	}
+
 	for i := range builtins {
 		builtinByEvent[builtins[i].event] = &builtins[i]
 	}
@@ -199,11 +204,16 @@ func builtinOption(event string) Option {
 
 // builtin returns the row of the command, or nil if the command is not built in. The case must have been opened.
 func (d *decider) builtin() *builtin {
-	b := builtinByEvent[d.cmd.Event]
-	if b != nil && b.group == supervising && d.m.State(d.c.State).Move(b.event) != nil {
+	row := builtinByEvent[d.cmd.Event]
+	if row == nil {
 		return nil
 	}
-	return b
+
+	isShadowedByMove := row.group == supervising && d.m.State(d.c.State).Move(row.event) != nil
+	if isShadowedByMove {
+		return nil
+	}
+	return row
 }
 
 // checkBuiltin refuses a built-in command that the case does not admit now.
@@ -216,20 +226,22 @@ func (d *decider) checkBuiltin(b *builtin, now time.Time) error {
 
 // decideBuiltin decides a built-in command that the case admits.
 func (d *decider) decideBuiltin(now time.Time) error {
-	b := d.builtin()
+	row := d.builtin()
 	d.plan = plan{}
-	whom, err := b.authorise(d, now)
+
+	whom, err := row.authorise(d, now)
 	if err != nil {
 		return err
 	}
-	if b.checkReceiver != nil {
-		if err := b.checkReceiver(d, now); err != nil {
+	if row.checkReceiver != nil {
+		if err := row.checkReceiver(d, now); err != nil {
 			return err
 		}
 	}
-	e := d.draft(now, Noted)
+
+	e := d.draft(now, Noted) // row.take sets the real kind
 	d.stampCommand(e, whom)
-	if err := d.takeBuiltin(b, e); err != nil {
+	if err := d.takeBuiltin(row, e); err != nil {
 		d.drop()
 		return err
 	}
@@ -251,13 +263,23 @@ func (d *decider) checkBuiltinInput(b *builtin, e *Entry) error {
 	if err := d.copyInput(e); err != nil {
 		return err
 	}
+
 	for _, name := range d.inputNames(e) {
 		if name != procedure.NeedReason && !hasNeed(b.needs, name) {
 			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 		}
 	}
-	if len(d.cmd.Amounts) > 0 {
-		return d.refuse(CodeClock, textBadAmount(d.titleOf(d.cmd.Amounts[0].Clock), nil), d.cmd.Amounts[0].Clock)
+	if err := d.checkExtendsNoClock(); err != nil {
+		return err
 	}
 	return d.checkRequired(b.needs)
+}
+
+// checkExtendsNoClock refuses a command that carries an amount for a clock. Only a declared move can extend one.
+func (d *decider) checkExtendsNoClock() error {
+	if len(d.cmd.Amounts) == 0 {
+		return nil
+	}
+	clock := d.cmd.Amounts[0].Clock
+	return d.refuse(CodeClock, textBadAmount(d.titleOf(clock), nil), clock)
 }

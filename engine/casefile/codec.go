@@ -56,11 +56,13 @@ func strOf[T ~string](c *codec, tag uint64, v *T) {
 	c.next = c.reader().NextTag()
 }
 
+// strs codes a list of strings, by repeating the tag.
 func strs[T ~string](c *codec, tag uint64, list *[]T) {
 	for i := range *list { // empty when reading
 		c.w.Item(tag, string((*list)[i]))
 	}
-	for c.next == tag {
+
+	for c.next == tag { // never when writing
 		s, _ := c.reader().Item(tag)
 		*list = append(*list, T(s))
 		c.next = c.reader().NextTag()
@@ -104,7 +106,8 @@ func (c *codec) nums(tag uint64, list *[]int64) {
 	for _, n := range *list { // empty when reading
 		c.w.Uint(tag, uint64(n))
 	}
-	for c.next == tag {
+
+	for c.next == tag { // never when writing
 		var n int64
 		numOf(c, tag, &n)
 		*list = append(*list, n)
@@ -170,11 +173,14 @@ func (c *codec) enter(tag uint64) bool {
 
 // end closes a group that is written even if it is empty, such as a list element.
 func (c *codec) end() {
-	if c.depth--; !c.isReading {
+	c.depth--
+	if !c.isReading {
 		c.w.End(c.open[c.depth])
 		return
 	}
-	c.reader().Fail(c.r[c.depth+1].Done())
+
+	groupErr := c.r[c.depth+1].Done()
+	c.reader().Fail(groupErr) // does nothing if the group was read without an error
 	c.next = c.reader().NextTag()
 }
 
@@ -185,6 +191,8 @@ func (c *codec) endOptional() {
 		c.w.EndOptional(c.open[c.depth])
 		return
 	}
+
+	// Otherwise two encodings, with different hashes, would decode to the same value.
 	if c.reader().Empty() {
 		c.fail("an empty group must be omitted")
 	}
@@ -200,9 +208,11 @@ func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
 	if c.next != tag {
 		return false
 	}
+
 	if i == 0 { // elements are large, so growing would cost more than counting
 		*list = slices.Grow(*list, c.reader().Repeats())
 	}
-	*list = append(*list, *new(T))
+	var element T
+	*list = append(*list, element)
 	return c.begin(tag)
 }

@@ -22,62 +22,100 @@ type PassedCorrection struct {
 
 // PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child that
 // was opened with one of its values or documents, and to the parent once c has ended.
-func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
+func PassOn(m *procedure.Machine, c *Case, e *Entry) []PassedCorrection {
+	var deliveries []PassedCorrection
 	for i := range c.Children {
-		ch := &c.Children[i]
-		with := declaration(m, ch).With
-		p := PassedCorrection{To: CaseRef{Case: ch.ID, District: ch.District}, From: c.ID, Seq: e.Seq, Data: appendRenamed(nil, e.Data, with)}
-		for _, pair := range with {
-			if attachment := findDocument(e.Documents, pair.From); attachment != nil {
-				p.Documents = upsert(p.Documents, pair.To, Document{pair.To, attachment.Commitment, attachment.Files}, nameOfDocument)
-			}
+		// A child that was requested later started with the corrected values, and the child that passed the
+		// correction on has them too.
+		child := &c.Children[i]
+		if !c.IsCurrent(child) || child.requested >= e.Seq || child.ID == e.Child.ID {
+			continue
 		}
-		isReplaced := !c.IsCurrent(ch)
-		if !isReplaced && ch.requested < e.Seq && ch.ID != e.Child.ID && len(p.Data)+len(p.Documents) > 0 {
-			list = append(list, p)
+		if passed := correctionForChild(m, c, e, child); len(passed.Data)+len(passed.Documents) > 0 {
+			deliveries = append(deliveries, passed)
 		}
 	}
-	if c.Parent.Case != "" && c.Ended() && e.Seq > c.fold.visitSeq && len(e.Data) > 0 {
-		list = append(list, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})
+
+	// A correction from before the ending reaches the parent as part of the child's answer.
+	followsEnding := c.Ended() && e.Seq > c.fold.visitSeq
+	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
+		deliveries = append(deliveries, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})
 	}
-	return list
+	return deliveries
+}
+
+// correctionForChild returns those values and documents of a Corrected entry that the procedure passes to a child.
+func correctionForChild(m *procedure.Machine, c *Case, e *Entry, child *Child) PassedCorrection {
+	pairs := declaration(m, child).With
+	passed := PassedCorrection{
+		To:   CaseRef{Case: child.ID, District: child.District},
+		From: c.ID,
+		Seq:  e.Seq,
+		Data: appendRenamed(nil, e.Data, pairs),
+	}
+
+	for _, pair := range pairs {
+		if found := findDocument(e.Documents, pair.From); found != nil {
+			renamed := Document{pair.To, found.Commitment, found.Files}
+			passed.Documents = upsert(passed.Documents, pair.To, renamed, nameOfDocument)
+		}
+	}
+	return passed
 }
 
 // takePassed records what a relative's correction changes in the case, unless it has arrived before.
 func (d *decider) takePassed(now time.Time) error {
-	p := d.cmd.Passed
-	actor := Parent
-	last := d.c.fold.parentCorrected
-	data := slices.Clone(p.Data)
-	attachments := slices.Clone(p.Documents)
-	if ch := d.c.Child(p.From); ch != nil {
-		if !d.takesAnswerOf(ch) {
+	passed := d.cmd.Passed
+	child := d.c.Child(passed.From)
+	isFromParent := passed.From != "" && passed.From == d.c.Parent.Case
+
+	var (
+		actor       string
+		lastArrived int64 // the relative's last correction that the case has recorded
+		data        []Datum
+		documents   []Document
+	)
+	switch {
+	case child != nil:
+		if !d.takesAnswerOf(child) {
 			return nil
 		}
 		actor = Engine
-		last = ch.corrected
-		data = appendRenamed(nil, p.Data, returnedFields(d.m, ch))
-		attachments = nil
-	} else if p.From == "" || p.From != d.c.Parent.Case {
+		lastArrived = child.corrected
+		data = appendRenamed(nil, passed.Data, returnedFields(d.m, child))
+	case isFromParent:
+		actor = Parent
+		lastArrived = d.c.fold.parentCorrected
+		data = slices.Clone(passed.Data)
+		documents = slices.Clone(passed.Documents)
+	default:
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventCorrect)
 	}
-	adds := actor == Parent || d.c.Child(p.From).EndState != "" // what the relative had omitted
-	data = slices.DeleteFunc(data, func(is Datum) bool {
-		return findDatum(d.c.Data, is.Name) == nil && (!adds || d.m.Field(is.Name) == nil)
+
+	// Keep what replaces something that the case has. A relative may also add what it had omitted, if the
+	// procedure declares it, but a child only after its answer has arrived.
+	mayAdd := child == nil || child.EndState != ""
+	data = slices.DeleteFunc(data, func(datum Datum) bool {
+		adds := mayAdd && d.m.Field(datum.Name) != nil
+		return !adds && findDatum(d.c.Data, datum.Name) == nil
 	})
-	attachments = slices.DeleteFunc(attachments, func(is Document) bool {
-		return findDocument(d.c.Documents, is.Name) == nil && (!adds || d.m.Document(is.Name) == nil)
+	documents = slices.DeleteFunc(documents, func(doc Document) bool {
+		adds := mayAdd && d.m.Document(doc.Name) != nil
+		return !adds && findDocument(d.c.Documents, doc.Name) == nil
 	})
-	if d.c.Ended() || p.Seq <= last || len(data)+len(attachments) == 0 {
+
+	isRepeated := passed.Seq <= lastArrived
+	if d.c.Ended() || isRepeated || len(data)+len(documents) == 0 {
 		return nil
 	}
+
 	e := d.draft(now, Corrected)
 	e.Event = EventCorrect
 	e.Actor = actor
-	e.Child = RelativeEvent{ID: p.From, Seq: p.Seq}
+	e.Child = RelativeEvent{ID: passed.From, Seq: passed.Seq}
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
 	e.Data = append(e.Data, data...)
-	e.Documents = append(e.Documents, attachments...)
+	e.Documents = append(e.Documents, documents...)
 	return d.emit(e)
 }
 

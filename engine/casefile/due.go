@@ -24,18 +24,23 @@ type dueDates struct {
 // An "until" limit is due on the date that its field holds, and keeps its first due date. How a pause
 // affects such a limit depends on the change, and is left to the caller.
 func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
-	if dates.due, err = d.timerDue(t); err != nil {
+	dates.due, err = d.timerDue(t)
+	if err != nil {
 		return dates, err
 	}
+
 	dates.first = t.FirstDue
 	if t.Limit.Until != "" {
 		return dates, nil
 	}
-	if first := declaredLimit(d.allowanceIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex); first != (procedure.Limit{}) {
-		if dates.first, err = d.limitDue(first, t.FirstStarted, nil); err != nil {
+	firstLimit := declaredLimit(d.allowanceIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex)
+	if firstLimit != (procedure.Limit{}) {
+		dates.first, err = d.limitDue(firstLimit, t.FirstStarted, nil)
+		if err != nil {
 			return dates, err
 		}
 	}
+
 	dates.target, err = d.limitDue(d.tightenedLimit(t, state), t.Started, t.countedPauses())
 	return dates, err
 }
@@ -48,35 +53,43 @@ func (d *decider) timerDue(t *Timer) (time.Time, error) {
 // countedPauses returns the pauses with which a timer is counted. One that stopped while it was paused
 // and had time left never ran again, so its last pause counts as open.
 func (t *Timer) countedPauses() []calendar.Pause {
-	n := len(t.Pauses)
-	if t.Active || n == 0 || !t.Due.IsZero() || !t.Pauses[n-1].To.Equal(t.Stopped) {
+	if t.Active || len(t.Pauses) == 0 {
 		return t.Pauses
 	}
+
+	last := len(t.Pauses) - 1
+	stoppedWhilePaused := t.Pauses[last].To.Equal(t.Stopped)
+	hadTimeLeft := t.Due.IsZero() // a paused timer has a due date only if that passed before the pause
+	if !stoppedWhilePaused || !hadTimeLeft {
+		return t.Pauses
+	}
+
 	pauses := slices.Clone(t.Pauses)
-	pauses[n-1].To = time.Time{}
+	pauses[last].To = time.Time{}
 	return pauses
 }
 
-// limitDue returns when a limit counted from start is due. It returns zero if there is
-// no limit, or if an open pause, a date not yet known or the end of the calendar holds
-// it off.
-func (d *decider) limitDue(l procedure.Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
-	switch {
-	case l.Until != "":
-		at, err := d.valueDue(d.facts.Value(l.Until))
-		if !at.IsZero() && at.Before(start) {
-			at = start
+// limitDue returns when a limit counted from start is due. It returns zero if there is no limit, or if the due
+// time is not known because of an open pause, a date that is not set or the end of the calendar.
+func (d *decider) limitDue(limit procedure.Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
+	if limit.Until != "" {
+		due, err := d.valueDue(d.facts.Value(limit.Until))
+		if !due.IsZero() && due.Before(start) {
+			due = start
 		}
-		return at, err
-	case l.N == 0 && l.Unit == 0:
+		return due, err
+	}
+	if limit.N == 0 && limit.Unit == 0 {
 		return time.Time{}, nil
 	}
-	base, n := splitLimit(l.Limit)
-	if n != base.N && l.Unit == calendar.SameDay {
-		return ignoreRange(d.cal.AtCount(base, n, start, pauses))
+
+	base, count := splitLimit(limit.Limit)
+	if isExtendedSameDay := limit.Unit == calendar.SameDay && count != base.N; isExtendedSameDay {
+		return ignoreRange(d.cal.AtCount(base, count, start, pauses))
 	}
-	at, _, err := d.cal.Due(l.Limit, start, pauses)
-	return ignoreRange(at, err)
+
+	due, _, err := d.cal.Due(limit.Limit, start, pauses)
+	return ignoreRange(due, err)
 }
 
 // splitLimit returns a limit that the calendar accepts and how many of its units to
@@ -134,10 +147,13 @@ func (d *decider) tightenedLimit(t *Timer, state string) procedure.Limit {
 	if name == procedure.VisitClock {
 		name = state
 	}
+
+	// While an opening or a migration is drafted, the case does not have the limits that apply yet.
 	tightened := d.c.Tightened
 	if d.draftLimits != nil {
 		tightened = *d.draftLimits
 	}
+
 	for i := range tightened {
 		if tight := &tightened[i]; tight.Name == name && tight.LimitIndex == t.LimitIndex {
 			return procedure.Limit{Limit: tight.Limit}
@@ -171,14 +187,16 @@ func (d *decider) firstLimit(t *Timer) procedure.Limit {
 
 // declaredLimit returns the limit that the timer has kept, or else the one of the allowance with that index.
 // A share of the total is kept once it is extended; until then the timer has what the share gave.
-func declaredLimit(a *procedure.Allowance, t *Timer, kept procedure.Limit, index int) procedure.Limit {
-	if index >= len(a.Limits) || t.Limit == (procedure.Limit{}) {
+func declaredLimit(allowance *procedure.Allowance, t *Timer, kept procedure.Limit, index int) procedure.Limit {
+	if index >= len(allowance.Limits) || t.Limit == (procedure.Limit{}) {
 		return kept
 	}
-	if a.Limits[index].Limit.IsShare() {
+
+	declared := allowance.Limits[index].Limit
+	if declared.IsShare() {
 		return cmp.Or(kept, t.Limit)
 	}
-	return cmp.Or(kept, a.Limits[index].Limit)
+	return cmp.Or(kept, declared)
 }
 
 // tightenedLimits returns the limits that the district has shortened: clocks first, then
@@ -190,6 +208,7 @@ func (d *decider) tightenedLimits() []TightenedLimit {
 			list = append(list, TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
 		}
 	}
+
 	for _, clock := range d.m.Clocks {
 		add(clock.Name)
 	}

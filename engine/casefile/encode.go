@@ -61,110 +61,94 @@ func DecodeHead(b []byte) (e Entry) {
 	return e
 }
 
-func (c *codec) entry(prev *[32]byte, e *Entry) {
-	c.head(prev, e)
-	num(c, 11, &e.Register)
-	str(c, 12, &e.Calendar)
-	c.holder(13, &e.Holder)
-	c.data(14, &e.Data)
-	hash(c, 15, &e.Reason)
-	c.documents(16, &e.Documents)
-	strs(c, 17, &e.Lacks)
-	strs(c, 18, &e.Issued)
-	num(c, 19, &e.Branch)
-	str(c, 20, &e.To)
-	str(c, 21, &e.Outcome)
-	c.instant(22, &e.Effective)
-	str(c, 23, &e.Wait)
-	for i := 0; each(c, 24, &e.ChildRequests, i); i++ {
-		req := &e.ChildRequests[i]
-		str(c, 1, &req.ID)
-		str(c, 2, &req.Name)
-		str(c, 3, &req.Procedure)
-		str(c, 4, &req.District)
-		c.boolean(5, &req.InOtherDistrict)
-		str(c, 6, &req.Unit)
-		c.data(7, &req.Data)
-		c.documents(8, &req.Documents)
-		officerIDs(c, 9, &req.Excluded)
-		officerIDs(c, 20, &req.Askers)
+// entry codes a whole entry. Like the methods below it, it follows the order of the tags, which the format requires.
+func (c *codec) entry(prev *[32]byte, entry *Entry) {
+	c.head(prev, entry)
+	num(c, 11, &entry.Register)
+	str(c, 12, &entry.Calendar)
+	c.holder(13, &entry.Holder)
+
+	c.data(14, &entry.Data)
+	hash(c, 15, &entry.Reason)
+	c.documents(16, &entry.Documents)
+	strs(c, 17, &entry.Lacks)
+	strs(c, 18, &entry.Issued)
+
+	num(c, 19, &entry.Branch)
+	str(c, 20, &entry.To)
+	str(c, 21, &entry.Outcome)
+	c.instant(22, &entry.Effective)
+	str(c, 23, &entry.Wait)
+
+	for i := 0; each(c, 24, &entry.ChildRequests, i); i++ {
+		c.childRequest(&entry.ChildRequests[i])
 		c.end()
 	}
-	for i := 0; each(c, 25, &e.Notices, i); i++ {
-		str(c, 1, &e.Notices[i].ID)
-		str(c, 2, &e.Notices[i].District)
-		c.boolean(3, &e.Notices[i].Reopens)
+	for i := 0; each(c, 25, &entry.Notices, i); i++ {
+		c.childNotice(&entry.Notices[i])
 		c.end()
 	}
-	for i := 0; each(c, 26, &e.TimerChanges, i); i++ {
-		c.timerChange(&e.TimerChanges[i])
+
+	for i := 0; each(c, 26, &entry.TimerChanges, i); i++ {
+		c.timerChange(&entry.TimerChanges[i])
 		c.end()
 	}
-	c.handover(27, &e.Handover)
-	if (c.isReading || e.Opening != nil) && c.begin(28) {
-		c.opening(&e.Opening)
+	c.handover(27, &entry.Handover)
+
+	// A group behind a pointer is written only if the pointer is set. When reading, the bytes decide.
+	if (c.isReading || entry.Opening != nil) && c.begin(28) {
+		c.opening(&entry.Opening)
 		c.end()
 	}
-	c.suspension(29, &e.Suspension)
-	c.deadline(30, &e.Deadline)
-	if c.begin(31) {
-		a := &e.Child
-		str(c, 1, &a.ID)
-		str(c, 2, &a.State)
-		str(c, 3, &a.Outcome)
-		c.instant(4, &a.EndedAt)
-		str(c, 5, &a.Event)
-		num(c, 6, &a.Seq)
-		c.boolean(7, &a.WasActedOn)
-		c.endOptional()
-	}
-	c.nums(32, &e.Cites)
-	for i := 0; each(c, 33, &e.Questions, i); i++ {
-		c.question(&e.Questions[i])
+
+	c.suspension(29, &entry.Suspension)
+	c.deadline(30, &entry.Deadline)
+	c.relativeEvent(31, &entry.Child)
+	c.nums(32, &entry.Cites)
+	for i := 0; each(c, 33, &entry.Questions, i); i++ {
+		c.question(&entry.Questions[i])
 		c.end()
 	}
-	str(c, 34, &e.Channel)
-	num(c, 35, &e.TakesBack)
-	if (c.isReading || e.Correction != nil) && c.begin(36) {
+	str(c, 34, &entry.Channel)
+
+	num(c, 35, &entry.TakesBack)
+	if (c.isReading || entry.Correction != nil) && c.begin(36) {
 		if c.isReading {
-			e.Correction = new(Correction)
+			entry.Correction = new(Correction)
 		}
-		c.correction(e.Correction)
+		c.correction(entry.Correction)
 		c.end()
 	}
-	if c.begin(37) {
-		c.instant(1, &e.Gap.From)
-		c.instant(2, &e.Gap.To)
-		c.holder(3, &e.Gap.Holder)
-		str(c, 4, &e.Gap.Wait)
-		c.endOptional()
-	}
-	str(c, 38, &e.Officer)
-	num(c, 39, &e.Answer)
-	c.documents(40, &e.ExtraDocuments)
-	c.boolean(41, &e.NoTakeBack)
-	str(c, 45, &e.Service)
-	for i := 0; each(c, 46, &e.Readers, i); i++ {
-		c.namedReader(&e.Readers[i])
+	c.gap(37, &entry.Gap)
+
+	str(c, 38, &entry.Officer)
+	num(c, 39, &entry.Answer)
+	c.documents(40, &entry.ExtraDocuments)
+	c.boolean(41, &entry.NoTakeBack)
+	str(c, 45, &entry.Service)
+	for i := 0; each(c, 46, &entry.Readers, i); i++ {
+		c.namedReader(&entry.Readers[i])
 		c.end()
 	}
-	if (c.isReading || e.Migration != nil) && c.begin(50) {
-		c.migration(&e.Migration)
+
+	if (c.isReading || entry.Migration != nil) && c.begin(50) {
+		c.migration(&entry.Migration)
 		c.end()
 	}
-	c.documents(51, &e.IssuedFiles)
-	str(c, 52, &e.HeldBy)
-	str(c, 53, &e.TakenFrom)
-	c.boolean(54, &e.IsSilence)
+	c.documents(51, &entry.IssuedFiles)
+	str(c, 52, &entry.HeldBy)
+	str(c, 53, &entry.TakenFrom)
+	c.boolean(54, &entry.IsSilence)
 }
 
-// head is the beginning of an entry.
+// head codes the beginning of an entry, which is all that DecodeHead reads.
 func (c *codec) head(prev *[32]byte, e *Entry) {
 	hash(c, 1, prev)
 	num(c, 2, &e.Seq)
 	c.instant(3, &e.At)
 	str(c, 4, &e.Kind)
 	str(c, 5, &e.Event)
+
 	str(c, 6, &e.Actor)
 	str(c, 7, &e.For)
 	str(c, 8, &e.Command)
@@ -172,74 +156,122 @@ func (c *codec) head(prev *[32]byte, e *Entry) {
 	num(c, 10, &e.Rules)
 }
 
-func (c *codec) migration(at **Migration) {
-	if c.isReading {
-		*at = new(Migration)
-	}
-	x := *at
-	num(c, 1, &x.From)
-	num(c, 2, &x.Version)
-	str(c, 3, &x.RulesHash)
-	str(c, 4, &x.TextsHash)
-	c.tightened(5, &x.Tightened)
-	str(c, 6, &x.By)
-	strs(c, 7, &x.NewWarnings)
-	c.boolean(8, &x.ForReceipt)
-	for i := 0; each(c, 9, (*[]StateMapping)(&x.States), i); i++ {
-		str(c, 1, &x.States[i].From)
-		str(c, 2, &x.States[i].To)
-		c.end()
-	}
-	strs(c, 10, &x.Waived)
+func (c *codec) childRequest(req *ChildRequest) {
+	str(c, 1, &req.ID)
+	str(c, 2, &req.Name)
+	str(c, 3, &req.Procedure)
+	str(c, 4, &req.District)
+	c.boolean(5, &req.InOtherDistrict)
+	str(c, 6, &req.Unit)
+
+	c.data(7, &req.Data)
+	c.documents(8, &req.Documents)
+	officerIDs(c, 9, &req.Excluded)
+	officerIDs(c, 20, &req.Askers)
 }
 
-func (c *codec) correction(x *Correction) {
-	str(c, 1, &x.Event)
-	num(c, 2, &x.Request)
-	str(c, 3, &x.By)
-	str(c, 4, &x.For)
-	c.boolean(5, &x.Alone)
-	c.instant(6, &x.Stated)
-	str(c, 7, &x.DuplicateOf)
-	str(c, 8, &x.RulesHash)
-	str(c, 9, &x.TextsHash)
+func (c *codec) childNotice(notice *ChildNotice) {
+	str(c, 1, &notice.ID)
+	str(c, 2, &notice.District)
+	c.boolean(3, &notice.Reopens)
 }
 
-func (c *codec) pending(at **PendingCorrection) {
-	if c.isReading {
-		*at = new(PendingCorrection)
-	}
-	p := *at
-	if c.begin(1) {
-		c.correction(&p.Correction)
+func (c *codec) relativeEvent(tag uint64, event *RelativeEvent) {
+	if c.begin(tag) {
+		str(c, 1, &event.ID)
+		str(c, 2, &event.State)
+		str(c, 3, &event.Outcome)
+		c.instant(4, &event.EndedAt)
+		str(c, 5, &event.Event)
+		num(c, 6, &event.Seq)
+		c.boolean(7, &event.WasActedOn)
 		c.endOptional()
 	}
-	c.instant(2, &p.At)
-	c.data(3, &p.Data)
-	c.documents(4, &p.Documents)
-	str(c, 5, &p.Child)
-	str(c, 6, &p.unit)
 }
 
-func (c *codec) opening(at **Opening) {
-	if c.isReading {
-		*at = new(Opening)
+func (c *codec) gap(tag uint64, gap *Gap) {
+	if c.begin(tag) {
+		c.instant(1, &gap.From)
+		c.instant(2, &gap.To)
+		c.holder(3, &gap.Holder)
+		str(c, 4, &gap.Wait)
+		c.endOptional()
 	}
-	o := *at
-	str(c, 1, &o.Case)
-	str(c, 2, &o.District)
-	str(c, 3, &o.Procedure)
-	num(c, 4, &o.Version)
-	str(c, 5, &o.RulesHash)
-	str(c, 6, &o.TextsHash)
-	hash(c, 7, &o.Applicant)
-	str(c, 8, &o.Parent.Case)
-	str(c, 9, &o.Parent.District)
-	str(c, 10, &o.Follows)
-	c.tightened(11, &o.Tightened)
-	c.predecessor(12, &o.Predecessor)
-	str(c, 13, &o.Key)
-	officerIDs(c, 20, &o.Askers)
+}
+
+func (c *codec) migration(field **Migration) {
+	if c.isReading {
+		*field = new(Migration)
+	}
+	migration := *field
+
+	num(c, 1, &migration.From)
+	num(c, 2, &migration.Version)
+	str(c, 3, &migration.RulesHash)
+	str(c, 4, &migration.TextsHash)
+	c.tightened(5, &migration.Tightened)
+	str(c, 6, &migration.By)
+	strs(c, 7, &migration.NewWarnings)
+	c.boolean(8, &migration.ForReceipt)
+
+	for i := 0; each(c, 9, (*[]StateMapping)(&migration.States), i); i++ {
+		str(c, 1, &migration.States[i].From)
+		str(c, 2, &migration.States[i].To)
+		c.end()
+	}
+	strs(c, 10, &migration.Waived)
+}
+
+func (c *codec) correction(correction *Correction) {
+	str(c, 1, &correction.Event)
+	num(c, 2, &correction.Request)
+	str(c, 3, &correction.By)
+	str(c, 4, &correction.For)
+	c.boolean(5, &correction.Alone)
+	c.instant(6, &correction.Stated)
+	str(c, 7, &correction.DuplicateOf)
+	str(c, 8, &correction.RulesHash)
+	str(c, 9, &correction.TextsHash)
+}
+
+func (c *codec) pending(field **PendingCorrection) {
+	if c.isReading {
+		*field = new(PendingCorrection)
+	}
+	pending := *field
+
+	if c.begin(1) {
+		c.correction(&pending.Correction)
+		c.endOptional()
+	}
+	c.instant(2, &pending.At)
+	c.data(3, &pending.Data)
+	c.documents(4, &pending.Documents)
+	str(c, 5, &pending.Child)
+	str(c, 6, &pending.unit)
+}
+
+func (c *codec) opening(field **Opening) {
+	if c.isReading {
+		*field = new(Opening)
+	}
+	opening := *field
+
+	str(c, 1, &opening.Case)
+	str(c, 2, &opening.District)
+	str(c, 3, &opening.Procedure)
+	num(c, 4, &opening.Version)
+	str(c, 5, &opening.RulesHash)
+	str(c, 6, &opening.TextsHash)
+
+	hash(c, 7, &opening.Applicant)
+	str(c, 8, &opening.Parent.Case)
+	str(c, 9, &opening.Parent.District)
+	str(c, 10, &opening.Follows)
+	c.tightened(11, &opening.Tightened)
+	c.predecessor(12, &opening.Predecessor)
+	str(c, 13, &opening.Key)
+	officerIDs(c, 20, &opening.Askers)
 }
 
 func (c *codec) question(q *Question) {
@@ -251,26 +283,28 @@ func (c *codec) question(q *Question) {
 	}
 }
 
-func (c *codec) timerChange(tc *TimerChange) {
-	str(c, 1, &tc.Timer)
-	str(c, 2, &tc.Kind)
-	num(c, 3, &tc.Run)
-	c.limit(4, &tc.Limit)
-	num(c, 5, &tc.LimitIndex)
-	c.instant(6, &tc.FirstDue)
-	c.calendarLimit(7, &tc.Added)
-	c.instant(8, &tc.OldDue)
-	c.instant(9, &tc.OldTarget)
-	c.instant(10, &tc.Due)
-	c.instant(11, &tc.Target)
-	c.boolean(12, &tc.DueAhead)
-	c.instant(13, &tc.Promised)
-	c.boolean(14, &tc.Timely)
-	c.boolean(15, &tc.Later)
-	c.instant(16, &tc.KeptStart)
-	c.limit(17, &tc.BaseLimit)
-	c.limit(18, &tc.FirstLimit)
-	num(c, 19, &tc.Past)
+func (c *codec) timerChange(change *TimerChange) {
+	str(c, 1, &change.Timer)
+	str(c, 2, &change.Kind)
+	num(c, 3, &change.Run)
+	c.limit(4, &change.Limit)
+	num(c, 5, &change.LimitIndex)
+	c.instant(6, &change.FirstDue)
+	c.calendarLimit(7, &change.Added)
+
+	c.instant(8, &change.OldDue)
+	c.instant(9, &change.OldTarget)
+	c.instant(10, &change.Due)
+	c.instant(11, &change.Target)
+	c.boolean(12, &change.DueAhead)
+	c.instant(13, &change.Promised)
+
+	c.boolean(14, &change.Timely)
+	c.boolean(15, &change.Later)
+	c.instant(16, &change.KeptStart)
+	c.limit(17, &change.BaseLimit)
+	c.limit(18, &change.FirstLimit)
+	num(c, 19, &change.Past)
 }
 
 // timer is hashed in the opening of a case that replaces a voided one, and cached in every case.
@@ -284,12 +318,14 @@ func (c *codec) timer(t *Timer) {
 	c.instant(7, &t.Stopped)
 	c.instant(8, &t.FirstStarted)
 	c.pauses(9, &t.Pauses)
+
 	c.instant(10, &t.FirstDue)
 	c.instant(11, &t.Due)
 	c.instant(12, &t.Target)
 	c.instant(13, &t.Promised)
 	c.boolean(14, &t.Expired)
 	c.boolean(15, &t.TargetMissed)
+
 	num(c, 16, &t.FirstLimitIndex)
 	c.limit(17, &t.BaseLimit)
 	c.limit(18, &t.FirstLimit)
@@ -351,16 +387,19 @@ func (c *codec) data(tag uint64, list *[]Datum) {
 
 func (c *codec) documents(tag uint64, list *[]Document) {
 	for i := 0; each(c, tag, list, i); i++ {
-		str(c, 1, &(*list)[i].Name)
-		hash(c, 2, &(*list)[i].Commitment)
-		files := (*list)[i].Files.List()
+		doc := &(*list)[i]
+		str(c, 1, &doc.Name)
+		hash(c, 2, &doc.Commitment)
+
+		// Files packs its commitments into one string, but the format has a group for each.
+		files := doc.Files.List()
 		for j := 0; each(c, 3, &files, j); j++ {
 			hash(c, 1, &files[j])
 			c.end()
 		}
-		if (*list)[i].Files == "" { // they were being read
+		if doc.Files == "" { // any files in the list were just read
 			for _, file := range files {
-				(*list)[i].Files = (*list)[i].Files.With(file)
+				doc.Files = doc.Files.With(file)
 			}
 		}
 		c.end()
@@ -375,21 +414,27 @@ func (c *codec) limit(tag uint64, l *procedure.Limit) {
 	}
 }
 
-func (c *codec) calendarLimit(tag uint64, l *calendar.Limit) {
+func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 	if !c.begin(tag) {
 		return
 	}
-	unit, cut := l.Unit.String(), int64(l.CutOff)
-	c.signed(1, &l.N)
-	str(c, 2, &unit)
-	c.signed(3, &cut)
+
+	unitName := limit.Unit.String()
+	cutOff := int64(limit.CutOff)
+	c.signed(1, &limit.N)
+	str(c, 2, &unitName)
+	c.signed(3, &cutOff)
+
 	if c.isReading {
-		l.CutOff = int(cut)
-		for l.Unit = calendar.Minute; l.Unit > 0 && l.Unit.String() != unit; {
-			l.Unit--
+		limit.CutOff = int(cutOff)
+
+		// Search for the name from Minute, which is the last unit, down to 0, which is no unit.
+		limit.Unit = calendar.Minute
+		for limit.Unit > 0 && limit.Unit.String() != unitName {
+			limit.Unit--
 		}
-		if l.Unit.String() != unit {
-			c.fail("unknown unit %q", unit)
+		if limit.Unit.String() != unitName {
+			c.fail("unknown unit %q", unitName)
 		}
 	}
 	c.endOptional()
@@ -406,51 +451,56 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 }
 
 func (c *codec) predecessor(tag uint64, pred *Predecessor) {
-	if c.begin(tag) {
-		c.boolean(1, &pred.Inferred)
-		c.instant(2, &pred.FirstOpened)
-		num(c, 3, &pred.Seq)
-		str(c, 4, &pred.Unit)
-		str(c, 5, &pred.Officer)
-		str(c, 6, &pred.Outcome)
-		c.instant(7, &pred.Ended)
-		c.instant(8, &pred.Since)
-		c.instant(9, &pred.Due)
-		c.instant(10, &pred.Receipt)
-		officerIDs(c, 11, &pred.Excluded)
-		str(c, 12, &pred.Clock)
-		str(c, 13, &pred.EndedBy)
-		c.instant(14, &pred.Stated)
-		for i := 0; each(c, 15, &pred.Clocks, i); i++ {
-			c.timer(&pred.Clocks[i])
-			c.end()
-		}
-		c.tallies(16, &pred.Stops)
-		str(c, 17, &pred.Namesake)
-		for i := 0; each(c, 18, &pred.Stints, i); i++ {
-			c.stint(&pred.Stints[i])
-			c.end()
-		}
-		str(c, 19, &pred.District)
-		c.endOptional()
+	if !c.begin(tag) {
+		return
 	}
+
+	c.boolean(1, &pred.Inferred)
+	c.instant(2, &pred.FirstOpened)
+	num(c, 3, &pred.Seq)
+	str(c, 4, &pred.Unit)
+	str(c, 5, &pred.Officer)
+	str(c, 6, &pred.Outcome)
+	c.instant(7, &pred.Ended)
+
+	c.instant(8, &pred.Since)
+	c.instant(9, &pred.Due)
+	c.instant(10, &pred.Receipt)
+	officerIDs(c, 11, &pred.Excluded)
+	str(c, 12, &pred.Clock)
+	str(c, 13, &pred.EndedBy)
+	c.instant(14, &pred.Stated)
+
+	for i := 0; each(c, 15, &pred.Clocks, i); i++ {
+		c.timer(&pred.Clocks[i])
+		c.end()
+	}
+	c.tallies(16, &pred.Stops)
+	str(c, 17, &pred.Namesake)
+	for i := 0; each(c, 18, &pred.Stints, i); i++ {
+		c.stint(&pred.Stints[i])
+		c.end()
+	}
+	str(c, 19, &pred.District)
+	c.endOptional()
 }
 
-func (c *codec) stint(x *Stint) {
-	c.instant(1, &x.From)
-	c.instant(2, &x.To)
-	c.holder(3, &x.Holder)
-	str(c, 4, &x.Gap)
-	str(c, 5, &x.State)
-	c.boolean(6, &x.IsOutside)
-	c.boolean(7, &x.IsAsked)
-	c.holder(8, &x.Asked)
-	officerIDs(c, 9, &x.Askers)
-	c.instant(10, &x.Started)
-	c.calendarLimit(11, &x.Limit)
-	c.pauses(12, &x.Pauses)
-	c.instant(13, &x.Due)
-	c.calendarLimit(14, &x.Published)
+func (c *codec) stint(stint *Stint) {
+	c.instant(1, &stint.From)
+	c.instant(2, &stint.To)
+	c.holder(3, &stint.Holder)
+	str(c, 4, &stint.Gap)
+	str(c, 5, &stint.State)
+	c.boolean(6, &stint.IsOutside)
+	c.boolean(7, &stint.IsAsked)
+	c.holder(8, &stint.Asked)
+	officerIDs(c, 9, &stint.Askers)
+
+	c.instant(10, &stint.Started)
+	c.calendarLimit(11, &stint.Limit)
+	c.pauses(12, &stint.Pauses)
+	c.instant(13, &stint.Due)
+	c.calendarLimit(14, &stint.Published)
 }
 
 func (c *codec) handover(tag uint64, h *Handover) {

@@ -1,0 +1,149 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file says who may ask for a correction, and who may confirm or decline it.
+
+// authoriseCorrection checks that the actor may ask for the correction, and returns whom they act for.
+func (d *decider) authoriseCorrection(now time.Time) (string, error) {
+	rule := ruleOf(d.cmd.Event)
+	mayAsk := func(person string) bool { return isOfficer(person) && rule.mayAsk(d, person) }
+	return d.unlessAsker(d.requirePrincipal(now, mayAsk, textMayNotCorrect))
+}
+
+// authoriseConfirmer checks that the actor may confirm or decline the pending correction, and returns whom they
+// act for.
+func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
+	pending := d.c.Pending
+	heads, isTop := d.confirmers(&pending.Correction, now)
+	declines := d.cmd.Event == EventDecline
+
+	// The engine's request has no author to withdraw it, and must not hold up others once it has expired.
+	isExpired := pending.Child != "" && now.After(reopenUntil(d.cal, pending.At))
+	mayAnswer := func(person string) bool {
+		if slices.Contains(heads, person) {
+			return true
+		}
+		return isExpired && declines && isOfficer(person) && d.receivedOrHolds(person)
+	}
+
+	if pending.isBy(d.cmd.Actor) {
+		// The requester may withdraw the request, but confirm it only if no head is above them. They never answer
+		// as a head's substitute, because then no second person would see the correction.
+		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
+		if actsInOwnRight && (isTop || declines) {
+			return "", nil
+		}
+	} else if whom, ok := d.findPrincipal(now, mayAnswer); ok {
+		return whom, d.checkNotAsker(whom)
+	}
+
+	// The refusal names those who could answer.
+	if isTop {
+		heads = []string{pending.By}
+	}
+	if len(heads) == 0 {
+		return "", d.refuseWithoutConfirmer()
+	}
+	return "", d.refuseWithNames(CodeNotYours, textNotConfirmer(heads))
+}
+
+// refuseWithoutConfirmer refuses a correction that nobody could confirm.
+func (d *decider) refuseWithoutConfirmer() error {
+	if d.m.Confidential {
+		return d.refuse(CodeNotYours, textNoSecondReader)
+	}
+	return d.refuse(CodeNotYours, textNoHead)
+}
+
+// isBy reports whether an officer asked for the correction, or it was asked for in their name.
+func (c *Correction) isBy(officer string) bool {
+	return officer != "" && (officer == c.By || officer == c.For)
+}
+
+// received reports whether an officer may open such a case in a unit that received this one. If
+// no officer opened it, any unit that could have done so counts.
+func (d *decider) received(officer string) bool {
+	posts := receivingPosts(d.m, d.org, d.c)
+	isReceivingUnit := func(unit string) bool {
+		return len(posts) == 0 || slices.ContainsFunc(posts, func(post roleUnit) bool {
+			return post.unit == unit || slices.Contains(d.view.Successors(post.unit), unit)
+		})
+	}
+
+	for _, role := range d.m.Open.By {
+		for _, unit := range d.view.BoundUnits(d.m.Name, role) {
+			if d.view.HasRole(officer, unit, role) && isReceivingUnit(unit) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// receivedOrHolds reports whether an officer is of the receiving unit, holds the case, heads the
+// unit that does, or is of the unit that held it last.
+func (d *decider) receivedOrHolds(officer string) bool {
+	if d.received(officer) || d.isHolder(officer) || d.leadsHoldingUnit(officer) {
+		return true
+	}
+	return d.c.Ended() && d.view.IsMember(officer, d.view.CurrentUnit(d.c.fold.finalUnit))
+}
+
+// confirmers returns who may confirm a correction, the nearest first: the head of the unit that
+// holds the case or held it last and, while a head is away, the next one above. A head's own
+// request goes to the heads above them. isTop reports that there are none. The engine's request
+// stays with the unit that it was made in. A head who asked for an opinion is passed over.
+func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
+	// A head need not be a reader of a confidential case, so any other reader confirms.
+	if d.m.Confidential {
+		return slices.DeleteFunc(d.secondReaders(asked), d.c.IsAsker), false
+	}
+
+	start := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
+	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
+		start = cmp.Or(pending.unit, start)
+	}
+
+	for unit := d.view.Unit(d.view.CurrentUnit(start)); unit != nil; unit = d.view.Unit(unit.Parent) {
+		switch {
+		case asked.isBy(unit.Head): // the heads found so far are the requester's subordinates
+			heads = nil
+			isTop = true
+		case unit.Head != "" && !d.c.IsAsker(unit.Head) && !slices.Contains(heads, unit.Head):
+			heads = append(heads, unit.Head)
+			isTop = false
+		}
+	}
+
+	// The list ends with the first head who is present or has a substitute, unless the requester is that substitute.
+	for i, head := range heads {
+		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
+			return heads[:i+1], false
+		}
+	}
+	return heads, isTop
+}
+
+// Confirmers returns the heads who may confirm c.Pending at the given time, the nearest first.
+// Their substitutes may too. It returns nil if nothing is pending.
+func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
+	if c.Pending == nil {
+		return nil
+	}
+
+	d := decider{m: m, org: org, c: c}
+	d.setView(now)
+	heads, isTop := d.confirmers(&c.Pending.Correction, now)
+	if isTop {
+		return []string{c.Pending.By}
+	}
+	return heads
+}
