@@ -30,7 +30,7 @@ $$;
 -- +goose StatementEnd
 grant usage on schema motcua to motcua_app;
 -- The edition counts changes to existing migrations.
-comment on schema motcua is 'motcua, edition 14';
+comment on schema motcua is 'motcua, edition 15';
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
@@ -766,7 +766,7 @@ $$;
 -- +goose StatementBegin
 -- Writes or replaces items; a null value erases. Rows are written in sorted order, so that two
 -- callers do not deadlock.
-create function motcua.put_items_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
+create function motcua.put_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
 language plpgsql volatile security definer
 set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
 begin

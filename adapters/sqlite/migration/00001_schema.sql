@@ -4,7 +4,7 @@
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
-PRAGMA user_version = 14;
+PRAGMA user_version = 15;
 
 -- Each migration states the oldest program that it allows, by the number of migrations that the
 -- program knows.
