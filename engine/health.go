@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Health describes the store and the background work, for monitoring. Alerts of package admin says when somebody must act.
+// Health describes the store and the background work, for monitoring. Alerts of package admin says when somebody
+// must act.
 type Health struct {
 	// Now is [Engine.Now]. IsVirtual reports that the store has a virtual clock, which moves
 	// only through [Engine.Advance] and commands that carry a time.
@@ -48,45 +49,59 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.core.Node.Health.Status()
 	h = Health{IsVirtual: e.core.Districts.IsVirtual, Missing: status.Missing, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.core.Node.Cases.Commits()
-	if h.Now, err = e.Now(ctx); err != nil {
+
+	h.Now, err = e.Now(ctx)
+	if err != nil {
 		return h, err
 	}
-	if h.UntrustedClock, err = e.core.Districts.UntrustedClock(ctx); err != nil {
+	h.UntrustedClock, err = e.core.Districts.UntrustedClock(ctx)
+	if err != nil {
 		return h, err
 	}
-	if h.Backup, err = storecopy.CopyInfo(ctx, e.core.Store); err != nil {
+
+	h.Backup, err = storecopy.CopyInfo(ctx, e.core.Store)
+	if err != nil {
 		return h, errmap.Wrap(err)
 	}
-	if h.Parked, h.DeadLetters, err = e.undelivered(ctx); err != nil {
+	h.Parked, h.DeadLetters, err = e.undelivered(ctx)
+	if err != nil {
 		return h, err
 	}
-	if e.core.Districts.IsVirtual {
+
+	if h.IsVirtual {
 		h.Planned, err = e.core.Districts.PlannedDates(ctx, "")
 		return h, err
 	}
-	_, err = e.core.Node.Directory.Names(ctx) // the clock may have been read a while ago
+
+	// Check that the store answers now. Engine.Now does not prove it, because the clock may have been read a while ago.
+	_, err = e.core.Node.Directory.Names(ctx)
 	return h, errmap.Wrap(err)
 }
 
 // undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that
 // answer.
-func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parked, err error) {
-	all, err := e.ownParked(ctx)
-	subs := e.core.Node.Subscriptions.All()
-	if err != nil || len(subs) == 0 {
+func (e *Engine) undelivered(ctx context.Context) (failed, rejected []view.Parked, err error) {
+	allParked, err := e.ownParked(ctx)
+	if err != nil {
 		return nil, nil, err
 	}
-	for _, p := range all {
-		if p.HasFailed() {
-			parked = append(parked, districts.DescribeParked(p, e.core.Config.Language))
+	subscriptions := e.core.Node.Subscriptions.All()
+	if len(subscriptions) == 0 {
+		return nil, nil, nil
+	}
+
+	for _, parked := range allParked {
+		if parked.HasFailed() {
+			failed = append(failed, districts.DescribeParked(parked, e.core.Config.Language))
 		}
 	}
+
 	letters, err := e.core.Districts.DeadLetters(ctx, "")
-	for _, l := range letters {
-		if subs[l.Subscription] != nil {
-			rejected = append(rejected, districts.DescribeDeadLetter(l, e.core.Config.Language))
+	_, err = directory.Missing(err) // a district that does not answer is no error
+	for _, letter := range letters {
+		if subscriptions[letter.Subscription] != nil {
+			rejected = append(rejected, districts.DescribeDeadLetter(letter, e.core.Config.Language))
 		}
 	}
-	_, err = directory.Missing(err)
-	return parked, rejected, errmap.Wrap(err)
+	return failed, rejected, errmap.Wrap(err)
 }

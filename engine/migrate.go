@@ -51,44 +51,43 @@ type Migration struct {
 // the response says why; package casefile has the rules. The response names the cases that the caller
 // may see. It counts all cases, except confidential ones that the caller or m.By may not read.
 //
-// An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are ErrInvalid.
+// An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are
+// ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
+	// A dry run cannot answer for another time either. The mode Change rejects such a client.
 	mode := core.Present
 	if m.Apply || c.request().IsRewound() {
 		mode = core.Change
 	}
-	ctx, q, err := c.beginCommand(ctx, mode)
+	ctx, exec, err := c.beginCommand(ctx, mode)
 	if err != nil {
 		return view.Migration{}, err
 	}
-	districts, err := q.Rights.DistrictsFor(ctx, auth.OpCaseMigrate)
+	districts, err := exec.Rights.DistrictsFor(ctx, auth.OpCaseMigrate)
 	if err != nil {
 		return view.Migration{}, err
 	}
-	x := &migrator{executor: q, Migration: m}
-	if err := x.prepare(ctx); err != nil {
+
+	run := &migrator{executor: exec, Migration: m}
+	if err := run.prepare(ctx); err != nil {
 		return view.Migration{}, err
 	}
-	if q.IsOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
-		return view.Migration{}, &Error{
-			Kind: ErrInvalid, Message: i18n.T("it is not clear which district «%s» belongs to", m.By),
-			Hint: i18n.T("put their own district before the name, as in tinh:%s", m.By),
-		}
-	}
-	authors := make([]string, len(districts))
-	for i, district := range districts { // before anything is written
-		if authors[i], err = x.author(ctx, district); err != nil {
-			return view.Migration{}, err
-		}
+
+	// The author is checked in every district before anything is written.
+	authors, err := run.authors(ctx, districts)
+	if err != nil {
+		return view.Migration{}, err
 	}
 	for i, district := range districts {
-		if err := x.migrateDistrict(ctx, district, authors[i]); err != nil {
+		if err := run.migrateDistrict(ctx, district, authors[i]); err != nil {
 			return view.Migration{}, err
 		}
 	}
-	presenter.SortMigration(&x.doc)
-	x.doc.DryRun, x.doc.Missing = !m.Apply, q.MissingDistricts()
-	return x.doc, nil
+
+	presenter.SortMigration(&run.doc)
+	run.doc.DryRun = !m.Apply
+	run.doc.Missing = exec.MissingDistricts()
+	return run.doc, nil
 }
 
 // maxReasonBytes is what the reason of a move may take.
@@ -113,6 +112,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
 		return errs.New(ErrInvalid, "the reason is longer than 4 KB, or is not UTF-8")
 	}
+
 	from, err := x.Districts.Procedure(ctx, x.Procedure, x.From)
 	if err != nil {
 		return err
@@ -124,30 +124,61 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if why := casefile.CheckStateMap(from.Machine, to.Machine, casefile.NewStateMap(x.States)); !why.IsZero() {
 		return &Error{Kind: ErrInvalid, Message: why}
 	}
+
 	x.to = to.Machine
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
 
-// author returns the administrator whom the entries in a district name as their author.
-func (x *migrator) author(ctx context.Context, district string) (_ string, err error) {
-	switch {
-	case !x.IsOperator && x.By != "" && x.By != x.Who.Officer:
-		return "", errmap.ImpersonationError()
-	case !x.IsOperator:
+// authors returns the result of author for each district.
+func (x *migrator) authors(ctx context.Context, districts []string) ([]string, error) {
+	// Each district may have an officer of that name.
+	isUnqualified := x.By != "" && !strings.Contains(x.By, ":")
+	if x.IsOperator && len(districts) > 1 && isUnqualified {
+		return nil, &Error{
+			Kind:    ErrInvalid,
+			Message: i18n.T("it is not clear which district «%s» belongs to", x.By),
+			Hint:    i18n.T("put their own district before the name, as in tinh:%s", x.By),
+		}
+	}
+
+	authors := make([]string, len(districts))
+	for i, district := range districts {
+		author, err := x.author(ctx, district)
+		if err != nil {
+			return nil, err
+		}
+		authors[i] = author
+	}
+	return authors, nil
+}
+
+// author returns the administrator whom the entries in a district name as their author, or "" if the operator names
+// nobody.
+func (x *migrator) author(ctx context.Context, district string) (string, error) {
+	if !x.IsOperator {
+		if x.By != "" && x.By != x.Who.Officer {
+			return "", errmap.ImpersonationError()
+		}
 		return x.Rights.AuthorIn(ctx, district)
-	case x.By == "":
+	}
+	if x.By == "" {
 		return "", nil
 	}
-	who := Identity{District: district, Officer: x.By}
-	if home, officer, ok := strings.Cut(x.By, ":"); ok {
-		who = Identity{District: home, Officer: officer}
+
+	home, typed, isQualified := strings.Cut(x.By, ":")
+	if !isQualified {
+		home = district
+		typed = x.By
 	}
-	if who.Officer, err = x.Find.Resolve(ctx, errs.NounOfficer, who.District, "", who.Officer); err != nil {
+	officer, err := x.Find.Resolve(ctx, errs.NounOfficer, home, "", typed)
+	if err != nil {
 		return "", err
 	}
-	_, named, err := core.Begin(ctx, x.As(who), core.Present)
+
+	// The operator may name only somebody who could have migrated the cases themselves.
+	_, named, err := core.Begin(ctx, x.As(Identity{District: home, Officer: officer}), core.Present)
 	if err != nil {
 		return "", err
 	}
@@ -167,112 +198,132 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	if err != nil {
 		return err
 	}
+	mayList := reach > auth.ReachNothing
+
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.Store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
 				return errmap.Wrap(err)
 			}
-			l, err := x.DecodeRow(ctx, &row)
+			stored, err := x.DecodeRow(ctx, &row)
 			if err != nil {
 				return err
 			}
-			if l.Procedure == x.Procedure && l.Version == x.From {
-				if err := x.migrateCase(ctx, l, by, reach > auth.ReachNothing); err != nil {
-					return err
-				}
+			if stored.Procedure != x.Procedure || stored.Version != x.From {
+				continue
+			}
+
+			if err := x.migrateCase(ctx, stored, by, mayList); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
 }
 
-// migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
-func (x *migrator) migrateCase(ctx context.Context, l txn.StoredCase, by string, mayList bool) error {
-	r, err := x.newRequest(ctx, by, record.CaseKey(l.District, l.ID))
+// migrateCase tries the migration of a case in memory, and then records it if it is to be applied. It counts the case
+// in the response, and with mayList also names it there.
+func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by string, mayList bool) error {
+	req, err := x.newRequest(ctx, by, record.CaseKey(stored.District, stored.ID))
 	if err != nil {
 		return err
 	}
-	before, result, err := x.try(ctx, l, *r)
+	before, result, err := x.try(ctx, stored, *req)
 	if err != nil {
 		return err
 	}
-	if result.Refusal == nil && x.Apply {
-		var done Result
-		done, err = x.execute(ctx, r)
-		if refused, ok := errors.AsType[*RefusedError](err); ok { // somebody has just changed the case
+
+	if x.Apply && result.Refusal == nil {
+		done, err := x.execute(ctx, req)
+		refused, isRefused := errors.AsType[*RefusedError](err)
+		switch {
+		case isRefused: // somebody has just changed the case
 			result = presenter.MigrationResult{Refusal: refused.Refusal}
-			err = nil
-		} else if err == nil && !done.Replayed {
+		case err != nil:
+			return err
+		case !done.Replayed: // a replay carries no case, so the result of the trial stays
 			result = presenter.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
 	}
+
+	// A confidential case migrates like any other, but even counting it would reveal that it exists.
+	x.Rights.ActAs(by)
+	isHidden, err := x.Rights.IsHidden(ctx, stored.Machine, before)
 	if err != nil {
 		return err
 	}
-	x.Rights.ActAs(by)
-	if isHidden, err := x.Rights.IsHidden(ctx, l.Machine, before); err != nil || isHidden {
-		return err
+	if isHidden {
+		return nil
 	}
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
 		return nil // it has ended or migrated meanwhile
 	}
-	d, err := x.Read.Describe(ctx, txn.StoredCase{Case: before, Machine: l.Machine, Number: l.Number})
+
+	described, err := x.Read.Describe(ctx, txn.StoredCase{Case: before, Machine: stored.Machine, Number: stored.Number})
 	if err != nil {
 		return err
 	}
-	if d.AddMigration(&x.doc, x.to, result, mayList); x.Progress != nil {
+	described.AddMigration(&x.doc, x.to, result, mayList)
+	if x.Progress != nil {
 		x.Progress(x.doc.Migrated + x.doc.Stayed)
 	}
 	return nil
 }
 
 // newRequest returns the request that migrates a case now.
-func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*request, error) {
-	r, err := x.draftRequest(Command{Values: map[string]string{Reason: x.Reason}})
+func (x *migrator) newRequest(ctx context.Context, by string, key store.Key) (*request, error) {
+	req, err := x.draftRequest(Command{Values: map[string]string{Reason: x.Reason}})
 	if err != nil {
 		return nil, err
 	}
-	x.At, err = x.commandTime(ctx, r.cmd.At)
+	x.At, err = x.commandTime(ctx, req.cmd.At)
 	if err != nil {
 		return nil, err
 	}
-	r.cmd.Actor = casefile.Engine
-	r.key = k
-	r.now = x.At
-	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
-	r.id, err = record.NewID(r.now, r.random)
-	return r, err
+
+	req.cmd.Actor = casefile.Engine
+	req.key = key
+	req.now = x.At
+	req.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
+	req.id, err = record.NewID(req.now, req.random)
+	return req, err
 }
 
-// try decides a request without storing anything. before is the case with what has fallen due.
-func (x *migrator) try(ctx context.Context, l txn.StoredCase, r request) (before *casefile.Case, result presenter.MigrationResult, err error) {
-	state, err := x.Districts.Register(ctx, l.District)
+// try decides a request without storing anything. before is the case after the timers that are due have fired. A
+// refusal is part of the result, and no error.
+func (x *migrator) try(
+	ctx context.Context, stored txn.StoredCase, req request,
+) (before *casefile.Case, result presenter.MigrationResult, err error) {
+	state, err := x.Districts.Register(ctx, stored.District)
 	if err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
-	if state.Calendar(l.Calendar) == nil {
-		// another node has seen more of the register
-		if state, err = x.Node.Registers.Refresh(ctx, l.District); err != nil {
+	if state.Calendar(stored.Calendar) == nil {
+		// The case was written by a node that has seen more of the register.
+		state, err = x.Node.Registers.Refresh(ctx, stored.District)
+		if err != nil {
 			return nil, result, errmap.Wrap(err)
 		}
 	}
-	var settled, migrated casefile.Decision
-	now := directory.AfterLastRecord(state, r.now)
-	if err := casefile.DecideIn(l.Machine, state, state.Timeline, l.Case, nil, now, &settled); err != nil {
+
+	// A decision without a command only fires the timers.
+	var timers casefile.Decision
+	now := directory.AfterLastRecord(state, req.now)
+	if err := casefile.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
-	before = settled.After()
-	cmd, err := r.prepare(before, l.Machine, state.LatestCalendar())
+	before = timers.After()
+
+	var migrated casefile.Decision
+	cmd, err := req.prepare(before, stored.Machine, state.LatestCalendar())
 	if err == nil {
-		err = casefile.DecideIn(l.Machine, state, state.Timeline, before, cmd, now, &migrated)
+		err = casefile.DecideIn(stored.Machine, state, state.Timeline, before, cmd, now, &migrated)
 	}
-	if errors.As(err, &result.Refusal) {
-		return before, result, nil
+	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
+		return before, presenter.MigrationResult{Refusal: refusal}, nil
 	}
 	if err != nil {
 		return before, result, errmap.Wrap(err)
 	}
-	result.Entry = &migrated.Entries[0]
-	result.After = migrated.After()
-	return before, result, nil
+	return before, presenter.MigrationResult{Entry: &migrated.Entries[0], After: migrated.After()}, nil
 }

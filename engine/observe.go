@@ -43,26 +43,47 @@ func (e *Engine) observeCommand(ctx context.Context, event string, run func() (R
 	if e.observe == nil {
 		return run()
 	}
+
 	start := time.Now()
-	r, err := run()
-	o := Observation{
-		Context: ctx, Kind: ObservedCommand, Name: event, District: r.District, Case: r.Case, Seq: r.Entry.Seq,
-		Start: start, Duration: time.Since(start), Err: err,
+	result, err := run()
+	observation := Observation{
+		Context:  ctx,
+		Kind:     ObservedCommand,
+		Name:     event,
+		District: result.District,
+		Case:     result.Case,
+		Seq:      result.Entry.Seq,
+		Start:    start,
+		Duration: time.Since(start),
+		Err:      err,
 	}
+
+	// A refused command has no result, but its error names the case.
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
-		o.District, o.Case = refused.District, refused.Case
+		observation.District = refused.District
+		observation.Case = refused.Case
 	}
-	e.observe(o)
-	return r, err
+	e.observe(observation)
+	return result, err
 }
 
 // observeDelivery reports the call of a handler to Config.Observe.
-func (e *Engine) observeDelivery(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error) {
+func (e *Engine) observeDelivery(
+	ctx context.Context, name string, delivery subscription.Delivery, start time.Time, err error,
+) {
 	if e.observe == nil {
 		return
 	}
 	e.observe(Observation{
-		Context: ctx, Kind: ObservedDelivery, Name: name, District: d.District, Case: d.Case.String(), Seq: d.Seq,
-		Attempt: d.Attempt, Start: start, Duration: time.Since(start), Err: err,
+		Context:  ctx,
+		Kind:     ObservedDelivery,
+		Name:     name,
+		District: delivery.District,
+		Case:     delivery.Case.String(),
+		Seq:      delivery.Seq,
+		Attempt:  delivery.Attempt,
+		Start:    start,
+		Duration: time.Since(start),
+		Err:      err,
 	})
 }

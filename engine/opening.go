@@ -22,9 +22,9 @@ import (
 )
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
-// of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case follows the
-// applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
-// their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
+// of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case
+// follows the applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or their case
+// of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
 //
 // The applicant is recognised as in [Client.Duplicates]. A withdrawn or refused case that matches by name alone is not
 // followed; it can only give the new case the finding refiled. A confidential case is never linked by name, nor is a
@@ -44,125 +44,151 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) { return c.openCase(ctx, o) })
 }
 
-func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
-	ctx, x, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
+func (c *Client) openCase(ctx context.Context, opening Opening) (Result, error) {
+	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
 	}
-	if err := x.nameApplicant(&o); err != nil {
+	if err := exec.nameApplicant(&opening); err != nil {
 		return Result{}, err
 	}
-	if o.Event != "" {
+	if opening.Event != "" {
 		return Result{}, errs.New(ErrInvalid, "a command that opens a case must not name an event")
 	}
-	o.Event = casefile.EventOpen
-	r, err := x.newRequest(ctx, o.Command)
+
+	opening.Event = casefile.EventOpen
+	req, err := exec.newRequest(ctx, opening.Command)
 	if err != nil {
 		return Result{}, err
 	}
-	district, err := x.beginOpening(ctx, r, &o)
+	district, err := exec.beginOpening(ctx, req, &opening)
 	if err != nil {
 		return Result{}, err
 	}
-	r.id = x.openingID(r, r.id)
-	r.open(district, &o)
-	if err := x.link(ctx, r); err != nil {
+
+	// The id of the case depends on who opens it, and then on its key, if it has one.
+	req.id = exec.openingID(req, req.id)
+	req.open(district, &opening)
+	if err := exec.link(ctx, req); err != nil {
 		return Result{}, err
 	}
-	if o.Applicant != "" {
-		if r.newCase.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
+
+	if opening.Applicant != "" {
+		req.newCase.Applicant, err = req.conceal(record.ApplicantName, []byte(opening.Applicant))
+		if err != nil {
 			return Result{}, err
 		}
 	}
-	if err := x.recognise(ctx, r); err != nil {
+
+	// The version comes after the predecessor, because a case that replaces a voided one counts from its receipt.
+	if err := exec.recognise(ctx, req); err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
-	if err := x.chooseVersion(ctx, r); err != nil {
+	if err := exec.chooseVersion(ctx, req); err != nil {
 		return Result{}, err
 	}
-	if r.newCase.Key != "" {
-		if err := x.Find.RememberKeys(ctx, district); err != nil {
+
+	// This must precede the opening: an audit fails if a case has a key and its district is not known to use keys.
+	if req.newCase.Key != "" {
+		if err := exec.Find.RememberKeys(ctx, district); err != nil {
 			return Result{}, err
 		}
 	}
-	execute := x.execute
-	if o.Received != "" {
-		execute = x.openReceivedEarlier
+
+	execute := exec.execute
+	if opening.Received != "" {
+		execute = exec.openReceivedEarlier
 	}
-	result, err := execute(ctx, r)
+	result, err := execute(ctx, req)
 	if err != nil {
 		return result, err
 	}
-	result.opening = r
+	result.opening = req
 	return result, nil
 }
 
-// beginOpening checks the right to open a case in the client's district, makes the request that of an opening there,
+// beginOpening checks the right to open a case in the client's district, turns the request into an opening there,
 // and returns the district.
-func (x executor) beginOpening(ctx context.Context, r *request, o *Opening) (district string, err error) {
+func (x executor) beginOpening(ctx context.Context, req *request, opening *Opening) (district string, err error) {
+	// An officer without that right may still receive the application at their own district's desk.
 	district, err = x.Rights.DistrictFor(ctx, auth.OpCaseOpen)
 	if errors.Is(err, ErrDenied) && x.AdmitsDesks {
-		err = x.actAsOtherDesk(ctx, r, district, err)
+		err = x.actAsOtherDesk(ctx, req, district, err)
 	}
 	if err != nil {
 		return "", err
 	}
-	r.open(district, o)
-	if !r.isFromOtherDesk() {
+
+	req.open(district, opening)
+	if !req.isFromOtherDesk() {
 		return district, nil
 	}
-	home, _, _ := strings.Cut(r.cmd.Actor, ":")
+
+	// A desk may receive only within its province, and only what checkOtherDesk allows for the procedure.
+	home, _, _ := strings.Cut(req.cmd.Actor, ":")
 	receiver, err := x.Rights.ReceiverFor(ctx, home, district)
 	if err != nil {
 		return "", err
 	}
 	if receiver == nil {
-		return "", x.refuseOtherDesk(r, onlyDeskOfProvince)
+		return "", x.refuseOtherDesk(req, onlyDeskOfProvince)
 	}
-	empty, err := x.Node.Cases.Peek(ctx, r.target())
+
+	empty, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {
-		return "", x.requestError(ctx, r, err)
+		return "", x.requestError(ctx, req, err)
 	}
-	return district, x.checkOtherDesk(ctx, r, empty.Machine, empty.Case)
+	return district, x.checkOtherDesk(ctx, req, empty.Machine, empty.Case)
 }
 
 // openingID returns the id of the case that an opening with a command id opens. An officer who uses one command id
 // in several districts must not get cases with the same id.
-func (x executor) openingID(r *request, id uuid.UUID) uuid.UUID {
-	if x.IsOperator || r.cmd.ID == "" || !r.isFromOtherDesk() {
+func (x executor) openingID(req *request, id uuid.UUID) uuid.UUID {
+	if x.IsOperator || req.cmd.ID == "" || !req.isFromOtherDesk() {
 		return id
 	}
-	return record.ParseID(id.String() + "/" + r.key.District)
+	return record.ParseID(id.String() + "/" + req.key.District)
 }
 
 // link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
-func (x executor) link(ctx context.Context, r *request) (err error) {
+func (x executor) link(ctx context.Context, req *request) (err error) {
 	var earlier txn.StoredCase
-	if r.opening.Follows != "" {
-		if earlier, err = x.findFollowed(ctx, r); err != nil {
+	if req.opening.Follows != "" {
+		earlier, err = x.findFollowed(ctx, req)
+		if err != nil {
 			return err
 		}
 	}
-	switch key := norm.NFC.String(r.opening.Key); {
-	case earlier.Case != nil && earlier.Voided && earlier.Key != "" && (key == "" || key == earlier.Key):
-		err = x.openAsReplacement(ctx, r, earlier.Case)
+
+	key := norm.NFC.String(req.opening.Key)
+	followsVoidedWithKey := earlier.Case != nil && earlier.Voided && earlier.Key != ""
+	switch {
+	case followsVoidedWithKey && (key == "" || key == earlier.Key):
+		err = x.openAsReplacement(ctx, req, earlier.Case)
 	case key != "":
-		err = x.openByKey(ctx, r)
+		err = x.openByKey(ctx, req)
 	}
-	if err != nil || earlier.Case == nil {
+	if err != nil {
 		return err
 	}
-	return x.follow(ctx, r, earlier)
+
+	// This comes last, because giving the opening a key replaces req.newCase.
+	if earlier.Case == nil {
+		return nil
+	}
+	return x.follow(ctx, req, earlier)
 }
 
 // openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
 // a case with that key, the opening goes there and becomes a replay.
-func (x executor) openByKey(ctx context.Context, r *request) error {
-	district := r.key.District
-	key := norm.NFC.String(r.opening.Key)
-	if err := x.Find.CheckKey(ctx, district, key, r.cmd.ID); err != nil {
+func (x executor) openByKey(ctx context.Context, req *request) error {
+	district := req.key.District
+	key := norm.NFC.String(req.opening.Key)
+	if err := x.Find.CheckKey(ctx, district, key, req.cmd.ID); err != nil {
 		return err
 	}
+
+	// Within one log, the commit itself finds a case with the same id. The other logs of a lineage must be searched.
 	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
 		return err
@@ -178,64 +204,87 @@ func (x executor) openByKey(ctx context.Context, r *request) error {
 			district = found[0].District
 		}
 	}
-	r.id = lookup.KeyedID(district, key)
-	r.open(district, r.opening)
-	r.newCase.Key = key
+
+	req.id = lookup.KeyedID(district, key)
+	req.open(district, req.opening)
+	req.newCase.Key = key
 	return nil
 }
 
 // checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
 // that the key is taken.
-func (x executor) checkKeyless(ctx context.Context, r *request, m *procedure.Machine) error {
-	if r.opening.Key == "" || !m.Confidential {
+func (x executor) checkKeyless(ctx context.Context, req *request, machine *procedure.Machine) error {
+	if req.opening.Key == "" || !machine.Confidential {
 		return nil
 	}
-	return x.unlessRetry(ctx, r, errs.New(ErrInvalid, "a confidential case cannot have a key").
-		WithHint("leave out the key; a command id makes a retry safe"))
+	refusal := errs.New(ErrInvalid, "a confidential case cannot have a key").
+		WithHint("leave out the key; a command id makes a retry safe")
+	return x.unlessRetry(ctx, req, refusal)
 }
 
 func errKeyInUse(key string) error {
-	t := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
-	return errs.New(ErrConflict, "%s", t).WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
+	message := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
+	return errs.New(ErrConflict, "%s", message).
+		WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
 }
 
 // openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So
 // a voided case has one replacement, and a late retry of the voided case's opening still gets its first answer.
-func (x executor) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
-	if r.cmd.ID != "" { // it may have been accepted while the case was still open
-		if _, err := x.Store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+func (x executor) openAsReplacement(ctx context.Context, req *request, voided *casefile.Case) error {
+	// The command may have been accepted under its own id while the earlier case was still open. Its retry keeps
+	// that id, and so gets the first answer.
+	if req.cmd.ID != "" {
+		_, err := x.Store.Command(ctx, req.key.District, req.id)
+		if err == nil {
+			return nil
+		}
+		if !errors.Is(err, store.ErrNotFound) {
 			return errmap.Wrap(err)
 		}
 	}
+
 	holders, err := x.Find.KeyHolders(ctx, record.CaseKey(voided.District, voided.ID), voided.Key)
 	if err != nil {
 		return err
 	}
-	district := r.key.District
-	if len(holders) > 1 { // the opening becomes a replay
+	district := req.key.District
+	if len(holders) > 1 {
+		// The replacement exists already. The opening goes to its district, and becomes a replay.
 		district = holders[1].District
 	}
-	r.id = record.ReplacementID(voided.Key, voided.ID)
-	r.open(district, r.opening)
-	r.newCase.Key = voided.Key
+
+	req.id = record.ReplacementID(voided.Key, voided.ID)
+	req.open(district, req.opening)
+	req.newCase.Key = voided.Key
 	return nil
 }
 
-// hasOpenedReplacement reports whether an opening repeats the one that made f the replacement of a voided case.
-// If it names that case by its key, the key now leads to f itself.
-func (x executor) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
-	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || record.ReplacementID(f.Key, f.Follows).String() != f.ID {
+// hasOpenedReplacement reports whether an opening repeats the one that made found the replacement of a voided case.
+// If the opening names the voided case by its key, the key now leads to found itself.
+func (x executor) hasOpenedReplacement(ctx context.Context, req *request, found *casefile.Case) (bool, error) {
+	if found.Voided || found.Key != norm.NFC.String(req.opening.Follows) {
 		return false, nil
 	}
-	k := record.CaseKey(f.District, f.ID)
-	first, err := x.Store.Command(ctx, k.District, k.Case)
+	isReplacement := record.ReplacementID(found.Key, found.Follows).String() == found.ID
+	if !isReplacement {
+		return false, nil
+	}
+
+	// A case has the id of the command that opened it.
+	key := record.CaseKey(found.District, found.ID)
+	first, err := x.Store.Command(ctx, key.District, key.Case)
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}
-	retry := *r
-	retry.opening = new(*r.opening)
-	retry.opening.Follows = f.Follows
-	entry, private, err := x.readCommand(ctx, k.District, first)
+	entry, private, err := x.readCommand(ctx, key.District, first)
+	if err != nil {
+		return false, err
+	}
+
+	// The first digest was made after Follows had been resolved to the id of the voided case.
+	retry := *req
+	retry.opening = new(*req.opening)
+	retry.opening.Follows = found.Follows
 	digest, _ := retry.digest(private)
-	return digest == entry.Digest, err
+	return digest == entry.Digest, nil
 }

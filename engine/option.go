@@ -29,71 +29,95 @@ import (
 // an officer's event if an applicant asks. For the operator without an Actor, who may act is not
 // checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
-	ctx, x, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.CaseQuery)
+	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	r, err := x.draftRequest(o.Command)
+	req, err := exec.draftRequest(o.Command)
 	if err != nil {
 		return doc, err
 	}
-	r.now, err = x.commandTime(ctx, time.Time{})
+	req.now, err = exec.commandTime(ctx, time.Time{})
 	if err != nil {
 		return doc, err
 	}
-	var d *presenter.Case
-	if ref == "" {
-		d, err = x.caseToOpen(ctx, r, &o)
+
+	isOpening := ref == ""
+	var subject *presenter.Case
+	if isOpening {
+		subject, err = exec.caseToOpen(ctx, req, &o)
 	} else {
-		d, err = x.FindAndRead(ctx, ref, auth.OpCaseShow)
+		subject, err = exec.FindAndRead(ctx, ref, auth.OpCaseShow)
 	}
 	if err != nil {
 		return doc, err
 	}
-	if d.File.ExtraDocuments > 0 { // their words are the labels of their fields
-		if err := x.Read.AddPrivate(ctx, d); err != nil {
+
+	// The descriptions of extra documents are personal values, and the forms need them as labels.
+	if subject.File.ExtraDocuments > 0 {
+		if err := exec.Read.AddPrivate(ctx, subject); err != nil {
 			return doc, err
 		}
 	}
-	if doc.Options, err = x.options(ctx, r, d); err != nil {
+
+	doc.Options, err = exec.options(ctx, req, subject)
+	if err != nil {
 		return doc, err
 	}
-	if doc.Zone, doc.Version = d.Calendar().Zone(), d.Machine.Version; ref != "" {
-		doc.Case = d.File.ID
-		doc.Base = d.Base()
-		doc.IsEnded = d.File.Ended()
-		if !x.Who.IsOutsider() {
-			doc.Doubt = d.Doubt()
-		}
-	} else if o.Received == "" {
-		opening, err := r.prepare(d.File, d.Machine, d.Calendar())
-		if err != nil {
-			return doc, errmap.Wrap(err)
-		}
-		doc.ResultDue = d.PreviewDue(*opening, directory.AfterLastRecord(d.Register, r.now))
-	} else if doc.Options[0].Possible {
-		if err := x.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
+	doc.Zone = subject.Calendar().Zone()
+	doc.Version = subject.Machine.Version
+
+	if isOpening {
+		if err := exec.addOpeningPreview(ctx, req, subject, &doc); err != nil {
 			return doc, err
 		}
+	} else {
+		doc.Case = subject.File.ID
+		doc.Base = subject.Base()
+		doc.IsEnded = subject.File.Ended()
+		if !exec.Who.IsOutsider() {
+			doc.Doubt = subject.Doubt()
+		}
 	}
-	doc.AsOf, err = x.Read.AsOf(ctx, d.File.District)
+
+	doc.AsOf, err = exec.Read.AsOf(ctx, subject.File.District)
 	return doc, err
 }
 
-// caseToOpen returns the empty case that an opening would open.
-func (x executor) caseToOpen(ctx context.Context, r *request, o *Opening) (*presenter.Case, error) {
-	if _, err := x.beginOpening(ctx, r, o); err != nil {
-		return nil, err
+// addOpeningPreview adds to the options of an opening the due date that the case would get. If the opening states an
+// earlier receipt, it adds the effect of that receipt instead.
+func (x executor) addOpeningPreview(ctx context.Context, req *request, empty *presenter.Case, doc *view.Options) error {
+	if req.opening.Received != "" {
+		option := &doc.Options[0]
+		if !option.Possible {
+			return nil
+		}
+		return x.addReceiptPreview(ctx, req, option)
 	}
-	if err := x.previewPredecessor(ctx, r); err != nil {
-		return nil, err
-	}
-	if err := x.chooseVersion(ctx, r); err != nil {
-		return nil, err
-	}
-	empty, err := x.Node.Cases.Peek(ctx, r.target())
+
+	opening, err := req.prepare(empty.File, empty.Machine, empty.Calendar())
 	if err != nil {
-		return nil, x.requestError(ctx, r, err)
+		return errmap.Wrap(err)
+	}
+	doc.ResultDue = empty.PreviewDue(*opening, directory.AfterLastRecord(empty.Register, req.now))
+	return nil
+}
+
+// caseToOpen returns the empty case that an opening would open.
+func (x executor) caseToOpen(ctx context.Context, req *request, opening *Opening) (*presenter.Case, error) {
+	if _, err := x.beginOpening(ctx, req, opening); err != nil {
+		return nil, err
+	}
+	if err := x.previewPredecessor(ctx, req); err != nil {
+		return nil, err
+	}
+	if err := x.chooseVersion(ctx, req); err != nil {
+		return nil, err
+	}
+
+	empty, err := x.Node.Cases.Peek(ctx, req.target())
+	if err != nil {
+		return nil, x.requestError(ctx, req, err)
 	}
 	if err := x.Rights.CheckOpening(empty.Machine); err != nil {
 		return nil, err
@@ -102,135 +126,196 @@ func (x executor) caseToOpen(ctx context.Context, r *request, o *Opening) (*pres
 }
 
 // nextMoves returns the caller's options for a case, with nothing filled in.
-func (x executor) nextMoves(ctx context.Context, d *presenter.Case) ([]view.Option, error) {
-	r, err := x.draftRequest(Command{})
+func (x executor) nextMoves(ctx context.Context, subject *presenter.Case) ([]view.Option, error) {
+	req, err := x.draftRequest(Command{})
 	if err != nil {
 		return nil, err
 	}
-	return x.options(ctx, r, d)
+	return x.options(ctx, req, subject)
 }
 
 var noPartInCases = i18n.T("this post does not handle cases here")
 
 // options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
 // checks in the same order as Do: first the caller's right, then the procedure.
-func (x executor) options(ctx context.Context, r *request, d *presenter.Case) (_ []view.Option, err error) {
-	r.key = record.CaseKey(d.File.District, d.File.ID)
-	tookIn, err := x.Rights.TookIn(ctx, d.Machine, d.File)
+func (x executor) options(ctx context.Context, req *request, subject *presenter.Case) ([]view.Option, error) {
+	req.key = record.CaseKey(subject.File.District, subject.File.ID)
+
+	// The desk of another district gets only the moves of a desk.
+	tookIn, err := x.Rights.TookIn(ctx, subject.Machine, subject.File)
 	if err != nil {
 		return nil, err
 	}
 	if tookIn {
-		if err := x.qualifyActor(ctx, r, r.key.District); err != nil {
+		if err := x.qualifyActor(ctx, req, req.key.District); err != nil {
 			return nil, err
 		}
 	}
-	if tookIn || r.isFromOtherDesk() && !d.Machine.Confidential {
-		return x.otherDesksOptions(ctx, r, d)
+	if tookIn || (req.isFromOtherDesk() && !subject.Machine.Confidential) {
+		return x.otherDesksOptions(ctx, req, subject)
 	}
-	reach, err := x.Rights.Reach(ctx, auth.OpCaseDo, r.key.District)
+
+	mayAct, err := x.chooseActorOfForms(ctx, req, subject)
 	if err != nil {
 		return nil, err
 	}
-	if reach == auth.ReachNothing { // their id means nobody here, or somebody else
-		r.cmd.Actor, r.cmd.For = casefile.Engine, ""
-		auditor, err := x.Rights.AuthorIn(ctx, r.key.District)
-		if err != nil {
-			return nil, err
-		}
-		if casefile.MayAdmit(d.Machine, d.Register.Timeline, d.File, auditor, r.now) {
-			r.cmd.Actor, reach = auditor, auth.ReachAsProcedure
-		}
-	}
-	isInside := d.File.Started() && !x.Who.IsOutsider()
-	if r.cmd.Event == Erase && r.cmd.Field != "" && isInside {
-		if _, err := x.selectErased(ctx, r, d); err != nil {
-			return nil, err
-		}
-	}
-	if r.cmd.Event == Void && isInside {
-		if err := x.findOriginal(ctx, r); err != nil {
-			return nil, err
-		}
-	}
-	if err := x.loadCorrectionInputs(ctx, r, d.File); err != nil {
+	event := req.cmd.Event // loadForms may change it
+	options, err := x.loadForms(ctx, req, subject)
+	if err != nil {
 		return nil, err
 	}
-	event := r.cmd.Event
-	options, err := r.forms(d)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	if isInside && (event == "" || event == AnswerFinding) && !slices.Contains(r.disabled, AnswerFinding) {
-		options, err = r.addAnswerOption(d, options)
-	}
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
+
 	for i := range options {
-		o := &options[i]
-		if o.Title.IsZero() && o.Refusal != nil {
-			return nil, x.refusalError(ctx, r, d.Machine, o.Refusal)
+		option := &options[i]
+		isUnknownEvent := option.Title.IsZero() && option.Refusal != nil
+		if isUnknownEvent {
+			return nil, x.refusalError(ctx, req, subject.Machine, option.Refusal)
 		}
-		if reach == auth.ReachNothing && !o.IsSpent {
-			o.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: o.Event, Reason: noPartInCases}
+		if !mayAct && !option.IsSpent { // an option that nobody has any more keeps its own reason
+			option.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: option.Event, Reason: noPartInCases}
 		}
-		if o.Refusal != nil {
-			x.useDisplayNames(ctx, r, o.Refusal)
+		if option.Refusal != nil {
+			x.useDisplayNames(ctx, req, option.Refusal)
 		}
 	}
-	if x.Who.IsApplicant() {
-		if event != "" && d.File.Started() && options[0].Refusal != nil && !slices.Contains(options[0].By, Applicant) {
-			return nil, x.refusalError(ctx, r, d.Machine, options[0].Refusal)
-		}
-		options = presenter.ApplicantOptions(options)
+	if !x.Who.IsApplicant() {
+		return subject.Options(options), nil
 	}
-	return d.Options(options), nil
+
+	// An applicant sees only their own options. If they have named an officer's event, they get its refusal
+	// and not an empty list.
+	if event != "" && subject.File.Started() {
+		named := &options[0]
+		if named.Refusal != nil && !slices.Contains(named.By, Applicant) {
+			return nil, x.refusalError(ctx, req, subject.Machine, named.Refusal)
+		}
+	}
+	return subject.Options(presenter.ApplicantOptions(options)), nil
+}
+
+// chooseActorOfForms reports whether the caller may send any command to a case. If their post gives them no right to
+// move cases there, it replaces the actor of the request.
+func (x executor) chooseActorOfForms(ctx context.Context, req *request, subject *presenter.Case) (bool, error) {
+	reach, err := x.Rights.Reach(ctx, auth.OpCaseDo, req.key.District)
+	if err != nil {
+		return false, err
+	}
+	if reach != auth.ReachNothing {
+		return true, nil
+	}
+
+	// The caller's id means nobody in this district, or somebody else. The actor Engine gets anybody's forms.
+	req.cmd.Actor = casefile.Engine
+	req.cmd.For = ""
+
+	// Admit is the only command that an auditor may send.
+	auditor, err := x.Rights.AuthorIn(ctx, req.key.District)
+	if err != nil {
+		return false, err
+	}
+	if !casefile.MayAdmit(subject.Machine, subject.Register.Timeline, subject.File, auditor, req.now) {
+		return false, nil
+	}
+	req.cmd.Actor = auditor
+	return true, nil
+}
+
+// loadForms looks up what the built-in events need besides the case, as Do would, and then returns the forms of a
+// request.
+func (x executor) loadForms(ctx context.Context, req *request, subject *presenter.Case) ([]casefile.Option, error) {
+	event := req.cmd.Event
+
+	// The errors of these lookups would tell an outsider about the case.
+	isForOfficer := subject.File.Started() && !x.Who.IsOutsider()
+	if isForOfficer && event == Erase && req.cmd.Field != "" {
+		if _, err := x.selectErased(ctx, req, subject); err != nil {
+			return nil, err
+		}
+	}
+	if isForOfficer && event == Void {
+		if err := x.findOriginal(ctx, req); err != nil {
+			return nil, err
+		}
+	}
+	if err := x.loadCorrectionInputs(ctx, req, subject.File); err != nil {
+		return nil, err
+	}
+
+	options, err := req.forms(subject)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	wantsAnswerOption := event == "" || event == AnswerFinding
+	if isForOfficer && wantsAnswerOption && !slices.Contains(req.disabled, AnswerFinding) {
+		options, err = req.addAnswerOption(subject, options)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+	}
+	return options, nil
 }
 
 // forms returns the options of a case, given what the request has filled in so far.
-func (r *request) forms(d *presenter.Case) ([]casefile.Option, error) {
-	cmd, err := r.prepare(d.File, d.Machine, cmp.Or(d.Register.Calendar(d.File.Calendar), d.Calendar()))
+func (r *request) forms(subject *presenter.Case) ([]casefile.Option, error) {
+	state := subject.Register
+	cal := cmp.Or(state.Calendar(subject.File.Calendar), subject.Calendar())
+	cmd, err := r.prepare(subject.File, subject.Machine, cal)
 	if err != nil {
 		return nil, err
 	}
-	return casefile.Forms(d.Machine, d.Register, d.Register.Timeline, d.File, cmd, directory.AfterLastRecord(d.Register, r.now))
+
+	now := directory.AfterLastRecord(state, r.now)
+	return casefile.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
 }
 
 // addAnswerOption adds the option to answer, with its form, if a finding waits for the actor or
-// the request names one.
-func (r *request) addAnswerOption(d *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
-	r.questions = r.questionsIn(d)
-	if r.cmd.Finding == "" && !slices.ContainsFunc(r.questions, casereader.MayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)) {
-		return options, nil
+// the request names one. It then leaves the request with the event AnswerFinding.
+func (r *request) addAnswerOption(subject *presenter.Case, options []casefile.Option) ([]casefile.Option, error) {
+	r.questions = r.questionsIn(subject)
+	if r.cmd.Finding == "" {
+		mayAnswer := casereader.MayAnswer(subject, r.cmd.Actor, r.cmd.For, r.now)
+		if !slices.ContainsFunc(r.questions, mayAnswer) {
+			return options, nil
+		}
 	}
+
 	r.cmd.Event = AnswerFinding
-	form, err := r.forms(d)
+	answer, err := r.forms(subject)
 	if err != nil {
 		return nil, err
 	}
-	form[0].By = []string{casefile.ByRespondent}
-	return append(slices.DeleteFunc(options, func(o casefile.Option) bool { return o.Event == AnswerFinding }), form...), nil
+	answer[0].By = []string{casefile.ByRespondent}
+
+	// A request that names the event has the option already, but built without the questions.
+	options = slices.DeleteFunc(options, func(option casefile.Option) bool { return option.Event == AnswerFinding })
+	return append(options, answer...), nil
 }
 
 // questionsIn returns the open questions of a case, led by the finding that the request names or
 // else by one that its actor may answer. If the case does not show the named finding there are
 // none, so Decide refuses the command but a retry still gets its first answer.
-func (r *request) questionsIn(d *presenter.Case) []casefile.Question {
-	open := casereader.OpenQuestions(d)
+func (r *request) questionsIn(subject *presenter.Case) []casefile.Question {
+	open := casereader.OpenQuestions(subject)
+
 	var first casefile.Question
 	if r.cmd.Finding != "" {
-		i := finding.IndexByID(d.Found(), r.cmd.Finding)
+		// A named finding need not be open: it may be answered again.
+		i := finding.IndexByID(subject.Found(), r.cmd.Finding)
 		if i < 0 {
 			return nil
 		}
-		first = casereader.QuestionOf(&d.Found()[i])
-	} else if i := slices.IndexFunc(open, casereader.MayAnswer(d, r.cmd.Actor, r.cmd.For, r.now)); i >= 0 {
-		first = open[i]
+		first = casereader.QuestionOf(&subject.Found()[i])
 	} else {
-		return open
+		i := slices.IndexFunc(open, casereader.MayAnswer(subject, r.cmd.Actor, r.cmd.For, r.now))
+		if i < 0 {
+			return open
+		}
+		first = open[i]
 	}
-	return slices.Insert(slices.DeleteFunc(open, func(q casefile.Question) bool {
+
+	others := slices.DeleteFunc(open, func(q casefile.Question) bool {
 		return q.Indicator == first.Indicator && slices.Equal(q.Cites, first.Cites) && slices.Equal(q.Parties, first.Parties)
-	}), 0, first)
+	})
+	return slices.Insert(others, 0, first)
 }

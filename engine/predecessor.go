@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,63 +15,99 @@ import (
 )
 
 // findFollowed returns the case that an opening names, which must be in the same lineage.
-func (x executor) findFollowed(ctx context.Context, r *request) (earlier txn.StoredCase, err error) {
-	inDistrict := x.With(x.ConfinedTo(r.key.District))
-	k, err := inDistrict.Find.OwnCase(ctx, r.opening.Follows, auth.OpCaseShow)
+func (x executor) findFollowed(ctx context.Context, req *request) (txn.StoredCase, error) {
+	ref := req.opening.Follows
+	inDistrict := x.With(x.ConfinedTo(req.key.District))
+	key, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
-		return earlier, err
+		return txn.StoredCase{}, err
 	}
-	if logs, err := x.Districts.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
+
+	// The lookup also finds a child case in another lineage, through its parent.
+	logs, err := x.Districts.Logs(ctx, req.key.District)
+	if err != nil {
+		return txn.StoredCase{}, err
 	}
-	if earlier, err = x.LoadCase(ctx, k); err != nil {
-		return earlier, err
+	if !slices.Contains(logs, key.District) {
+		return txn.StoredCase{}, errmap.NoCase(ref)
 	}
-	if may, err := x.mayBeFollowedFrom(ctx, r, earlier); err != nil || !may {
-		return earlier, cmp.Or[error](err, errmap.NoCase(r.opening.Follows))
+
+	earlier, err := x.LoadCase(ctx, key)
+	if err != nil {
+		return txn.StoredCase{}, err
 	}
-	if isRetry, err := x.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
-		return earlier, err
+	isKnownToActor, err := x.mayBeFollowedFrom(ctx, req, earlier)
+	if err != nil {
+		return txn.StoredCase{}, err
 	}
-	r.opening.Follows = earlier.Follows // where the key led the first time
-	return x.findFollowed(ctx, r)
+	if !isKnownToActor {
+		return txn.StoredCase{}, errmap.NoCase(ref)
+	}
+
+	// A retry may have found the case that its first attempt opened. It must follow the case to which the key
+	// led the first time.
+	isRetry, err := x.hasOpenedReplacement(ctx, req, earlier.Case)
+	if err != nil {
+		return txn.StoredCase{}, err
+	}
+	if isRetry {
+		req.opening.Follows = earlier.Follows
+		return x.findFollowed(ctx, req)
+	}
+	return earlier, nil
 }
 
-// follow makes a new case follow an earlier one.
-func (x executor) follow(ctx context.Context, r *request, earlier txn.StoredCase) (err error) {
-	k := record.CaseKey(earlier.District, earlier.ID)
-	r.opening.Follows = earlier.ID
-	r.newCase.Follows = earlier.ID
-	if r.newCase.Predecessor, err = x.Node.Cases.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
+// follow makes a new case follow the earlier one that its opening names.
+func (x executor) follow(ctx context.Context, req *request, earlier txn.StoredCase) (err error) {
+	key := record.CaseKey(earlier.District, earlier.ID)
+	req.opening.Follows = earlier.ID
+	req.newCase.Follows = earlier.ID
+	req.newCase.Predecessor, err = x.Node.Cases.Predecessor(ctx, key, req.opening.Procedure, req.now)
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if err := x.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
+
+	// The checks below need the version: it may be confidential, and its fields name the applicant.
+	if err := x.chooseVersion(ctx, req); err != nil {
 		return err
 	}
-	if may, err := x.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return cmp.Or(err, x.unlessRetry(ctx, r, errMayNotFollow()))
+	isAllowed, err := x.mayFollow(ctx, req, earlier.Machine)
+	if err != nil {
+		return err
 	}
-	if earlier.Voided { // the new case takes over its receipt and its lateness
-		theirs, err := x.applicants().applicantOf(ctx, earlier, earlier.Seq)
-		if err != nil {
-			return err
-		}
-		if ours := x.applicants().applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
-				WithHint("open a new case; if it is the same person, state when the case was received")
-		}
+	if !isAllowed {
+		return x.unlessRetry(ctx, req, errMayNotFollow())
+	}
+	if !earlier.Voided {
+		return nil
+	}
+
+	// The new case takes over the receipt and the lateness of a voided one, so it must not be somebody else's.
+	theirs, err := x.applicants().applicantOf(ctx, earlier, earlier.Seq)
+	if err != nil {
+		return err
+	}
+	ours := x.applicants().applicantOfOpening(ctx, req)
+	areBothKnown := !ours.isUnknown() && !theirs.isUnknown()
+	if areBothKnown && !ours.is(theirs) {
+		return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
+			WithHint("open a new case; if it is the same person, state when the case was received")
 	}
 	return nil
 }
 
 // mayFollow reports whether confidentiality lets an opening follow an earlier case. Each case shows the other, so both
 // must be ordinary, or both confidential and of one procedure.
-func (x executor) mayFollow(ctx context.Context, r *request, earlier *procedure.Machine) (bool, error) {
-	next, err := x.Node.Cases.Peek(ctx, r.target())
+func (x executor) mayFollow(ctx context.Context, req *request, earlier *procedure.Machine) (bool, error) {
+	next, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {
-		return false, x.requestError(ctx, r, err)
+		return false, x.requestError(ctx, req, err)
 	}
-	return earlier.Confidential == next.Machine.Confidential && (!earlier.Confidential || earlier.Name == next.Machine.Name), nil
+
+	if earlier.Confidential {
+		return next.Machine.Confidential && next.Machine.Name == earlier.Name, nil
+	}
+	return !next.Machine.Confidential, nil
 }
 
 func errMayNotFollow() error {
@@ -80,43 +115,48 @@ func errMayNotFollow() error {
 		WithHint("open a new case, and state when it was received")
 }
 
-// recognise stores a handle of Opening.Applicant with the opening. Unless the caller named a case
+// recognise stores a handle of Opening.Applicant, a keyed hash, with the opening. Unless the caller named a case
 // to follow, it makes the new case follow the applicant's latest case of this procedure that was
 // recently withdrawn or refused, or their case of any procedure that was recently voided.
 // It may be a new matter all the same, which only people can tell. A withdrawn or refused case that
 // matches by name alone is not followed, but only recorded for the finding refiled.
-func (x executor) recognise(ctx context.Context, r *request) error {
-	f := r.newCase
-	if r.opening.Applicant != "" {
-		handle, err := x.applicants().handle(ctx, r, f.District)
+func (x executor) recognise(ctx context.Context, req *request) error {
+	matcher := x.applicants()
+	if req.opening.Applicant != "" {
+		handle, err := matcher.handle(ctx, req, req.newCase.District)
 		if errors.Is(err, store.ErrNotFound) {
 			return nil // no such district, which the opening will report
 		}
 		if err != nil {
 			return err
 		}
-		r.private = append(r.private, store.PrivateValue{Name: store.HandleName, Value: handle})
+		req.private = append(req.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	}
-	if f.Follows != "" {
+	if req.newCase.Follows != "" {
 		return nil
 	}
-	byHandle, err := x.applicants().casesByHandle(ctx, r)
+
+	byHandle, err := matcher.casesByHandle(ctx, req)
 	if err != nil {
 		return err
 	}
-	who := x.applicants().applicantOfOpening(ctx, r)
-	similar, err := x.applicants().similarCases(ctx, r, who, byHandle)
+	who := matcher.applicantOfOpening(ctx, req)
+	similar, err := matcher.similarCases(ctx, req, who, byHandle)
 	if err != nil {
 		return err
 	}
-	candidates, err := x.applicants().earlierCases(ctx, r, who, similar, byHandle)
+	candidates, err := matcher.earlierCases(ctx, req, who, similar, byHandle)
 	if err != nil {
 		return err
 	}
+
 	for _, earlier := range candidates {
-		isLinked, err := x.inferPredecessor(ctx, r, earlier, similar)
-		if err != nil || isLinked {
+		isLinked, err := x.inferPredecessor(ctx, req, earlier, similar)
+		if err != nil {
 			return err
+		}
+		if isLinked {
+			break
 		}
 	}
 	return nil
@@ -124,54 +164,78 @@ func (x executor) recognise(ctx context.Context, r *request) error {
 
 // inferPredecessor makes an earlier case the predecessor of an opening, if the opening resubmits it, and reports
 // whether it did. similar is the result of similarCases.
-func (x executor) inferPredecessor(ctx context.Context, r *request, earlier earlierCase, similar []store.Row) (bool, error) {
-	if may, err := x.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return false, err
-	}
-	if isKnown, err := x.mayBeFollowedFrom(ctx, r, earlier.StoredCase); err != nil || !isKnown {
-		return false, err
-	}
-	p, err := x.Node.Cases.Predecessor(ctx, record.CaseKey(earlier.District, earlier.ID), r.opening.Procedure, r.now)
+func (x executor) inferPredecessor(
+	ctx context.Context, req *request, earlier earlierCase, similar []store.Row,
+) (bool, error) {
+	isAllowed, err := x.mayFollow(ctx, req, earlier.Machine)
 	if err != nil {
 		return false, err
 	}
-	state, err := x.Node.Registers.Get(ctx, r.newCase.District)
-	if err != nil {
-		return false, err
-	}
-	ago := r.now.Sub(p.Ended)
-	isRecent := mayResubmit(p.Outcome) && ago <= resubmissionWindow || p.TakesOver(state.LatestCalendar(), r.now)
-	if ago < 0 || !isRecent {
+	if !isAllowed {
 		return false, nil
 	}
-	if isTaken, err := x.applicants().isResubmitted(ctx, earlier, similar); err != nil || isTaken {
+
+	isKnownToActor, err := x.mayBeFollowedFrom(ctx, req, earlier.StoredCase)
+	if err != nil {
 		return false, err
 	}
+	if !isKnownToActor {
+		return false, nil
+	}
+
+	key := record.CaseKey(earlier.District, earlier.ID)
+	predecessor, err := x.Node.Cases.Predecessor(ctx, key, req.opening.Procedure, req.now)
+	if err != nil {
+		return false, err
+	}
+	state, err := x.Node.Registers.Get(ctx, req.newCase.District)
+	if err != nil {
+		return false, err
+	}
+
+	// The earlier case must have been withdrawn, refused or voided shortly before this opening.
+	endedAgo := req.now.Sub(predecessor.Ended)
+	isResubmission := mayResubmit(predecessor.Outcome) && endedAgo <= resubmissionWindow
+	isRecent := isResubmission || predecessor.TakesOver(state.LatestCalendar(), req.now)
+	if endedAgo < 0 || !isRecent {
+		return false, nil
+	}
+
+	hasSuccessor, err := x.applicants().isResubmitted(ctx, earlier, similar)
+	if err != nil {
+		return false, err
+	}
+	if hasSuccessor {
+		return false, nil
+	}
+
+	// The same name may be another person's, so such a case is recorded but not followed.
 	if earlier.isNamesake {
-		r.newCase.Predecessor = p.OfNamesake(earlier.ID)
+		req.newCase.Predecessor = predecessor.OfNamesake(earlier.ID)
 		return true, nil
 	}
-	p.Inferred = true
-	r.newCase.Follows = earlier.ID
-	r.newCase.Predecessor = p
+	predecessor.Inferred = true
+	req.newCase.Follows = earlier.ID
+	req.newCase.Predecessor = predecessor
 	return true, nil
 }
 
 // previewPredecessor gives an opening that will not be sent the case that it would follow, on which its version and
 // its due date depend.
-func (x executor) previewPredecessor(ctx context.Context, r *request) error {
-	if who := x.Who; who.IsOutsider() && !who.IsApplicant() {
+func (x executor) previewPredecessor(ctx context.Context, req *request) error {
+	if x.Who.IsOutsider() && !x.Who.IsApplicant() {
 		return nil // a service may read the form before it knows for whom it acts
 	}
-	if err := x.nameApplicant(r.opening); err != nil {
+	if err := x.nameApplicant(req.opening); err != nil {
 		return err
 	}
-	if r.opening.Follows == "" {
-		return errmap.Wrap(x.recognise(ctx, r))
+	if req.opening.Follows == "" {
+		return errmap.Wrap(x.recognise(ctx, req))
 	}
-	earlier, err := x.findFollowed(ctx, r)
+
+	earlier, err := x.findFollowed(ctx, req)
 	if err != nil {
 		return err
 	}
-	return x.follow(ctx, r, earlier)
+	return x.follow(ctx, req, earlier)
 }

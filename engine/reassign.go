@@ -33,24 +33,27 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 	if err != nil {
 		return view.Reassignment{}, err
 	}
-	ctx = WithRegisterCache(ctx)
-	held, err := leader.Cases(ctx, Query{Officer: doc.From.ID, Open: true, Own: true, Order: view.ByUrgency, Applicants: true})
-	if err != nil {
-		return view.Reassignment{}, err
-	}
 	assign := leader.assignEach
 	if r.DryRun {
 		assign = leader.tryAssignEach
+	}
+
+	ctx = WithRegisterCache(ctx)
+	query := Query{Officer: doc.From.ID, Open: true, Own: true, Order: view.ByUrgency, Applicants: true}
+	held, err := leader.Cases(ctx, query)
+	if err != nil {
+		return view.Reassignment{}, err
 	}
 	refusals, err := assign(ctx, held.Cases, doc.To.ID)
 	if err != nil {
 		return view.Reassignment{}, err
 	}
-	for i, one := range held.Cases {
+
+	for i, listed := range held.Cases {
 		if refusals[i] == nil {
-			doc.Moved = append(doc.Moved, one)
+			doc.Moved = append(doc.Moved, listed)
 		} else {
-			doc.Refused = append(doc.Refused, view.RefusedCase{ListedCase: one, Refusal: *refusals[i]})
+			doc.Refused = append(doc.Refused, view.RefusedCase{ListedCase: listed, Refusal: *refusals[i]})
 		}
 	}
 	return doc, nil
@@ -58,75 +61,108 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 
 // beginReassignment checks the right and the names. It returns the actor's own client, so that the operator moves
 // only what the actor may see, and the response without its cases.
-func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader *Client, doc view.Reassignment, err error) {
+func (c *Client) beginReassignment(
+	ctx context.Context, asked *Reassignment,
+) (leader *Client, doc view.Reassignment, err error) {
 	mode := core.Change
-	if r.DryRun {
+	if asked.DryRun {
 		mode = core.RegisterQuery
 	}
-	ctx, q, err := c.begin(ctx, mode)
+	ctx, call, err := c.begin(ctx, mode)
 	if err != nil {
 		return nil, doc, err
 	}
-	district, err := q.Rights.DistrictFor(ctx, auth.OpCaseDo)
+
+	district, err := call.Rights.DistrictFor(ctx, auth.OpCaseDo)
 	if err != nil {
 		return nil, doc, err
 	}
-	names, err := q.Districts.DisplayNames(ctx, district)
-	person := func(typed string) (p view.Person) {
-		if err == nil && typed == "" {
-			err = errs.New(ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
-		}
-		if err == nil {
-			p.ID, err = q.Find.Resolve(ctx, errs.NounOfficer, district, "", typed)
-			p.Name = names.Officer(p.ID)
-		}
-		return p
-	}
-	leader = c.Within(district)
-	if q.IsOperator {
-		request := leader.request()
-		request.Who.Identity = Identity{District: district, Officer: person(r.Actor).ID, Channel: q.Who.Channel}
-		request.IsOperator = false
-		leader = c.engine.newClient(request)
-	} else if r.Actor != "" && r.Actor != q.Who.Officer {
+	if !call.IsOperator && asked.Actor != "" && asked.Actor != call.Who.Officer {
 		return nil, doc, errmap.ImpersonationError()
 	}
-	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
+
+	names, err := call.Districts.DisplayNames(ctx, district)
 	if err != nil {
-		return leader, doc, err
+		return nil, doc, err
 	}
-	if doc.From == doc.To {
-		return leader, doc, errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
+	findOfficer := func(typed string) (view.Person, error) {
+		if typed == "" {
+			return view.Person{}, errs.New(ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
+		}
+		id, err := call.Find.Resolve(ctx, errs.NounOfficer, district, "", typed)
+		if err != nil {
+			return view.Person{}, err
+		}
+		return view.Person{ID: id, Name: names.Officer(id)}, nil
 	}
-	return leader, doc, nil
+
+	// The operator gives up its own rights, and takes those of the leader whom it names.
+	leader = c.Within(district)
+	if call.IsOperator {
+		actor, err := findOfficer(asked.Actor)
+		if err != nil {
+			return nil, doc, err
+		}
+		request := leader.request()
+		request.Who.Identity = Identity{District: district, Officer: actor.ID, Channel: call.Who.Channel}
+		request.IsOperator = false
+		leader = c.engine.newClient(request)
+	}
+
+	from, err := findOfficer(asked.From)
+	if err != nil {
+		return nil, doc, err
+	}
+	to, err := findOfficer(asked.To)
+	if err != nil {
+		return nil, doc, err
+	}
+	if from == to {
+		return nil, doc, errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
+	}
+
+	return leader, view.Reassignment{
+		From:    from,
+		To:      to,
+		DryRun:  asked.DryRun,
+		Moved:   []view.ListedCase{},
+		Refused: []view.RefusedCase{},
+	}, nil
 }
 
-// assignEach gives cases, as they were listed, to an officer. It returns the refusal of each case, or nil in its place.
-func (c *Client) assignEach(ctx context.Context, cases []view.ListedCase, officer string) ([]*view.RefusalDetail, error) {
+// assignEach gives cases to an officer, unless they have changed since they were listed. It returns the refusal of
+// each case, or nil in its place.
+func (c *Client) assignEach(
+	ctx context.Context, cases []view.ListedCase, officer string,
+) ([]*view.RefusalDetail, error) {
 	batch := Batch{Command: Command{Event: Assign, Officer: officer}}
-	for _, one := range cases {
-		batch.Cases = append(batch.Cases, BatchCase{Ref: one.ID, Base: one.Base})
+	for _, listed := range cases {
+		batch.Cases = append(batch.Cases, BatchCase{Ref: listed.ID, Base: listed.Base})
 	}
 	results, err := c.DoEach(ctx, batch)
 	if err != nil {
 		return nil, err
 	}
+
 	refusals := make([]*view.RefusalDetail, len(cases))
-	for i, r := range results {
-		if refused, ok := errors.AsType[*RefusedError](r.Err); ok {
+	for i, result := range results {
+		if refused, ok := errors.AsType[*RefusedError](result.Err); ok {
 			refusals[i] = &refused.Detail
-		} else if r.Err != nil {
-			return nil, r.Err
+		} else if result.Err != nil {
+			return nil, result.Err
 		}
 	}
 	return refusals, nil
 }
 
 // tryAssignEach returns what assignEach would, and changes nothing.
-func (c *Client) tryAssignEach(ctx context.Context, cases []view.ListedCase, officer string) ([]*view.RefusalDetail, error) {
+func (c *Client) tryAssignEach(
+	ctx context.Context, cases []view.ListedCase, officer string,
+) ([]*view.RefusalDetail, error) {
 	refusals := make([]*view.RefusalDetail, len(cases))
-	for i, one := range cases {
-		doc, err := c.Options(ctx, one.ID, Opening{Command: Command{Event: Assign, Officer: officer, Base: one.Base}})
+	for i, listed := range cases {
+		assign := Command{Event: Assign, Officer: officer, Base: listed.Base}
+		doc, err := c.Options(ctx, listed.ID, Opening{Command: assign})
 		if refused, ok := errors.AsType[*RefusedError](err); ok {
 			refusals[i] = &refused.Detail
 			continue

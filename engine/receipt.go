@@ -24,22 +24,25 @@ import (
 // tells the applicant itself. It needs the right to read the case's personal values. For a child case they are
 // those of the applicant's own case.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
+	// A service that acts for nobody is not admitted.
 	if c.request().Who.IsApplicant() {
 		c = c.admitOutsiders()
 	}
-	ctx, q, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.FindAndRead(ctx, ref, auth.OpCasePersonal)
+
+	subject, err := call.FindAndRead(ctx, ref, auth.OpCasePersonal)
 	if err != nil {
 		return doc, err
 	}
-	if err := q.Read.RequirePrivate(ctx, d); err != nil {
+	if err := call.Read.RequirePrivate(ctx, subject); err != nil {
 		return doc, err
 	}
-	code, err := q.addRoot(ctx, d)
-	return view.ReceiptCode{Number: cmp.Or(d.Root, d).Number, Code: code}, err
+
+	code, err := call.addRoot(ctx, subject)
+	return view.ReceiptCode{Number: cmp.Or(subject.Root, subject).Number, Code: code}, err
 }
 
 // Receipt returns, in a language, the public status of a case, given the number and the code on its
@@ -52,45 +55,63 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 //
 // The status includes what a current descendant of the case needs from the applicant; see [view.Progress].
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
-	ctx, q, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
+	ctx, call, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
 	if err != nil {
 		return view.Progress{}, err
 	}
-	d, err := q.readReceipt(ctx, number, code)
+	subject, err := call.readReceipt(ctx, number, code)
 	if err != nil {
 		return view.Progress{}, err
 	}
-	return d.Progress(), nil
+	return subject.Progress(), nil
 }
 
-// readReceipt reads the case of [Engine.Receipt], with its parts. The caller must be the operator.
+// readReceipt reads the case of [Engine.Receipt], with its parts: the descendants that need something from the
+// applicant. The caller must be the operator.
 func (c call) readReceipt(ctx context.Context, number, code string) (*presenter.Case, error) {
-	found, err := c.Find.CasesOnReceipt(ctx, number)
-	if err != nil && !errors.Is(err, ErrNotFound) {
+	key, err := c.findByReceipt(ctx, number, code)
+	if err != nil {
 		return nil, err
 	}
-	code = strings.ToUpper(i18n.Fold(code))
-	for _, f := range found {
-		want, err := c.receiptCode(ctx, f.Key)
-		if err != nil {
-			return nil, err
-		}
-		if !hmac.Equal([]byte(want), []byte(code)) {
-			continue
-		}
-		d, err := c.Read.Case(ctx, f.Key)
-		if err != nil {
-			return d, err
-		}
-		if err := c.addPartsWithWords(ctx, d); err != nil {
-			return nil, err
-		}
-		if d.HasWordsForApplicant() || len(d.Parts) > 0 && !d.Machine.Confidential { // its names are blanked in their words too
-			err = c.Read.AddPrivate(ctx, d)
-		}
-		return d, err
+
+	subject, err := c.Read.Case(ctx, key)
+	if err != nil {
+		return nil, err
 	}
-	return nil, errs.New(ErrUnauthenticated, "no case matches that number and eight-letter code").
+	if err := c.addPartsWithWords(ctx, subject); err != nil {
+		return nil, err
+	}
+
+	// The status may quote what an officer wrote in the case or in a part. The names in the case's personal values
+	// are blanked in both, so a part needs those values too.
+	mayQuotePart := len(subject.Parts) > 0 && !subject.Machine.Confidential
+	if subject.HasWordsForApplicant() || mayQuotePart {
+		if err := c.Read.AddPrivate(ctx, subject); err != nil {
+			return nil, err
+		}
+	}
+	return subject, nil
+}
+
+// findByReceipt returns the case that has a number and a code. An unknown number gives the same error as a wrong
+// code, so that the answer does not reveal which numbers exist.
+func (c call) findByReceipt(ctx context.Context, number, code string) (store.Key, error) {
+	candidates, err := c.Find.CasesOnReceipt(ctx, number)
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return store.Key{}, err
+	}
+
+	code = strings.ToUpper(i18n.Fold(code))
+	for _, candidate := range candidates {
+		want, err := c.receiptCode(ctx, candidate.Key)
+		if err != nil {
+			return store.Key{}, err
+		}
+		if hmac.Equal([]byte(want), []byte(code)) {
+			return candidate.Key, nil
+		}
+	}
+	return store.Key{}, errs.New(ErrUnauthenticated, "no case matches that number and eight-letter code").
 		WithHint("check the receipt, and type the whole number")
 }
 
@@ -108,18 +129,20 @@ const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
 // receiptCode returns the eight letters that are printed with a case's number on its
 // receipt. With both, anyone may look up the case without signing in. The code is derived
 // from the district's secret, so one receipt does not reveal the code of another.
-func (c call) receiptCode(ctx context.Context, k store.Key) (string, error) {
-	secret, err := c.Secret(ctx, k.District)
+func (c call) receiptCode(ctx context.Context, key store.Key) (string, error) {
+	secret, err := c.Secret(ctx, key.District)
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
 	mac := hmac.New(sha256.New, secret)
-	mac.Write([]byte("receipt " + k.Case.String()))
+	mac.Write([]byte("receipt " + key.Case.String()))
+
+	const radix = uint64(len(receiptAlphabet))
 	n := binary.BigEndian.Uint64(mac.Sum(nil))
 	letters := make([]byte, 8)
 	for i := range letters {
-		letters[i] = receiptAlphabet[n%uint64(len(receiptAlphabet))]
-		n /= uint64(len(receiptAlphabet))
+		letters[i] = receiptAlphabet[n%radix]
+		n /= radix
 	}
 	return string(letters), nil
 }

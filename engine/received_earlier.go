@@ -25,12 +25,14 @@ import (
 
 // openReceivedEarlier opens a case and states its earlier receipt. These are two commands, and the
 // id of the second derives from the first, so that a retry completes what was interrupted.
-func (x executor) openReceivedEarlier(ctx context.Context, r *request) (Result, error) {
-	receipt, err := x.tryReceipt(ctx, r)
+func (x executor) openReceivedEarlier(ctx context.Context, req *request) (Result, error) {
+	// No case is opened if its receipt would be refused.
+	receipt, err := x.tryReceipt(ctx, req)
 	if err != nil {
 		return Result{}, err
 	}
-	opened, err := x.execute(ctx, r)
+
+	opened, err := x.execute(ctx, req)
 	if err != nil {
 		return Result{}, err
 	}
@@ -38,6 +40,8 @@ func (x executor) openReceivedEarlier(ctx context.Context, r *request) (Result, 
 	if err != nil {
 		return Result{}, err
 	}
+
+	// The result has the entry of the opening, but the case after both commands. A replay carries no case.
 	if stated.after != nil {
 		opened.after = stated.after
 		opened.head = stated.head
@@ -48,14 +52,19 @@ func (x executor) openReceivedEarlier(ctx context.Context, r *request) (Result, 
 
 // addReceiptPreview adds to the option of an opening what its earlier receipt would do, or why
 // that would be refused.
-func (x executor) addReceiptPreview(ctx context.Context, r *request, o *view.Option) error {
-	receipt, err := x.tryReceipt(ctx, r)
+func (x executor) addReceiptPreview(ctx context.Context, req *request, option *view.Option) error {
+	receipt, err := x.tryReceipt(ctx, req)
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
-		o.Possible, o.Refusal = false, &refused.Detail
+		option.Possible = false
+		option.Refusal = &refused.Detail
 		return nil
 	}
-	o.Preview = receipt.preview
-	return err
+	if err != nil {
+		return err
+	}
+
+	option.Preview = receipt.preview
+	return nil
 }
 
 // triedReceipt is the command that states the earlier receipt of a new case, and what it would do.
@@ -64,75 +73,108 @@ type triedReceipt struct {
 	preview *view.Preview // nil if the opening itself would be refused
 }
 
-// tryReceipt takes the earlier receipt out of an opening, and decides both without writing anything.
-// The reason stays in the opening only if the procedure asks for one there.
-func (x executor) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err error) {
-	empty, err := x.Node.Cases.Peek(ctx, r.target())
+// tryReceipt takes the earlier receipt out of an opening, and decides both without writing anything. It returns an
+// error if the receipt would be refused, but not if the opening would.
+func (x executor) tryReceipt(ctx context.Context, req *request) (tried triedReceipt, err error) {
+	empty, err := x.Node.Cases.Peek(ctx, req.target())
 	if err != nil {
-		return t, x.requestError(ctx, r, err)
+		return tried, x.requestError(ctx, req, err)
 	}
-	m := empty.Machine
-	t.request = &request{
-		cmd: Command{
-			Event: ReceivedEarlier, Actor: r.cmd.Actor, For: r.cmd.For,
-			Values: map[string]string{Stated: r.opening.Received, Reason: r.cmd.Values[Reason]},
-		},
-		channel: r.channel, disabled: r.disabled, id: uuid.NewSHA1(r.id, []byte(ReceivedEarlier)), now: r.now, key: r.key, random: r.random,
-	}
-	if r.cmd.For == Applicant { // the desk files for the applicant, but vouches for the receipt itself
-		t.request.cmd.For = ""
-	}
-	if !slices.ContainsFunc(m.Open.Needs, func(n procedure.Need) bool { return n.Name == Reason }) {
-		r.cmd.Values = maps.Clone(r.cmd.Values)
-		delete(r.cmd.Values, Reason)
-	}
+	machine := empty.Machine
+	tried.request = req.splitOffReceipt(machine)
 
-	d, err := x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: m})
+	described, err := x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: machine})
 	if err != nil {
-		return t, err
+		return tried, err
 	}
-	now := directory.AfterLastRecord(d.Register, r.now)
+	state := described.Register
+	now := directory.AfterLastRecord(state, req.now)
+
+	// decide takes a copy of the request, because prepare changes it and the original may still be sent.
 	decide := func(trial request, before *casefile.Case) (*casefile.Case, error) {
 		trial.private = nil
-		cmd, err := trial.prepare(empty.Case, m, empty.Calendar)
+		cmd, err := trial.prepare(empty.Case, machine, empty.Calendar)
 		if err != nil {
 			return nil, err
 		}
-		var buf casefile.Decision
-		return buf.After(), casefile.DecideIn(m, d.Register, d.Register.Timeline, before, cmd, now, &buf)
+		var decision casefile.Decision
+		err = casefile.DecideIn(machine, state, state.Timeline, before, cmd, now, &decision)
+		return decision.After(), err
 	}
-	opening := *r
+
+	opening := *req
 	opening.cmd.Event = casefile.EventOpen
-	if d.File, err = decide(opening, empty.Case); err != nil {
-		return t, nil // the opening, or its form, says why
+	described.File, err = decide(opening, empty.Case)
+	if err != nil {
+		return tried, nil // the opening, or its form, says why
 	}
-	trial := *t.request
-	if cmd, err := new(trial).prepare(empty.Case, m, empty.Calendar); err == nil { // else the refusal below says why
-		if err := checkReceipt(cmd, m, empty.Calendar); err != nil {
-			return t, err
+
+	// If the receipt cannot be prepared, the call of forms below says why.
+	receipt := *tried.request
+	if cmd, err := new(receipt).prepare(empty.Case, machine, empty.Calendar); err == nil {
+		if err := checkReceipt(cmd, machine, empty.Calendar); err != nil {
+			return tried, err
 		}
 	}
-	options, err := trial.forms(d)
+	options, err := receipt.forms(described)
 	if err != nil {
-		return t, errmap.Wrap(err)
+		return tried, errmap.Wrap(err)
 	}
+
+	// An incomplete form is not refused. A draft, which has no id, may still lack the reason; a command may not.
 	refusal := options[0].Refusal
-	if refusal == nil && r.id != uuid.Nil && strings.TrimSpace(trial.cmd.Values[Reason]) == "" { // a draft may still lack it
-		_, err = decide(trial, d.File)
-		errors.As(err, &refusal)
+	isDraft := req.id == uuid.Nil
+	lacksReason := strings.TrimSpace(receipt.cmd.Values[Reason]) == ""
+	if refusal == nil && !isDraft && lacksReason {
+		_, err := decide(receipt, described.File)
+		refusal, _ = errors.AsType[*casefile.Refusal](err)
 	}
-	if refusal != nil { // it may have been accepted before it was switched off
-		return t, x.unlessRetry(ctx, t.request, x.refusalError(ctx, r, m, refusal))
+	if refusal != nil {
+		// The receipt may have been accepted before its event was switched off.
+		return tried, x.unlessRetry(ctx, tried.request, x.refusalError(ctx, req, machine, refusal))
 	}
-	t.preview = d.Options(options)[0].Preview
-	return t, nil
+
+	tried.preview = described.Options(options)[0].Preview
+	return tried, nil
+}
+
+// splitOffReceipt returns the request that states the earlier receipt of an opening. The reason goes with it, and
+// stays in the opening only if the procedure asks for one there.
+func (r *request) splitOffReceipt(machine *procedure.Machine) *request {
+	receipt := &request{
+		cmd: Command{
+			Event:  ReceivedEarlier,
+			Actor:  r.cmd.Actor,
+			For:    r.cmd.For,
+			Values: map[string]string{Stated: r.opening.Received, Reason: r.cmd.Values[Reason]},
+		},
+		channel:  r.channel,
+		disabled: r.disabled,
+		id:       uuid.NewSHA1(r.id, []byte(ReceivedEarlier)),
+		now:      r.now,
+		key:      r.key,
+		random:   r.random,
+	}
+	if r.cmd.For == Applicant { // the desk files for the applicant, but vouches for the receipt itself
+		receipt.cmd.For = ""
+	}
+
+	needsReason := slices.ContainsFunc(machine.Open.Needs, func(need procedure.Need) bool { return need.Name == Reason })
+	if !needsReason {
+		r.cmd.Values = maps.Clone(r.cmd.Values)
+		delete(r.cmd.Values, Reason)
+	}
+	return receipt
 }
 
 // registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
 // procedure. Otherwise it returns nil, and the time of receipt makes no difference.
 func (x executor) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
 	state, err := x.Node.Registers.Get(ctx, district)
-	if err != nil || len(state.Timeline.Versions(name)) < 2 { // loading the case reports the error
+	if err != nil {
+		return nil // loading the case reports the error
+	}
+	if len(state.Timeline.Versions(name)) < 2 {
 		return nil
 	}
 	return state
@@ -140,73 +182,106 @@ func (x executor) registerIfVersionChanged(ctx context.Context, district, name s
 
 // chooseVersion gives an opening the version of the receipt that it will count from: the stated one, or that
 // of the voided case which it replaces. An earlier receipt never takes a case out of a confidential version.
-func (x executor) chooseVersion(ctx context.Context, r *request) error {
-	if r.opening.Received == "" && r.newCase.Predecessor.Receipt.IsZero() {
+func (x executor) chooseVersion(ctx context.Context, req *request) error {
+	predecessor := &req.newCase.Predecessor
+	if req.opening.Received == "" && predecessor.Receipt.IsZero() {
 		return nil
 	}
-	state, err := x.Districts.Register(ctx, r.key.District)
+	state, err := x.Districts.Register(ctx, req.key.District)
 	if err != nil {
 		return err
 	}
-	cal, receipt := state.LatestCalendar(), r.now
-	if p := &r.newCase.Predecessor; p.TakesOver(cal, r.now) {
-		receipt = p.Receipt
+
+	// The earliest receipt counts.
+	cal := state.LatestCalendar()
+	receipt := req.now
+	if predecessor.TakesOver(cal, req.now) {
+		receipt = predecessor.Receipt
 	}
-	if stated, ok := calendar.ParseInstant(r.opening.Received, cal.Zone()); ok && stated.Before(receipt) {
+	if stated, ok := calendar.ParseInstant(req.opening.Received, cal.Zone()); ok && stated.Before(receipt) {
 		receipt = stated
 	}
-	if !receipt.Before(r.now) {
+	if !receipt.Before(req.now) {
 		return nil
 	}
-	m, err := x.Districts.VersionAt(ctx, state, r.opening.Procedure, receipt)
-	if m == nil {
+
+	atReceipt, err := x.Districts.VersionAt(ctx, state, req.opening.Procedure, receipt)
+	if err != nil {
 		return err
 	}
-	if current := state.Timeline.At(r.now).Version(m.Name); current > 0 && !m.Confidential {
-		if p, err := x.Districts.Procedure(ctx, m.Name, current); err != nil || p.Confidential {
+	if atReceipt == nil {
+		return nil
+	}
+
+	// If only the version in force is confidential, the case gets that one.
+	inForce := state.Timeline.At(req.now).Version(atReceipt.Name)
+	if inForce > 0 && !atReceipt.Confidential {
+		current, err := x.Districts.Procedure(ctx, atReceipt.Name, inForce)
+		if err != nil {
 			return err
 		}
+		if current.Confidential {
+			return nil
+		}
 	}
-	r.version = m.Version
-	return err
+
+	req.version = atReceipt.Version
+	return nil
 }
 
 // findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is
 // stated or pending is confirmed, and if it is declined.
-func (x executor) findReceiptVersions(ctx context.Context, r *request, f *casefile.Case) (err error) {
-	var stated time.Time
-	state := x.registerIfVersionChanged(ctx, f.District, f.Procedure)
-	switch {
-	case state == nil:
+func (x executor) findReceiptVersions(ctx context.Context, req *request, file *casefile.Case) (err error) {
+	state := x.registerIfVersionChanged(ctx, file.District, file.Procedure)
+	if state == nil {
 		return nil
-	case f.Pending != nil && f.Pending.Event == ReceivedEarlier:
-		stated = f.Pending.Stated
-	case r.cmd.Event == ReceivedEarlier:
-		stated, _ = calendar.ParseInstant(r.cmd.Values[Stated], state.LatestCalendar().Zone())
+	}
+
+	var stated time.Time
+	switch {
+	case file.Pending != nil && file.Pending.Event == ReceivedEarlier:
+		stated = file.Pending.Stated
+	case req.cmd.Event == ReceivedEarlier: // prepare reports a time that cannot be read
+		stated, _ = calendar.ParseInstant(req.cmd.Values[Stated], state.LatestCalendar().Zone())
 	}
 	if stated.IsZero() {
 		return nil
 	}
-	counted := f.CountsFrom()
+
+	// A case that replaces a voided one may count from a still earlier receipt.
+	counted := file.CountsFrom()
 	if counted.Before(stated) {
 		stated = counted
 	}
-	if r.versions.IfConfirmed, err = x.Districts.VersionToMigrateTo(ctx, state, f, stated); err != nil {
+	req.versions.IfConfirmed, err = x.Districts.VersionToMigrateTo(ctx, state, file, stated)
+	if err != nil {
 		return err
 	}
-	if state.Timeline.At(counted).Version(f.Procedure) != f.Version { // otherwise the request has not chosen the version
-		r.versions.IfDeclined, err = x.Districts.VersionToMigrateTo(ctx, state, f, counted)
+
+	// If the case has the version of the receipt that counts now, the stated time has not chosen that version, and
+	// declining has nothing to undo.
+	if state.Timeline.At(counted).Version(file.Procedure) == file.Version {
+		return nil
 	}
+	req.versions.IfDeclined, err = x.Districts.VersionToMigrateTo(ctx, state, file, counted)
 	return err
 }
 
 // checkReceipt returns an ErrInvalid if a command says that an application was received before the date from
 // which its version applies. That is so only if the district has never run a version for that day.
-func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Calendar) error {
-	m = cmp.Or(cmd.Versions.IfConfirmed, m)
-	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
+func checkReceipt(cmd *casefile.Command, machine *procedure.Machine, cal *calendar.Calendar) error {
+	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() {
 		return nil
 	}
-	t := i18n.T("version %d of «%s» applies only from %s, so it cannot take a case that was received on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From), cal.Zone().FormatDate(cal.DateOf(cmd.Stated)))
-	return errs.New(ErrInvalid, "%s", t).WithHint("ask an administrator to put the version of that day in force while you enter this case")
+	machine = cmp.Or(cmd.Versions.IfConfirmed, machine)
+	received := cal.DateOf(cmd.Stated)
+	if received >= machine.Legal.From {
+		return nil
+	}
+
+	zone := cal.Zone()
+	message := i18n.T("version %d of «%s» applies only from %s, so it cannot take a case that was received on %s",
+		machine.Version, machine.Title, zone.FormatDate(machine.Legal.From), zone.FormatDate(received))
+	return errs.New(ErrInvalid, "%s", message).
+		WithHint("ask an administrator to put the version of that day in force while you enter this case")
 }

@@ -16,22 +16,25 @@ import (
 )
 
 // requestError explains an error of the node in terms of the request.
-func (x executor) requestError(ctx context.Context, r *request, err error) error {
-	switch failure, isProgram := errors.AsType[*store.ProgramError](err); {
-	case isProgram:
+func (x executor) requestError(ctx context.Context, req *request, err error) error {
+	if failure, ok := errors.AsType[*store.ProgramError](err); ok {
 		return programError(failure)
-	case errors.Is(err, concurrent.ErrOvertaken):
+	}
+	if errors.Is(err, concurrent.ErrOvertaken) {
 		return errs.New(ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
-	case r.newCase == nil:
-		return errmap.NotFound(err, errmap.NoCase(r.key.Case.String()))
+	}
+	if req.newCase == nil {
+		return errmap.NotFound(err, errmap.NoCase(req.key.Case.String()))
+	}
+
+	// An opening has no case yet, so what was not found is its district or its procedure.
+	switch {
 	case errors.Is(err, directory.ErrNoDistrict):
-		return errmap.NoDistrict(r.key.District)
+		return errmap.NoDistrict(req.key.District)
 	case errors.Is(err, store.ErrNotFound):
-		district := x.Districts.DistrictTitle(ctx, r.key.District)
-		name := r.opening.Procedure
-		return errs.New(ErrNotFound,
-			"%s does not run procedure «%s»", district, name).
+		district := x.Districts.DistrictTitle(ctx, req.key.District)
+		return errs.New(ErrNotFound, "%s does not run procedure «%s»", district, req.opening.Procedure).
 			WithHint("add the procedure to the district file and load the file again")
 	}
 	return errmap.Wrap(err)
@@ -51,65 +54,84 @@ func programError(failure *store.ProgramError) error {
 }
 
 // loopPolicyError returns the refusal that a RefusedByPolicy entry records.
-func (x executor) loopPolicyError(ctx context.Context, r *request, entry *casefile.Entry) error {
-	current, err := x.LoadCase(ctx, r.key)
+func (x executor) loopPolicyError(ctx context.Context, req *request, entry *casefile.Entry) error {
+	current, err := x.LoadCase(ctx, req.key)
 	if err != nil {
 		return err
 	}
+
 	refusal := &casefile.Refusal{
-		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
+		Code:  casefile.CodeLoopPolicy,
+		Event: entry.Event,
+		State: current.State,
+		Names: []string{entry.Handover.From, entry.Handover.To},
 	}
 	if policy := current.Machine.LoopPolicy; policy != nil {
 		refusal.Reason = policy.Refuse
 		refusal.Args = map[string]string{"limit": strconv.Itoa(policy.AtMost)}
 	}
-	return x.refusalError(ctx, r, current.Machine, refusal)
+	return x.refusalError(ctx, req, current.Machine, refusal)
 }
 
 // refusalError returns the refusal of a procedure as an error.
-func (x executor) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) *RefusedError {
-	x.useDisplayNames(ctx, r, refusal)
-	refused := x.Refused(r.key.District, r.key.Case.String(), refusal)
-	refused.Detail.Machine = m
+func (x executor) refusalError(
+	ctx context.Context, req *request, machine *procedure.Machine, refusal *casefile.Refusal,
+) *RefusedError {
+	x.useDisplayNames(ctx, req, refusal)
+	refused := x.Refused(req.key.District, req.key.Case.String(), refusal)
+	refused.Detail.Machine = machine
 	return refused
 }
 
-// withUnseen adds the entries after lastSeen to the refusal of a stale command.
-func (x executor) withUnseen(ctx context.Context, r *request, lastSeen int64, refused *RefusedError) error {
+// withUnseen adds the entries after lastSeen to the refusal of a stale command, so that an officer sees what has
+// happened meanwhile. An applicant is not shown them.
+func (x executor) withUnseen(ctx context.Context, req *request, lastSeen int64, refused *RefusedError) error {
 	if refused.Refusal.Code != casefile.CodeStale || x.Who.IsApplicant() {
 		return refused
 	}
-	if d, err := x.Read.Case(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
-		for i := lastSeen; i < int64(len(d.Entries)); i++ {
-			refused.Detail.Since = append(refused.Detail.Since, d.Entry(&d.Entries[i]))
-		}
+
+	current, err := x.Read.Case(ctx, req.key)
+	if err != nil {
+		return refused // the refusal stands, and the caller can read the journal later
+	}
+	for i := lastSeen; i < int64(len(current.Entries)); i++ {
+		refused.Detail.Since = append(refused.Detail.Since, current.Entry(&current.Entries[i]))
 	}
 	return refused
 }
 
-// useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
-// display names. An applicant is told of no officer, and another district's desk cannot look a unit up by naming it.
-func (x executor) useDisplayNames(ctx context.Context, of *request, r *casefile.Refusal) {
-	district := of.key.District
-	if of.isFromOtherDesk() && r.Code == casefile.CodeNameTheUnit && (of.cmd.Unit != "" || len(of.cmd.ChildUnits) > 0) {
-		r.Reason = i18n.T("choose one of the units that the form offers")
+// useDisplayNames replaces the ids of officers and districts in a refusal's reason with their display names. It also
+// removes from the reason what the caller must not learn.
+func (x executor) useDisplayNames(ctx context.Context, req *request, refusal *casefile.Refusal) {
+	district := req.key.District
+
+	// Another district's desk must not be able to look a unit up by naming it.
+	namesUnit := req.cmd.Unit != "" || len(req.cmd.ChildUnits) > 0
+	if req.isFromOtherDesk() && refusal.Code == casefile.CodeNameTheUnit && namesUnit {
+		refusal.Reason = i18n.T("choose one of the units that the form offers")
 	}
+
+	// An applicant is told of no officer. Anybody else gets the ids if the names cannot be read.
 	if x.Who.IsApplicant() {
-		r.UseDisplayNames(func(string) string { return "…" })
-		delete(r.Args, "officer")
-	} else if n, err := x.Districts.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
-		r.UseDisplayNames(n.Officer)
+		refusal.UseDisplayNames(func(string) string { return "…" })
+		delete(refusal.Args, "officer")
+	} else if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
+		refusal.UseDisplayNames(names.Officer)
 	}
-	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(x.Districts.DistrictTitle(ctx, district), x.Districts.DistrictTitle(ctx, r.Names[0]))
+
+	if refusal.Code == casefile.CodeContinued {
+		former := x.Districts.DistrictTitle(ctx, district)
+		successor := x.Districts.DistrictTitle(ctx, refusal.Names[0])
+		refusal.Reason = casefile.ContinuedReason(former, successor)
 	}
 }
 
 // unlessRetry returns the refusal of an opening, or nil if a command with its id was accepted under other rules. The
 // opening then gets the first answer; told to change it, the caller would open a second case.
-func (x executor) unlessRetry(ctx context.Context, r *request, refusal error) error {
-	if _, err := x.Store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-		return errmap.Wrap(err)
+func (x executor) unlessRetry(ctx context.Context, req *request, refusal error) error {
+	_, err := x.Store.Command(ctx, req.key.District, req.id)
+	if errors.Is(err, store.ErrNotFound) {
+		return refusal
 	}
-	return refusal
+	return errmap.Wrap(err)
 }

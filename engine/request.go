@@ -1,10 +1,8 @@
 package engine
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"io"
 	"iter"
@@ -24,7 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -36,11 +33,11 @@ import (
 type request struct {
 	cmd      Command
 	channel  Channel
-	service  *auth.Service // that sends it, or nil
+	service  *auth.Service // the service that sends the command, or nil
 	disabled []string      // the built-in events that are switched off
-	lang     i18n.Lang     // in which typed values are read
-	id       uuid.UUID     // of the command
-	base     record.Base   // of the command; zero if it names none
+	lang     i18n.Lang     // the language in which typed values are read
+	id       uuid.UUID     // the id under which the command is journalled
+	base     record.Base   // Command.Base, parsed; zero if the command names none
 	now      time.Time
 	key      store.Key // the case, and the district in whose log it is
 	random   io.Reader // for salts
@@ -62,39 +59,62 @@ type request struct {
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
 // actor, its time and its id. The caller sets the key.
-func (x executor) newRequest(ctx context.Context, cmd Command) (r *request, err error) {
-	if r, err = x.draftRequest(cmd); err != nil {
+func (x executor) newRequest(ctx context.Context, cmd Command) (*request, error) {
+	req, err := x.draftRequest(cmd)
+	if err != nil {
 		return nil, err
 	}
 	if err := x.checkJoin(&cmd); err != nil {
 		return nil, err
 	}
-	if r.now, err = x.commandTime(ctx, cmd.At); err != nil {
+
+	req.now, err = x.commandTime(ctx, cmd.At)
+	if err != nil {
 		return nil, err
 	}
-	// Recording a plan moves a virtual clock, which a caller who may move no case must not bring about.
-	isTrusted := cmd.At.IsZero() || x.checkRightToMove(ctx) == nil
-	if isTrusted && x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), r.now) && cmd.At.IsZero() { // the command must come after the new records
-		if r.now, err = x.commandTime(ctx, cmd.At); err != nil {
-			return nil, err
+
+	// Plans, the district files that are scheduled for a date, are recorded first if they are due. Recording a plan
+	// moves a virtual clock, so a caller who may move no case must not cause that by naming a time.
+	usesClock := cmd.At.IsZero()
+	mayApplyPlans := usesClock || x.checkRightToMove(ctx) == nil
+	if mayApplyPlans {
+		applied := x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), req.now)
+		if applied && usesClock {
+			// The command must come after the new records.
+			req.now, err = x.commandTime(ctx, cmd.At)
+			if err != nil {
+				return nil, err
+			}
 		}
 	}
-	x.At = r.now
-	switch who := x.Who; {
-	case cmd.ID == "":
-		r.id, err = record.NewID(r.now, r.random)
-	case x.IsOperator:
-		r.id = record.ParseID(cmd.ID)
-	case who.IsApplicant():
-		r.id, err = x.applicantsCommandID(ctx, cmd.ID)
-	default:
-		r.id = record.ParseID(who.District + "/" + txn.Segment(who.Key()) + "/" + cmd.ID)
+	x.At = req.now
+
+	req.id, err = x.journalledID(ctx, req)
+	if err != nil {
+		return nil, err
 	}
-	return r, err
+	return req, nil
 }
 
-// checkRightToMove returns nil if the caller may move cases in their own district. It asks in a call of its own, because
-// this one would remember the caller's post, which a plan may be about to change.
+// journalledID returns the id under which a command is journalled. Every caller but the operator has a namespace of
+// their own, so that two callers who choose the same Command.ID do not collide.
+func (x executor) journalledID(ctx context.Context, req *request) (uuid.UUID, error) {
+	who := x.Who
+	chosen := req.cmd.ID
+	switch {
+	case chosen == "":
+		return record.NewID(req.now, req.random)
+	case x.IsOperator:
+		return record.ParseID(chosen), nil
+	case who.IsApplicant():
+		return x.applicantsCommandID(ctx, chosen)
+	default:
+		return record.ParseID(who.District + "/" + txn.Segment(who.Key()) + "/" + chosen), nil
+	}
+}
+
+// checkRightToMove returns nil if the caller may move cases in their own district. It asks in a call of its own,
+// because this one would remember the caller's post, which a plan may be about to change.
 func (x executor) checkRightToMove(ctx context.Context) error {
 	return x.With(x.Request).Rights.Check(ctx, auth.OpCaseDo, x.Who.District, "")
 }
@@ -102,38 +122,59 @@ func (x executor) checkRightToMove(ctx context.Context) error {
 // draftRequest is newRequest for a command that will not be sent, and so needs no id.
 func (x executor) draftRequest(cmd Command) (*request, error) {
 	who := x.Who
-	base, isBase := record.ParseBase(cmd.Base)
+	base, isValidBase := record.ParseBase(cmd.Base)
+	namesOtherActor := cmd.Actor != "" && cmd.Actor != who.Actor()
+	isOrdinaryChannel := slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel)
+	// Engine.Supply acts in this way for an applicant who has given the code on their receipt.
+	isByReceipt := x.IsOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant
+
 	switch {
-	case !x.IsOperator && cmd.Actor != "" && cmd.Actor != who.Actor():
+	case namesOtherActor && !x.IsOperator:
 		return nil, errmap.ImpersonationError()
-	case !isBase:
+	case !isValidBase:
 		return nil, errs.New(ErrInvalid, "the base of the command cannot be read").
 			WithHint("send the case's «base» unchanged")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
 		return nil, x.Refused(x.Within, "", &casefile.Refusal{
-			Code: casefile.CodeNotYours, Event: cmd.Event,
+			Code:   casefile.CodeNotYours,
+			Event:  cmd.Event,
 			Reason: i18n.T("nobody can act as the parent case"),
 		})
-	case !slices.Contains([]Channel{"", auth.SignedIn, auth.WithToken, auth.CommandLine}, who.Channel) && !(x.IsOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
+	case !isOrdinaryChannel && !isByReceipt:
 		return nil, errs.New(ErrInvalid, "unknown channel").WithHint("leave Channel empty")
 	}
+
 	cmd.Actor = cmp.Or(cmd.Actor, who.Actor())
 	cmd.Values = normalise(cmd.Values)
 	x.Rights.ActAs(cmd.Actor)
-	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
-		cmd.Field = cmd.Lacks[0]
+
+	// The form of Erase asks for the value in Lacks, while a program names it in Field. Both mean the same command.
+	if cmd.Event == Erase {
+		if cmd.Field == "" && len(cmd.Lacks) == 1 {
+			cmd.Field = cmd.Lacks[0]
+		}
+		if cmd.Field != "" {
+			cmd.Lacks = []string{cmd.Field}
+		}
 	}
-	if cmd.Event == Erase && cmd.Field != "" {
-		cmd.Lacks = []string{cmd.Field}
+	if who.IsApplicant() && cmd.For == Applicant {
+		cmd.For = "" // an applicant does not stand in for themselves
 	}
-	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, disabled: x.Config.DisabledBuiltins, lang: x.Lang, now: x.At, random: x.Config.Random}
+
+	req := &request{
+		cmd:      cmd,
+		base:     base,
+		channel:  who.Channel,
+		service:  who.Service,
+		disabled: x.Config.DisabledBuiltins,
+		lang:     x.Lang,
+		now:      x.At,
+		random:   x.Config.Random,
+	}
 	if who.Service != nil {
-		r.channel = casefile.ChannelService
+		req.channel = casefile.ChannelService
 	}
-	if who.IsApplicant() && cmd.For == Applicant { // which they are
-		r.cmd.For = ""
-	}
-	return r, nil
+	return req, nil
 }
 
 // normalise returns values in Unicode's composed form, like the names and choices of a
@@ -146,6 +187,7 @@ func normalise(values map[string]string) map[string]string {
 	if isNormal {
 		return values
 	}
+
 	normal := make(map[string]string, len(values))
 	for name, value := range values {
 		normal[norm.NFC.String(name)] = norm.NFC.String(value)
@@ -167,40 +209,50 @@ func (x executor) checkJoin(cmd *Command) error {
 
 // commandTime returns the time of a command: now, or at on a virtual clock.
 func (x executor) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
-	if !at.IsZero() && !x.Districts.IsVirtual {
-		return at, errmap.NotVirtualError()
-	}
 	if !at.IsZero() {
+		if !x.Districts.IsVirtual {
+			return at, errmap.NotVirtualError()
+		}
 		return calendar.Truncate(at), nil
 	}
+
 	now, err := x.Now(ctx)
-	if err == nil && now.IsZero() {
+	if err != nil {
+		return now, err
+	}
+	if now.IsZero() {
 		return now, errs.New(ErrInvalid, "the virtual clock has not started").
 			WithHint("give the command a time")
 	}
-	return now, err
+	return now, nil
 }
 
-// open makes the request that of an opening in a district.
-func (r *request) open(district string, o *Opening) {
-	r.opening = o
+// open turns the request into the opening of a case in a district. The case takes the request's id, so open must be
+// called again if that id changes.
+func (r *request) open(district string, opening *Opening) {
+	r.opening = opening
 	r.key = store.Key{District: district, Case: r.id}
 	r.newCase = &casefile.Case{ID: r.id.String(), District: district}
 }
 
 // separateAmounts moves the values that name a clock to Amounts. It refuses a value that names
 // a document.
-func (c *Command) separateAmounts(m *procedure.Machine) error {
+func (c *Command) separateAmounts(machine *procedure.Machine) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
-		switch {
-		case m.Field(name) != nil:
-		case m.Document(name) != nil:
+		if machine.Field(name) != nil {
+			continue
+		}
+		if machine.Document(name) != nil {
 			return errs.New(ErrInvalid, "«%s» is a document, not a field", name).
 				WithHint("attach its file").About(errs.NounDocument)
-		case name == procedure.VisitClock || m.Clock(name) != nil:
-			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
+		}
+
+		if name == procedure.VisitClock || machine.Clock(name) != nil {
+			// Both maps belong to the caller, so only copies are changed.
+			amounts := map[string]string{name: c.Values[name]}
 			maps.Copy(amounts, c.Amounts)
-			c.Amounts, c.Values = amounts, maps.Clone(c.Values)
+			c.Amounts = amounts
+			c.Values = maps.Clone(c.Values)
 			delete(c.Values, name)
 		}
 	}
@@ -209,13 +261,16 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 
 // target tells the node which case to load.
 func (r *request) target() txn.Request {
-	t := txn.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
+	// These events may undo a move, for which the case's row does not hold enough.
+	needsJournal := slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)
+
+	target := txn.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: needsJournal}
 	if r.newCase != nil {
-		t.Open = r.newCase
-		t.Procedure = r.opening.Procedure
-		t.Version = r.version
+		target.Open = r.newCase
+		target.Procedure = r.opening.Procedure
+		target.Version = r.version
 	}
-	return t
+	return target
 }
 
 // conceal returns a commitment to a personal value, and adds the value and its salt to r.private.
@@ -229,81 +284,122 @@ func (r *request) conceal(name string, value []byte) (casefile.Commitment, error
 }
 
 // prepare builds the command for casefile.Decide, which needs the case's procedure and calendar. It adds the personal
-// values and documents to r.private.
-func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
-	if err := r.cmd.separateAmounts(m); err != nil {
+// values and documents to r.private. Maps are read in sorted order, so that a command always gives the same entry.
+func (r *request) prepare(
+	file *casefile.Case, machine *procedure.Machine, cal *calendar.Calendar,
+) (*casefile.Command, error) {
+	if err := r.cmd.separateAmounts(machine); err != nil {
 		return nil, err
 	}
+
 	cmd := &casefile.Command{
-		ID: r.id.String(), Event: r.cmd.Event,
-		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel,
-		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
-		Lacks: r.cmd.Lacks, Questions: r.questions, DuplicateOf: r.duplicateOf, IsFollowed: r.isFollowed, IsOriginalVoided: r.isOriginalVoided,
-		Migration: r.migration, Versions: r.versions, Disabled: r.disabled,
+		ID:               r.id.String(),
+		Event:            r.cmd.Event,
+		Actor:            r.cmd.Actor,
+		For:              r.cmd.For,
+		Channel:          r.channel,
+		Unit:             r.cmd.Unit,
+		Officer:          r.cmd.Officer,
+		Answer:           r.cmd.Answer,
+		Lacks:            r.cmd.Lacks,
+		Questions:        r.questions,
+		DuplicateOf:      r.duplicateOf,
+		IsFollowed:       r.isFollowed,
+		IsOriginalVoided: r.isOriginalVoided,
+		Migration:        r.migration,
+		Versions:         r.versions,
+		Disabled:         r.disabled,
 	}
-	if s := r.service; s != nil {
-		cmd.Service = s.Name
-		cmd.IsUnwitnessed = !s.ForHeads
-		cmd.Tasks = s.Tasks
+	if service := r.service; service != nil {
+		cmd.Service = service.Name
+		cmd.IsUnwitnessed = !service.ForHeads
+		cmd.Tasks = service.Tasks
 	}
 	for _, child := range slices.Sorted(maps.Keys(r.cmd.ChildUnits)) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.cmd.Values)) {
-		if strings.TrimSpace(r.cmd.Values[name]) == "" {
-			continue // a blank value counts as absent
-		}
-		if name == DuplicateOf && r.duplicateOf != "" {
-			continue
-		}
-		if name == Stated && takesStated(m, cmd.Event) {
-			if err := calendar.CheckSkipped(r.cmd.Values[name], cal.Zone()); err != nil {
-				return nil, errs.Invalid(err)
-			}
-			var ok bool
-			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Zone()); !ok {
-				return nil, errs.New(ErrInvalid, "the stated time cannot be read").
-					WithHint("write it like 2026-03-02T09:00")
-			}
-			continue
-		}
-		g, err := r.input(m, cal, name)
-		if err != nil {
-			return nil, err
-		}
-		cmd.Inputs = append(cmd.Inputs, g)
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
-		attachment, err := r.document(name)
-		if err != nil {
-			return nil, err
-		}
-		cmd.Documents = append(cmd.Documents, attachment)
-	}
-	if err := r.addExtraDocuments(cmd, c.ExtraDocuments); err != nil {
+
+	if err := r.addValues(cmd, machine, cal); err != nil {
 		return nil, err
 	}
-	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
-		a, err := r.amount(clock, cal)
+
+	for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
+		document, err := r.document(name)
 		if err != nil {
 			return nil, err
 		}
-		cmd.Amounts = append(cmd.Amounts, a)
+		cmd.Documents = append(cmd.Documents, document)
 	}
+	if err := r.addExtraDocuments(cmd, file.ExtraDocuments); err != nil {
+		return nil, err
+	}
+
+	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
+		amount, err := r.amount(clock, cal)
+		if err != nil {
+			return nil, err
+		}
+		cmd.Amounts = append(cmd.Amounts, amount)
+	}
+
+	// The decision takes the values to erase as documents. Lacks only named their field.
 	if r.erase != nil {
-		cmd.Documents, cmd.Lacks = r.erase, nil
+		cmd.Documents = r.erase
+		cmd.Lacks = nil
 	}
+
+	// The digest comes last, because it needs the salts of all private values.
 	cmd.Digest, _ = r.digest(r.private)
 	return cmd, nil
 }
 
-// takesStated reports whether the value [Stated] of a command is a time that its actor attests. Otherwise it is a field of
-// the procedure with that name, or is refused as unknown.
-func takesStated(m *procedure.Machine, event string) bool {
-	if casefile.IsCorrection(event) {
-		return event != Correct
+// addValues converts Command.Values to the inputs of cmd and to its stated time.
+func (r *request) addValues(cmd *casefile.Command, machine *procedure.Machine, cal *calendar.Calendar) error {
+	for _, name := range slices.Sorted(maps.Keys(r.cmd.Values)) {
+		value := r.cmd.Values[name]
+		switch {
+		case strings.TrimSpace(value) == "":
+			// A blank value counts as absent.
+		case name == DuplicateOf && r.duplicateOf != "":
+			// The original case has been looked up, and cmd.DuplicateOf has its number.
+		case name == Stated && takesStated(machine, cmd.Event):
+			stated, err := parseStatedTime(value, cal.Zone())
+			if err != nil {
+				return err
+			}
+			cmd.Stated = stated
+		default:
+			input, err := r.input(machine, cal, name)
+			if err != nil {
+				return err
+			}
+			cmd.Inputs = append(cmd.Inputs, input)
+		}
 	}
-	return m.Event(event) != nil && m.Field(Stated) == nil
+	return nil
+}
+
+// parseStatedTime parses the value [Stated]. A local time that the zone skips when its clocks go forward is invalid.
+func parseStatedTime(text string, zone calendar.Zone) (time.Time, error) {
+	if err := calendar.CheckSkipped(text, zone); err != nil {
+		return time.Time{}, errs.Invalid(err)
+	}
+
+	stated, ok := calendar.ParseInstant(text, zone)
+	if !ok {
+		return time.Time{}, errs.New(ErrInvalid, "the stated time cannot be read").
+			WithHint("write it like 2026-03-02T09:00")
+	}
+	return stated, nil
+}
+
+// takesStated reports whether the value [Stated] of a command is a time that its actor attests. Otherwise it is a
+// field of the procedure with that name, or is refused as unknown.
+func takesStated(machine *procedure.Machine, event string) bool {
+	if casefile.IsCorrection(event) {
+		return event != Correct // whose values are all fields to replace
+	}
+	return machine.Event(event) != nil && machine.Field(Stated) == nil
 }
 
 // amount converts one of Command.Amounts, which is a date or a limit.
@@ -315,39 +411,52 @@ func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount,
 	if until, ok := calendar.ParseDate(text); ok {
 		return casefile.Amount{Clock: clock, Until: until}, nil
 	}
-	l, err := calendar.ParseLimit(text)
+
+	limit, err := calendar.ParseLimit(text)
 	if err != nil {
 		message := i18n.T("%v; or give the new due date, like 2026-04-30", err)
 		return casefile.Amount{}, &Error{Kind: ErrInvalid, Message: message}
 	}
-	return casefile.Amount{Clock: clock, Limit: l}, nil
+	return casefile.Amount{Clock: clock, Limit: limit}, nil
 }
 
-// input converts one of Command.Values, and commits to it if it is personal.
-func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (in casefile.Input, err error) {
-	in = casefile.Input{Name: name, Text: r.cmd.Values[name]}
-	f := m.Field(name)
-	if f != nil {
-		in.Fault = faultOf(f, in.Text, cal.Zone())
-	}
-	if f != nil && r.cmd.Typed {
-		text, ok := r.readTyped(f.Type, in.Text, cal.Zone())
-		if in.IsUnreadable = !ok; ok {
-			in.Text = text
+// input converts one of Command.Values, and commits to it if it is personal. A value that cannot be used is no error
+// here: the decision refuses it.
+func (r *request) input(machine *procedure.Machine, cal *calendar.Calendar, name string) (casefile.Input, error) {
+	input := casefile.Input{Name: name, Text: r.cmd.Values[name]}
+	field := machine.Field(name)
+	if field != nil {
+		input.Fault = faultOf(field, input.Text, cal.Zone())
+		switch {
+		case r.cmd.Typed:
+			if text, ok := r.readTyped(field.Type, input.Text, cal.Zone()); ok {
+				input.Text = text
+			} else {
+				input.IsUnreadable = true
+			}
+		case field.Type == procedure.Instant: // a time without an offset is the district's local time
+			if at, ok := calendar.ParseInstant(input.Text, cal.Zone()); ok {
+				input.Text = at.Format(time.RFC3339Nano)
+			}
 		}
-	} else if f != nil && f.Type == procedure.Instant {
-		if at, ok := calendar.ParseInstant(in.Text, cal.Zone()); ok {
-			in.Text = at.Format(time.RFC3339Nano)
-		}
 	}
-	if name == Reason || f != nil && f.Personal {
-		storedAs := name
-		if name == Reason && r.erase != nil {
-			storedAs = record.ErasureName
-		}
-		in.Commitment, err = r.conceal(storedAs, []byte(in.Text))
+
+	isPersonal := name == Reason || (field != nil && field.Personal)
+	if !isPersonal {
+		return input, nil
 	}
-	return in, err
+
+	// The reason for an erasure has a name of its own, so that erasing the other reasons keeps it.
+	storedAs := name
+	if name == Reason && r.erase != nil {
+		storedAs = record.ErasureName
+	}
+	commitment, err := r.conceal(storedAs, []byte(input.Text))
+	if err != nil {
+		return input, err
+	}
+	input.Commitment = commitment
+	return input, nil
 }
 
 // files yields every file of the command with the name of its document. It skips a malformed
@@ -368,130 +477,57 @@ func (r *request) files() iter.Seq2[string, record.File] {
 // document converts one of Command.Documents, and adds the list of its files to r.private.
 func (r *request) document(name string) (document casefile.Document, err error) {
 	files, ok := parseAttachment(r.cmd.Documents[name])
+	isOnPaper := len(files) == 0
 	switch {
 	case !ok:
-		return document, errs.New(ErrInvalid,
-			"the document «%s» does not have the id of an uploaded file", name).
+		return document, errs.New(ErrInvalid, "the document «%s» does not have the id of an uploaded file", name).
 			WithHint("upload the file first")
 	case len(files) > record.MaxFiles:
 		most := strconv.Itoa(record.MaxFiles)
 		return document, errs.New(ErrInvalid, "the document «%s» has more than %s files", name, most).
 			WithHint("join its pages into one PDF")
-	case len(files) == 0 && r.cmd.Actor == Applicant:
-		return document, errs.New(ErrInvalid,
-			"only an officer can mark «%s» as received on paper", name).
+	case isOnPaper && r.cmd.Actor == Applicant:
+		return document, errs.New(ErrInvalid, "only an officer can mark «%s» as received on paper", name).
 			WithHint("upload a file, or bring the document to the desk")
 	}
+
 	value, public := record.EncodeFiles(files)
 	document = casefile.Document{Name: name, Files: public}
-	if len(files) == 0 {
+	if isOnPaper {
 		document.Commitment, err = r.conceal(name, value)
 		return document, err
 	}
-	salt := files[0].Salt // it is secret already, and is erased with the list
+
+	// The list needs no new salt. That of its first file is secret already, and is erased with the list.
+	salt := files[0].Salt
 	document.Commitment = record.Commitment(salt, value)
 	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value})
 	return document, nil
 }
 
-// addExtraDocuments adds Command.ExtraDocuments to what a command asks for, and their words to r.private. The case
-// has had some extra documents before.
+// addExtraDocuments adds Command.ExtraDocuments to what a command asks for, and their descriptions to r.private.
+// before is how many extra documents the case has had; the new ones are numbered on from there.
 func (r *request) addExtraDocuments(cmd *casefile.Command, before int) error {
-	for _, words := range r.cmd.ExtraDocuments {
-		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
+	const maxDocuments, maxCharacters = 20, 300
+
+	for _, description := range r.cmd.ExtraDocuments {
+		description = norm.NFC.String(strings.TrimSpace(description))
+		if description == "" {
 			continue // it counts as absent, like a blank value
 		}
-		if len(cmd.ExtraDocuments) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
+		fits := len(cmd.ExtraDocuments) < maxDocuments && utf8.RuneCountInString(description) <= maxCharacters
+		if !fits || !utf8.ValidString(description) {
 			return errs.New(ErrInvalid, "a request can name 20 other documents, each in up to 300 characters").
 				WithHint("only name each document, and explain in the reason")
 		}
+
 		name := casefile.ExtraDocumentName(before + len(cmd.ExtraDocuments) + 1)
-		commitment, err := r.conceal(record.ExtraDocumentWords(name), []byte(words))
+		commitment, err := r.conceal(record.ExtraDocumentWords(name), []byte(description))
 		if err != nil {
 			return err
 		}
 		cmd.ExtraDocuments = append(cmd.ExtraDocuments, casefile.Document{Name: name, Commitment: commitment})
-		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
+		cmd.Lacks = append(slices.Clip(cmd.Lacks), name) // clipped, because the array may be the caller's
 	}
 	return nil
-}
-
-// digest returns the digest of the command for its entry, by which a retry is told from
-// another command with the same id, and the number of salted values in private.
-//
-// The digest is salted with the salts of all those values. Once one of them is erased,
-// nobody can guess the value from the digest. A command without personal values needs no
-// salt, because the journal shows all of it.
-func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted int) {
-	var salts [][]byte
-	for _, p := range private {
-		if len(p.Salt) > 0 { // handles and search values have none
-			salts = append(salts, p.Salt)
-		}
-	}
-	slices.SortFunc(salts, bytes.Compare)
-	var salt [32]byte
-	if len(salts) > 0 {
-		salt = sha256.Sum256(bytes.Join(salts, nil))
-	}
-	content := r.contentHash()
-	return journal.Digest(salt, content[:]), len(salts)
-}
-
-// contentHash returns the SHA-256 of everything that distinguishes one command from
-// another. The time, the base and the channel are not part of it.
-func (r *request) contentHash() [32]byte {
-	c := &r.cmd
-	o := r.opening
-	w := journal.NewWriter(nil)
-	if o == nil {
-		w.Text(1, r.key.Case.String())
-	}
-	w.Text(2, c.Event)
-	w.Text(3, c.Actor)
-	w.Text(4, c.For)
-	w.Text(5, c.Unit)
-	w.Text(6, c.Officer)
-	writePairs(w, 7, c.ChildUnits)
-	writePairs(w, 8, c.Amounts)
-	writePairs(w, 9, c.Values)
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.Lacks))) {
-		w.Item(10, name)
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.Documents)) {
-		files, _ := parseAttachment(c.Documents[name])
-		m := w.Begin(11)
-		w.Item(1, name)
-		for _, f := range files {
-			file := w.Begin(2)
-			w.Hash(1, [32]byte(f.Digest))
-			w.Text(2, f.Name)
-			w.End(file)
-		}
-		w.End(m)
-	}
-	if o != nil {
-		w.Text(12, o.Procedure)
-		w.Text(13, o.Follows)
-		w.Text(14, o.Applicant)
-	}
-	w.Text(15, c.Finding)
-	if o != nil {
-		w.Text(16, o.Received)
-	}
-	w.Uint(17, uint64(c.Answer))
-	for _, words := range c.ExtraDocuments {
-		w.Item(18, words)
-	}
-	return sha256.Sum256(w.Bytes())
-}
-
-// writePairs writes a map as a list of pairs, sorted by key.
-func writePairs(w *journal.Writer, tag uint64, m map[string]string) {
-	for _, name := range slices.Sorted(maps.Keys(m)) {
-		pair := w.Begin(tag)
-		w.Item(1, name)
-		w.Item(2, m[name])
-		w.End(pair)
-	}
 }

@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/core/lookup"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
@@ -34,92 +32,105 @@ type Scope struct {
 
 // Resolve returns the id of the thing that someone typed: its id, title or name, with or without
 // diacritics, in upper or lower case. Things that exist now take precedence over former ones. A
-// case is typed as a ref, or as the end of its number. An unknown name gives an ErrNotFound that suggests the nearest names;
-// an ambiguous one gives an ErrInvalid that lists the matches.
+// case is typed as a ref, or as the end of its number. An unknown name gives an ErrNotFound that suggests the
+// nearest names; an ambiguous one gives an ErrInvalid that lists the matches.
 //
 // If no district is typed, Resolve returns the one that is implied: that of in.Case, that of
 // in.Officer, or the one that a method of the client would take.
 func (c *Client) Resolve(ctx context.Context, noun errs.Noun, in Scope, typed string) (string, error) {
-	ctx, q, err := c.begin(ctx, core.RegisterQuery)
+	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return "", err
 	}
-	q.Find.IsResolving = true
-	q.Rights.ActAs(in.Actor)
-	switch typed = strings.TrimSpace(typed); {
-	case noun == errs.NounDistrict:
-		if err := q.Rights.Check(ctx, auth.OpDistrictList, "", ""); err != nil {
+	call.Find.IsResolving = true
+	call.Rights.ActAs(in.Actor)
+	typed = strings.TrimSpace(typed)
+
+	switch noun {
+	case errs.NounDistrict:
+		if err := call.Rights.Check(ctx, auth.OpDistrictList, "", ""); err != nil {
 			return "", err
 		}
 		if typed == "" {
-			return q.impliedDistrict(ctx, in)
+			return call.impliedDistrict(ctx, in)
 		}
-		return q.Find.ResolveDistrict(ctx, typed)
-	case noun == errs.NounCase:
-		found, err := q.Find.Case(ctx, typed, auth.OpCaseShow)
+		return call.Find.ResolveDistrict(ctx, typed)
+	case errs.NounCase:
+		found, err := call.Find.Case(ctx, typed, auth.OpCaseShow)
 		if err != nil {
 			return "", err
 		}
 		return found.ID(), nil
-	case noun == errs.NounMove || noun == errs.NounFinding:
-		return q.resolveInCase(ctx, noun, in.Case, typed)
-	case !slices.Contains([]errs.Noun{errs.NounUnit, errs.NounOfficer, errs.NounProcedure, errs.NounState}, noun):
+	case errs.NounMove, errs.NounFinding:
+		return call.resolveInCase(ctx, noun, in.Case, typed)
+	case errs.NounUnit, errs.NounOfficer, errs.NounProcedure, errs.NounState:
+		return call.resolveInDistrict(ctx, noun, in, typed)
+	default:
 		return "", errs.New(ErrInvalid, "cannot resolve a «%s»", string(noun))
 	}
-	district := cmp.Or(q.Within, q.Who.District)
-	if in.Case != "" {
-		district, err = q.impliedDistrict(ctx, in)
-	}
-	if err != nil {
-		return "", err
-	}
-	if err := q.Rights.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
-		return "", err
-	}
-	return q.Find.Resolve(ctx, noun, district, in.Procedure, typed)
 }
 
-func (c call) impliedDistrict(ctx context.Context, in Scope) (district string, err error) {
+// resolveInDistrict resolves a unit, an officer, a procedure or a state, in the district of in.Case or else in the
+// client's.
+func (c call) resolveInDistrict(ctx context.Context, noun errs.Noun, in Scope, typed string) (_ string, err error) {
+	district := cmp.Or(c.Within, c.Who.District)
+	if in.Case != "" {
+		district, err = c.impliedDistrict(ctx, in)
+		if err != nil {
+			return "", err
+		}
+	}
+
+	if err := c.Rights.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
+		return "", err
+	}
+	return c.Find.Resolve(ctx, noun, district, in.Procedure, typed)
+}
+
+// impliedDistrict returns the district of in.Case, that of in.Officer, or else the one that the client would take.
+func (c call) impliedDistrict(ctx context.Context, in Scope) (string, error) {
 	switch {
 	case in.Case != "":
-		var found lookup.Found
-		found, err = c.Find.Case(ctx, in.Case, auth.OpCaseShow)
-		district = found.District
+		found, err := c.Find.Case(ctx, in.Case, auth.OpCaseShow)
+		return found.District, err
 	case in.Officer != "":
-		district, _, err = c.Find.ResolveOfficer(ctx, in.Officer)
+		district, _, err := c.Find.ResolveOfficer(ctx, in.Officer)
+		return district, err
 	default:
-		district, err = c.Rights.OneDistrict(ctx)
+		return c.Rights.OneDistrict(ctx)
 	}
-	return district, err
 }
 
 // resolveInCase resolves a move or a finding.
 func (c call) resolveInCase(ctx context.Context, noun errs.Noun, ref, typed string) (_ string, err error) {
-	if c.At, err = c.Now(ctx); err != nil {
-		return "", err
-	}
-	d, err := c.FindAndRead(ctx, ref, auth.OpCaseShow)
+	c.At, err = c.Now(ctx)
 	if err != nil {
 		return "", err
 	}
-	if noun == errs.NounMove {
-		return moveCandidates(d).Find(noun, typed)
+	subject, err := c.FindAndRead(ctx, ref, auth.OpCaseShow)
+	if err != nil {
+		return "", err
 	}
-	return findingCandidates(d).Find(noun, typed)
+
+	if noun == errs.NounMove {
+		return moveCandidates(subject).Find(noun, typed)
+	}
+	return findingCandidates(subject).Find(noun, typed)
 }
 
 // moveCandidates returns the built-in events and all events of a case's procedure. Those
 // that its state does not offer count as gone; naming one leads to a refusal that says why.
-func moveCandidates(d *presenter.Case) (all match.Candidates) {
-	m := d.Machine
+func moveCandidates(subject *presenter.Case) match.Candidates {
 	offered := map[string]bool{}
-	if s := m.State(d.File.State); s != nil {
-		for _, mv := range s.Moves {
-			offered[mv.Event] = true
+	if state := subject.Machine.State(subject.File.State); state != nil {
+		for _, move := range state.Moves {
+			offered[move.Event] = true
 		}
 	}
-	for _, ev := range m.Events {
-		all.Add(ev.Name, !offered[ev.Name], ev.Title)
+
+	var all match.Candidates
+	for _, event := range subject.Machine.Events {
+		all.Add(event.Name, !offered[event.Name], event.Title)
 	}
 	for _, event := range casefile.BuiltinEvents() {
 		if event != procedure.OpenEvent {
@@ -131,15 +142,18 @@ func moveCandidates(d *presenter.Case) (all match.Candidates) {
 
 // findingCandidates returns the findings of a case, named by title, indicator, and the
 // entries that prove them.
-func findingCandidates(d *presenter.Case) (all match.Candidates) {
-	found := d.Found()
+func findingCandidates(subject *presenter.Case) match.Candidates {
+	var all match.Candidates
+	found := subject.Found()
 	for i := range found {
 		f := &found[i]
 		names := []string{f.Indicator}
 		for _, seq := range f.Cites {
 			names = append(names, strconv.FormatInt(seq, 10))
 		}
-		all.Add(finding.ID(found, i), false, d.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title, names...)
+
+		title := subject.Register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title
+		all.Add(finding.ID(found, i), false, title, names...)
 	}
 	return all
 }

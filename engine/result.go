@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/motcua/motcua/engine/auth"
@@ -18,97 +17,117 @@ import (
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
 func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
 	if r.isExternal {
-		return q.describeExternal(ctx, &r)
+		return call.describeExternal(ctx, &r)
 	}
-	q.Rights.ActAs(r.Entry.Actor)
-	after := txn.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
-	if r.after == nil {
-		after, err = q.caseAfter(ctx, &r)
-	} else {
-		err = q.Rights.CheckCase(ctx, auth.OpCaseShow, record.CaseKey(r.after.District, r.after.ID))
-	}
+
+	call.Rights.ActAs(r.Entry.Actor)
+	after, err := call.caseAfter(ctx, &r)
 	if err != nil {
 		return doc, err
 	}
-	q.At, q.NamesAreOptional = after.At, true // the command is durable, and must not seem to have failed
-	d, err := q.Read.DescribeFully(ctx, after)
+
+	// The command is durable, and must not seem to have failed because a display name cannot be read.
+	call.NamesAreOptional = true
+	call.At = after.At
+	described, err := call.Read.DescribeFully(ctx, after)
 	if err != nil {
 		return doc, err
 	}
-	if q.Who.IsApplicant() {
-		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
-		q.addNewsSince(ctx, d, &doc)
+
+	doc = view.Answer{Case: described.Summary(), Command: r.Command, Replayed: r.Replayed}
+	if call.Who.IsApplicant() {
+		doc.Entry = described.ApplicantEntry(&r.Entry)
+		call.addChangesSince(ctx, described, &doc)
 		doc.Case = presenter.WithoutOfficers(doc.Case)
 		return doc, nil
 	}
-	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
+
+	doc.Entry = described.Entry(&r.Entry)
+	doc.Warning = described.Notice(&r.Entry)
 	if r.opening != nil {
-		doc.Warning = q.applicants().duplicateNotice(ctx, d, r.opening, doc.Warning)
+		doc.Warning = call.applicants().duplicateNotice(ctx, described, r.opening, doc.Warning)
 	}
-	doc.Warning = d.WithCalendarNotice(doc.Warning)
-	q.addNewsSince(ctx, d, &doc)
+	doc.Warning = described.WithCalendarNotice(doc.Warning)
+	call.addChangesSince(ctx, described, &doc)
 	if doc.Overdue {
-		doc.Inherited, _ = q.Read.Inherited(ctx, d) // optional, like the names
+		doc.Inherited, _ = call.Read.Inherited(ctx, described) // optional, like the names
 	}
 	return doc, nil
 }
 
-// addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
+// addChangesSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
 // has been voided since. The answer stays as it is if the case cannot be read.
-func (c call) addNewsSince(ctx context.Context, then *presenter.Case, doc *view.Answer) {
+func (c call) addChangesSince(ctx context.Context, then *presenter.Case, doc *view.Answer) {
 	if !doc.Replayed {
 		return
 	}
-	k := record.CaseKey(then.File.District, then.File.ID)
-	current, err := c.LoadCase(ctx, k)
+	key := record.CaseKey(then.File.District, then.File.ID)
+	current, err := c.LoadCase(ctx, key)
 	if err != nil {
 		return
 	}
-	d := *then
-	d.File = current.Case
-	d.Machine = current.Machine
-	d.Now = current.At
-	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
-		isFollowed, _ := c.IsFollowed(ctx, k)
-		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
+
+	present := *then
+	present.File = current.Case
+	present.Machine = current.Machine
+	present.Now = current.At
+	doc.Doubt = present.Doubt()
+
+	if current.Voided && !then.File.Voided {
+		isFollowed, _ := c.IsFollowed(ctx, key)
+		doc.Warning = present.WithVoidedNotice(doc.Warning, isFollowed)
 	}
 }
 
-// caseAfter folds the case of a replayed result, up to the last entry that its command caused.
-func (c call) caseAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
-	k := record.CaseKey(r.District, r.Case)
-	if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, k); err != nil {
+// caseAfter returns the case as the command of a result left it, if the caller may see the case.
+func (c call) caseAfter(ctx context.Context, result *Result) (txn.StoredCase, error) {
+	if after := result.after; after != nil {
+		if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, record.CaseKey(after.District, after.ID)); err != nil {
+			return txn.StoredCase{}, err
+		}
+		return txn.StoredCase{Case: after, Machine: result.machine, Number: result.Number, Head: result.head}, nil
+	}
+
+	// A replayed result carries no case, so the case is rebuilt from its journal.
+	key := record.CaseKey(result.District, result.Case)
+	if err := c.Rights.CheckCase(ctx, auth.OpCaseShow, key); err != nil {
 		return txn.StoredCase{}, err
 	}
-	if isHidden, err := c.Rights.Hides(ctx, k); err != nil || isHidden {
-		return txn.StoredCase{}, cmp.Or[error](err, errmap.NoCase(r.Case))
+	isHidden, err := c.Rights.Hides(ctx, key)
+	if err != nil {
+		return txn.StoredCase{}, err
 	}
-	return c.commands().foldAfter(ctx, r)
+	if isHidden {
+		return txn.StoredCase{}, errmap.NoCase(result.Case)
+	}
+	return c.commands().foldAfter(ctx, result)
 }
 
-// foldAfter is caseAfter without its checks of rights.
-func (x executor) foldAfter(ctx context.Context, r *Result) (txn.StoredCase, error) {
-	k := record.CaseKey(r.District, r.Case)
-	last := r.Entry.Seq
-	for entry, err := range x.Journal(ctx, k, last) {
+// foldAfter folds the case of a replayed result, up to the last entry that its command caused. It checks no right.
+func (x executor) foldAfter(ctx context.Context, result *Result) (txn.StoredCase, error) {
+	key := record.CaseKey(result.District, result.Case)
+	last := result.Entry.Seq
+	for entry, err := range x.Journal(ctx, key, last) {
 		if err != nil {
 			return txn.StoredCase{}, err
 		}
-		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
+		isConsequence := entry.Actor == casefile.Engine && entry.Command == "" && entry.At.Equal(result.Entry.At)
+		if !isConsequence {
 			break
 		}
 		last = entry.Seq
 	}
-	folded, err := x.Node.Cases.Fold(ctx, k, last)
+
+	folded, err := x.Node.Cases.Fold(ctx, key, last)
 	if err != nil {
-		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(r.Case))
+		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(result.Case))
 	}
 	after := folded.Stored()
-	after.Number = r.Number
+	after.Number = result.Number
 	return after, nil
 }

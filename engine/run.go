@@ -24,6 +24,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
 	background.Go(func() { e.core.Node.Clock.Watch(ctx, e.poll) })
+
 	e.core.Node.Scheduler.Run(ctx, e.poll)
 	return nil
 }
@@ -41,14 +42,15 @@ func (e *Engine) RunOnce(ctx context.Context) error {
 // runOnce works until nothing is left. Summaries may be left as old as summaryLag. A failure that several
 // steps meet, such as a district that does not answer, is reported once.
 func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
-	var errs []error
+	var failures []error
 	for _, err := range e.core.Node.Scheduler.RunOnce(ctx, summaryLag) {
 		err = errmap.Wrap(err)
-		if !slices.ContainsFunc(errs, func(seen error) bool { return seen.Error() == err.Error() }) {
-			errs = append(errs, err)
+		isRepeat := slices.ContainsFunc(failures, func(seen error) bool { return seen.Error() == err.Error() })
+		if !isRepeat {
+			failures = append(failures, err)
 		}
 	}
-	return errors.Join(errs...)
+	return errors.Join(failures...)
 }
 
 // Advance moves a virtual clock forward to a time, records the district files that are planned up to then, and does
@@ -62,13 +64,16 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 // It leaves summaries to [Engine.RunOnce] or [Engine.Run]; until then, queries compute what the summaries lack. It
 // returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	err := e.core.RunSubscriptions(ctx)
-	if err != nil {
+	// An error does not keep the clock from moving: every path ends with the jump.
+	if err := e.core.RunSubscriptions(ctx); err != nil {
 		return errors.Join(err, e.jump(ctx, to))
 	}
+
+	var err error
 	if e.core.Districts.IsVirtual {
-		_, err = e.core.Districts.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
-		err = errors.Join(err, e.advanceThroughStops(ctx, to))
+		// Each plan is tried only once. If that happened in nextHandledTimer, its error would be discarded.
+		_, planErr := e.core.Districts.ApplyDuePlans(ctx)
+		err = errors.Join(planErr, e.advanceThroughStops(ctx, to))
 	}
 	return errors.Join(err, e.jump(ctx, to))
 }
@@ -76,37 +81,51 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 // exactRetryStops is how often one Advance stops at the exact time of a retry.
 const exactRetryStops = 100
 
+// anySummaryLag, as the summaryLag of runOnce, leaves the summaries as they are.
+const anySummaryLag time.Duration = math.MaxInt64
+
 // advanceThroughStops moves a virtual clock from one timer or retry to the next, while they are before end.
 func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
-	var minLeg time.Duration
-	for retries := 0; ; {
+	var (
+		retryStops   int
+		minRetryWait time.Duration
+	)
+	for {
 		now, err := e.Now(ctx)
 		if err != nil {
 			return err
 		}
-		parked, err := e.ownParked(ctx)
+		allParked, err := e.ownParked(ctx)
 		if err != nil {
 			return err
 		}
+
+		// Find the next retry. One that is due already is another engine's work.
 		stop := end
-		for _, p := range parked { // one that is due already is another engine's work
-			if at := calendar.Later(p.Next, now.Add(minLeg)); p.Next.After(now) && at.Before(stop) {
-				stop = at
+		for _, parked := range allParked {
+			retryAt := calendar.Later(parked.Next, now.Add(minRetryWait))
+			if parked.Next.After(now) && retryAt.Before(stop) {
+				stop = retryAt
 			}
 		}
+
 		timer, err := e.nextHandledTimer(ctx)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
+		}
+		switch {
 		case timer.After(now) && timer.Before(stop):
 			stop = timer
 		case stop.Equal(end):
 			return nil
 		default:
-			if retries++; retries >= exactRetryStops {
-				minLeg = 2 * stop.Sub(now)
+			// The stop is a retry. A handler that always fails must not make a long jump slow.
+			retryStops++
+			if retryStops >= exactRetryStops {
+				minRetryWait = 2 * stop.Sub(now)
 			}
 		}
+
 		if err := e.jump(ctx, stop); err != nil {
 			return err
 		}
@@ -116,9 +135,9 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 // nextHandledTimer does the work that is due, and returns when the next timer may be. It returns zero if there is
 // none, or no handler to see it.
 func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
-	for _, s := range e.core.Node.Subscriptions.All() {
-		if !s.IgnoresTimers {
-			_ = e.runOnce(ctx, math.MaxInt64) // the last jump meets the error again
+	for _, sub := range e.core.Node.Subscriptions.All() {
+		if !sub.IgnoresTimers {
+			_ = e.runOnce(ctx, anySummaryLag) // the last jump meets the error again
 			next, err := e.core.Node.Scheduler.NextTimer(ctx)
 			return next, errmap.Wrap(err)
 		}
@@ -126,11 +145,12 @@ func (e *Engine) nextHandledTimer(ctx context.Context) (time.Time, error) {
 	return time.Time{}, nil
 }
 
-// jump moves a virtual clock straight to a time, and does the work that is due by then.
+// jump moves a virtual clock straight to a time, and does the work that is due by then. A planned district file that
+// cannot be recorded is reported, but does not stop the clock.
 func (e *Engine) jump(ctx context.Context, to time.Time) error {
 	_, planErr := e.core.Districts.ApplyPlans(ctx, to)
 	if err := e.core.Store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return errmap.Wrap(err)
 	}
-	return errors.Join(planErr, e.runOnce(ctx, math.MaxInt64))
+	return errors.Join(planErr, e.runOnce(ctx, anySummaryLag))
 }

@@ -36,81 +36,110 @@ func withSealedBounds(s view.Sampling) *view.Sampling {
 }
 
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
-func (c call) checkSample(q *Query) error {
-	isSteerable := q.State+q.Outcome+q.Unit+q.Officer+string(q.WaitsFor) != "" || q.Due != view.TimeRange{} || q.Changed != view.TimeRange{} ||
-		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || listing.AsksForLoops(q)
-	switch {
-	case q.Sample.Size < 1 || q.Sample.Seed == "":
+func (c call) checkSample(query *Query) error {
+	if query.Sample.Size < 1 || query.Sample.Seed == "" {
 		return errs.New(ErrInvalid, "a sample needs a size and a seed")
-	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
+	}
+
+	isSearch := query.Text != "" || query.Mine != "" || query.IDs != nil
+	hasOrderOrPage := query.Order != "" || query.After != ""
+	if isSearch || hasOrderOrPage || query.External {
 		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
-	case isSteerable && len(q.Sample.UpTo) > 0 && !c.IsPast:
+	}
+
+	isSealed := len(query.Sample.UpTo) > 0
+	if isSealed && !c.IsPast && filtersByChangingData(query) {
 		return errs.New(ErrInvalid, "this filter can still change after the seal").
 			WithHint("query as of a time before the seal")
 	}
 	return nil
 }
 
-// lot is a case with its place in a draw.
+// filtersByChangingData reports whether a case can enter or leave the result of a query after it was opened.
+func filtersByChangingData(query *Query) bool {
+	byState := query.State != "" || query.Outcome != "" || query.WaitsFor != "" || query.Settled != ""
+	byStatus := query.Open || query.Ended || query.Overdue || query.Suspended
+	byHolder := query.Unit != "" || query.Officer != ""
+	byTime := query.Due != view.TimeRange{} || query.Changed != view.TimeRange{}
+	if byState || byStatus || byHolder || byTime {
+		return true
+	}
+	return listing.AsksForLoops(query)
+}
+
+// lot is a case that a sample may draw. The lots with the lowest ranks are drawn.
 type lot struct {
 	store.Key
 	rank [sha256.Size]byte
 }
 
-func lotOf(s *view.Sampling, item listing.Item) lot {
-	return lot{item.Key(), sha256.Sum256([]byte(s.Seed + "\n" + item.View.Number))}
+// lotOf ranks a case by the seed and its number alone, so that anybody can repeat the draw.
+func lotOf(sampling *view.Sampling, item listing.Item) lot {
+	return lot{Key: item.Key(), rank: sha256.Sum256([]byte(sampling.Seed + "\n" + item.View.Number))}
 }
 
 // draw returns the cases of a query's sample, and how it was drawn.
-func (c call) draw(ctx context.Context, district string, q *Query) (page []listing.Item, doc *view.Sample, err error) {
-	q.Sample = withSealedBounds(*q.Sample)
-	if err := c.checkSample(q); err != nil {
+func (c call) draw(ctx context.Context, district string, query *Query) ([]listing.Item, *view.Sample, error) {
+	query.Sample = withSealedBounds(*query.Sample)
+	if err := c.checkSample(query); err != nil {
 		return nil, nil, err
 	}
-	q.Own, q.Limit = true, 0
-	doc = &view.Sample{Seed: q.Sample.Seed}
-	doc.UpTo, err = c.sampleBounds(ctx, district, q.Sample.UpTo)
+	bounds, err := c.sampleBounds(ctx, district, query.Sample.UpTo)
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// Every matching case takes part, except external ones.
+	query.Own = true
+	query.Limit = 0
 	var lots []lot
-	if len(q.Sample.UpTo) == 0 {
-		lots, err = c.listedLots(ctx, district, q, doc.UpTo)
+	if len(query.Sample.UpTo) == 0 {
+		lots, err = c.listedLots(ctx, district, query, bounds)
 	} else {
-		lots, err = c.sealedLots(ctx, *q, doc.UpTo)
+		lots, err = c.sealedLots(ctx, *query, bounds)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// A list may leave out a district that does not answer. A sample without it could not be drawn again.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, nil, err
 	}
+
 	slices.SortFunc(lots, func(a, b lot) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
-	doc.Among = len(lots)
-	page, err = c.loadDrawn(ctx, q, lots[:min(len(lots), q.Sample.Size)])
+	doc := &view.Sample{Seed: query.Sample.Seed, UpTo: bounds, Among: len(lots)}
+	page, err := c.loadDrawn(ctx, query, lots[:min(len(lots), query.Sample.Size)])
 	return page, doc, err
 }
 
 // listedLots returns the lots of a sample without a seal. It finds the cases as any list does.
-func (c call) listedLots(ctx context.Context, district string, q *Query, bounds map[string]int64) (lots []lot, err error) {
-	err = c.List.All(ctx, district, q, func(item listing.Item) bool {
-		lots = append(lots, lotOf(q.Sample, item))
+func (c call) listedLots(ctx context.Context, district string, query *Query, bounds map[string]int64) ([]lot, error) {
+	var lots []lot
+	err := c.List.All(ctx, district, query, func(item listing.Item) bool {
+		lots = append(lots, lotOf(query.Sample, item))
 		return true
 	})
 	if err != nil {
 		return nil, err
 	}
+
+	// The response states the bounds, so a case that was opened beyond them meanwhile must not take part.
 	later, err := c.openedAfter(ctx, bounds)
-	return slices.DeleteFunc(lots, func(l lot) bool { return bounds[l.District] == 0 || later[l.Key] }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(lots, func(l lot) bool { return bounds[l.District] == 0 || later[l.Key] }), nil
 }
 
 // sealedLots returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
 // no summary and no stored state of a case, because the operator could change those once the seed is known.
-func (c call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) (lots []lot, err error) {
+func (c call) sealedLots(ctx context.Context, query Query, bounds map[string]int64) ([]lot, error) {
+	var lots []lot
 	for _, log := range slices.Sorted(maps.Keys(bounds)) {
-		lengths, err := c.sealedCases(ctx, log, bounds[log], q.Sample.Seals)
+		lengths, err := c.sealedCases(ctx, log, bounds[log], query.Sample.Seals)
 		if err != nil {
 			return nil, err
 		}
@@ -118,20 +147,23 @@ func (c call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) 
 		if err != nil {
 			return nil, err
 		}
+
 		var ids []string
-		for k := range lengths {
-			ids = append(ids, k.Case.String())
+		for key := range lengths {
+			ids = append(ids, key.Case.String())
 		}
 		slices.Sort(ids)
+
+		// A list covers a whole lineage, whose other logs have their own turn.
+		addLot := func(item listing.Item) bool {
+			if item.Key().District == log {
+				lots = append(lots, lotOf(query.Sample, item))
+			}
+			return true
+		}
 		for chunk := range slices.Chunk(ids, snapshot.PageSize) {
-			q.IDs = chunk
-			err := sealed.List.All(ctx, log, &q, func(item listing.Item) bool {
-				if item.Key().District == log {
-					lots = append(lots, lotOf(q.Sample, item))
-				}
-				return true
-			})
-			if err != nil {
+			query.IDs = chunk
+			if err := sealed.List.All(ctx, log, &query, addLot); err != nil {
 				return nil, err
 			}
 		}
@@ -144,12 +176,15 @@ func (c call) sealedLots(ctx context.Context, q Query, bounds map[string]int64) 
 
 // sealedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
 // those entries or the register disagree with a seal of that size.
-func (c call) sealedCases(ctx context.Context, log string, size int64, seals []seal.Checkpoint) (map[store.Key]int64, error) {
+func (c call) sealedCases(
+	ctx context.Context, log string, size int64, seals []seal.Checkpoint,
+) (map[store.Key]int64, error) {
 	stored := c.Today.Store
 	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	agrees := tree.N == size
 	for _, sealed := range seals {
 		if sealed.District != log || sealed.Log.N != size {
@@ -159,8 +194,11 @@ func (c call) sealedCases(ctx context.Context, log string, size int64, seals []s
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		agrees = agrees && tree == sealed.Log && then.Register == sealed.Register
+		if tree != sealed.Log || then.Register != sealed.Register {
+			agrees = false
+		}
 	}
+
 	if !agrees {
 		return nil, errs.New(ErrConflict, "the log of «%s» disagrees with the seal", log).
 			WithHint("audit it against the seals")
@@ -179,26 +217,27 @@ func (c call) overJournals(ctx context.Context, lengths map[store.Key]int64) (co
 }
 
 // loadDrawn reads the drawn cases from their whole journals.
-func (c call) loadDrawn(ctx context.Context, q *Query, drawn []lot) (page []listing.Item, err error) {
-	whole := map[store.Key]int64{}
+func (c call) loadDrawn(ctx context.Context, query *Query, drawn []lot) ([]listing.Item, error) {
+	lengths := map[store.Key]int64{}
 	keys := make([]store.Key, len(drawn))
-	for i, d := range drawn {
-		keys[i] = d.Key
-		whole[d.Key] = math.MaxInt64
+	for i := range drawn {
+		keys[i] = drawn[i].Key
+		lengths[drawn[i].Key] = math.MaxInt64
 	}
-	ctx, folded, err := c.overJournals(ctx, whole)
+
+	ctx, folded, err := c.overJournals(ctx, lengths)
 	if err != nil {
 		return nil, err
 	}
-	page, err = folded.List.Load(ctx, keys)
+	page, err := folded.List.Load(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
-	return page, folded.completePage(ctx, q, page)
+	return page, folded.completePage(ctx, query, page)
 }
 
 // sampleBounds returns up to which position a sample draws from each log of a district's lineage, or of all districts
-// for "".
+// for "". If upTo is empty, these are the ends of the logs. Otherwise only the logs that it names take part.
 func (c call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
 	logs, err := c.LogsInScope(ctx, c.Source, district)
 	if err != nil {
@@ -208,23 +247,33 @@ func (c call) sampleBounds(ctx context.Context, district string, upTo map[string
 	if err != nil {
 		return nil, err
 	}
-	written, err := c.Store.Districts(ctx, logs...) // as far as this call has read them
+
+	written, readErr := c.Store.Districts(ctx, logs...) // as far as this call has read them
 	bounds := map[string]int64{}
 	for _, log := range written {
-		switch position, isNamed := upTo[log.Name]; {
-		case !slices.Contains(logs, log.Name):
+		if !slices.Contains(logs, log.Name) {
+			continue // if no log is allowed, the store was asked for all
+		}
+		position, isNamed := upTo[log.Name]
+		switch {
 		case len(upTo) == 0:
 			bounds[log.Name] = log.Log
 		case position < 0 || position > log.Log:
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.T("the log of «%s» has %d entries, and none at position %s", log.Name, log.Log, strconv.FormatInt(position, 10))}
+			message := i18n.T("the log of «%s» has %d entries, and none at position %s",
+				log.Name, log.Log, strconv.FormatInt(position, 10))
+			return nil, &Error{Kind: ErrInvalid, Message: message}
 		case isNamed:
 			bounds[log.Name] = position
 		}
 	}
-	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
+	if readErr != nil {
+		return nil, errmap.Wrap(readErr)
+	}
+
+	if len(bounds) == 0 && len(upTo) > 0 {
 		return nil, errs.New(ErrInvalid, "the seal does not belong to any of the requested districts")
 	}
-	return bounds, errmap.Wrap(err)
+	return bounds, nil
 }
 
 // openedAfter returns the cases that were opened after a position of their log.

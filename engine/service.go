@@ -28,14 +28,15 @@ func (c *Client) admitOutsiders() *Client {
 	return c.engine.newClient(request)
 }
 
-// applicantsCommandID returns the id for the Command.ID of an applicant. It differs from that of any other.
-// The journal has it, so the district's secret keeps it from telling who they are.
+// applicantsCommandID returns the id under which an applicant's Command.ID is journalled. It differs from that of any
+// other caller. It is keyed with the district's secret, so that the journal does not reveal who the applicant is.
 func (x executor) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, error) {
 	who := x.Who
 	secret, err := x.Secret(ctx, who.District)
 	if err != nil {
 		return uuid.Nil, errmap.NotFound(err, errmap.NoDistrict(who.District))
 	}
+
 	mac := hmac.New(sha256.New, secret)
 	fmt.Fprintf(mac, "command %q %q", who.Person(), id)
 	return record.ParseID(hex.EncodeToString(mac.Sum(nil))), nil
@@ -43,8 +44,8 @@ func (x executor) applicantsCommandID(ctx context.Context, id string) (uuid.UUID
 
 // nameApplicant makes an opening that of the applicant for whom the caller acts, if they act for one. A
 // service that acts for nobody may not open a case.
-func (x executor) nameApplicant(o *Opening) error {
-	o.Applicant = norm.NFC.String(o.Applicant)
+func (x executor) nameApplicant(opening *Opening) error {
+	opening.Applicant = norm.NFC.String(opening.Applicant)
 	if !x.Who.IsOutsider() {
 		return nil
 	}
@@ -52,11 +53,12 @@ func (x executor) nameApplicant(o *Opening) error {
 		return errs.New(ErrDenied, "a service opens a case only for a person").
 			WithHint("specify whom it acts for")
 	}
+
 	own := norm.NFC.String(x.Who.Applicant)
-	if o.Applicant != "" && o.Applicant != own {
+	if opening.Applicant != "" && opening.Applicant != own {
 		return errmap.ImpersonationError()
 	}
-	o.Applicant = own
+	opening.Applicant = own
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -32,8 +33,8 @@ type SlipQuery struct {
 // If the case has no such slip, the error is ErrNotFound.
 //
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
-// names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external cases.
-// It includes the cases that the district took in for others, as far as the caller may see them.
+// names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external
+// cases. It includes the cases that the district took in for others, as far as the caller may see them.
 //
 // The receipt and the supplement request of a child case carry the number and the code of the applicant's own case.
 //
@@ -43,68 +44,87 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if sq.Kind == view.SlipRegister {
 		return c.registerSlip(ctx, &sq)
 	}
-	ctx, q, err := c.admitDesks().begin(ctx, core.CaseQuery)
+
+	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
-		return s, err
+		return view.Slip{}, err
 	}
-	noSlip := errs.New(ErrNotFound, "this case has no such slip")
-	found, err := q.Find.Case(ctx, sq.Case, auth.OpCaseShow)
+	found, err := call.Find.Case(ctx, sq.Case, auth.OpCaseShow)
 	if err != nil {
-		return s, err
+		return view.Slip{}, err
 	}
-	if err := q.useLanguageOfForms(ctx, found.District); err != nil {
-		return s, err
+	if err := call.useLanguageOfForms(ctx, found.District); err != nil {
+		return view.Slip{}, err
 	}
-	if found.External != nil {
-		if sq.Kind != view.SlipApology {
-			return s, noSlip
-		}
-		s, ok, err := q.externalSlip(ctx, found.External)
-		if err == nil && !ok {
-			return s, noSlip
-		}
-		return s, err
+
+	var (
+		slip   view.Slip
+		exists bool
+	)
+	switch {
+	case found.External == nil:
+		slip, exists, err = call.ownCaseSlip(ctx, found.Key, &sq)
+	case sq.Kind == view.SlipApology: // the only slip of an external case
+		slip, exists, err = call.externalSlip(ctx, found.External)
 	}
-	d, err := q.Read.Case(ctx, found.Key)
 	if err != nil {
-		return s, err
+		return slip, err
 	}
-	if sq.Kind != view.SlipControl {
-		if err := q.Read.RequirePrivate(ctx, d); err != nil {
-			return s, err
+	if !exists {
+		return slip, errs.New(ErrNotFound, "this case has no such slip")
+	}
+	return slip, nil
+}
+
+// ownCaseSlip fills in a slip of a case that is not external, and reports whether the case has such a slip.
+func (c call) ownCaseSlip(ctx context.Context, key store.Key, query *SlipQuery) (slip view.Slip, ok bool, err error) {
+	subject, err := c.Read.Case(ctx, key)
+	if err != nil {
+		return slip, false, err
+	}
+	if query.Kind != view.SlipControl { // every other slip names the applicant
+		if err := c.Read.RequirePrivate(ctx, subject); err != nil {
+			return slip, false, err
 		}
 	}
-	code := ""
-	if sq.Kind == view.SlipReceipt || sq.Kind == view.SlipSupplement { // a request may come before any receipt
-		if code, err = q.addRoot(ctx, d); err != nil {
-			return s, err
+
+	// A supplement request carries the code too, because it may come before any receipt.
+	var code string
+	if query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement {
+		code, err = c.addRoot(ctx, subject)
+		if err != nil {
+			return slip, false, err
 		}
 	}
-	if d.Root != nil {
-		if err := q.Read.AddPrivate(ctx, d.Root); err != nil {
-			return s, err
+	if subject.Root != nil {
+		if err := c.Read.AddPrivate(ctx, subject.Root); err != nil {
+			return slip, false, err
 		}
 	}
-	s, ok := d.Slip(sq.Kind, sq.Entry)
-	if !ok {
-		return s, noSlip
+
+	slip, ok = subject.Slip(query.Kind, query.Entry)
+	if ok {
+		slip.Code = code
 	}
-	s.Code = code
-	return s, nil
+	return slip, ok, nil
 }
 
 // addRoot adds the Root of a child case, and returns the code with which the applicant of a case looks it up.
-func (c call) addRoot(ctx context.Context, d *presenter.Case) (code string, err error) {
-	own := record.CaseKey(d.File.District, d.File.ID)
-	if d.Machine.IsOpinion() { // it never deals with the applicant, so its office must not be able to act as the applicant
+func (c call) addRoot(ctx context.Context, subject *presenter.Case) (code string, err error) {
+	own := record.CaseKey(subject.File.District, subject.File.ID)
+
+	// An opinion never deals with the applicant, so its office must not get the code and act as the applicant.
+	if subject.Machine.IsOpinion() {
 		return c.receiptCode(ctx, own)
 	}
+
 	root, err := c.Read.RootOf(ctx, own)
 	if err != nil {
 		return "", err
 	}
 	if root != own {
-		if d.Root, err = c.Read.Case(ctx, root); err != nil {
+		subject.Root, err = c.Read.Case(ctx, root)
+		if err != nil {
 			return "", err
 		}
 	}
@@ -114,46 +134,61 @@ func (c call) addRoot(ctx context.Context, d *presenter.Case) (code string, err 
 // useLanguageOfForms makes the rest of a call Vietnamese if the district's forms are prescribed.
 func (c call) useLanguageOfForms(ctx context.Context, district string) error {
 	zone, err := c.Zone(ctx, district)
+	if err != nil {
+		return err
+	}
 	if zone.IsVietnam() {
 		c.UseLanguage(i18n.VI)
 	}
-	return err
+	return nil
 }
 
-func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, err error) {
-	ctx, q, err := c.admitDesks().begin(ctx, core.Query)
+// registerSlip fills in one page of the slip that lists the cases which the client's district received in a period.
+func (c *Client) registerSlip(ctx context.Context, query *SlipQuery) (slip view.Slip, err error) {
+	ctx, call, err := c.admitDesks().begin(ctx, core.Query)
 	if err != nil {
-		return s, err
+		return slip, err
 	}
-	name, err := q.Rights.DistrictFor(ctx, auth.OpCaseList)
+	name, err := call.Rights.DistrictFor(ctx, auth.OpCaseList)
 	if err != nil {
-		return s, err
+		return slip, err
 	}
-	if err := q.useLanguageOfForms(ctx, name); err != nil {
-		return s, err
+
+	if err := call.useLanguageOfForms(ctx, name); err != nil {
+		return slip, err
 	}
-	d, err := q.District(ctx, name)
+	district, err := call.District(ctx, name)
 	if err != nil {
-		return s, err
+		return slip, err
 	}
-	opened := view.TimeRange{From: d.Calendar().Midnight(sq.From), Until: d.Calendar().Midnight(sq.Until)}
-	query := &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true}
-	page, next, err := q.List.PageWithTakenIn(ctx, name, query)
+
+	cal := district.Calendar()
+	received := &Query{
+		Opened:     view.TimeRange{From: cal.Midnight(query.From), Until: cal.Midnight(query.Until)},
+		Own:        true,
+		After:      query.After,
+		Limit:      query.Limit,
+		Applicants: true,
+	}
+	page, next, err := call.List.PageWithTakenIn(ctx, name, received)
 	if err != nil {
-		return s, err
+		return slip, err
 	}
-	if err := q.completePage(ctx, query, page); err != nil {
-		return s, err
+	if err := call.completePage(ctx, received, page); err != nil {
+		return slip, err
 	}
-	s = d.RegisterSlip(sq.From)
+
+	// Child cases and confidential cases are left out, so a page may have fewer rows than its limit.
+	slip = district.RegisterSlip(query.From)
 	for _, item := range page {
-		if item.View.Parent == nil && !item.Own.Machine.Confidential {
-			if err := q.Read.AddJournal(ctx, item.Own); err != nil {
-				return s, err
-			}
-			s.Cases = append(s.Cases, item.Own.RegisterRow())
+		if item.View.Parent != nil || item.Own.Machine.Confidential {
+			continue
 		}
+		if err := call.Read.AddJournal(ctx, item.Own); err != nil {
+			return slip, err
+		}
+		slip.Cases = append(slip.Cases, item.Own.RegisterRow())
 	}
-	s.Next = next
-	return s, nil
+	slip.Next = next
+	return slip, nil
 }

@@ -36,7 +36,8 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 //
 // After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
 // entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the subscription.
+// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the
+// subscription.
 //
 // The handler's result decides what happens next:
 //
@@ -60,15 +61,26 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := e.core.Node.Subscriptions.Begin(ctx, name); err != nil {
 		return errmap.Wrap(err)
 	}
-	return e.core.Subscribe(&subscription.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d subscription.Delivery) error {
-		return e.core.CallHandler(ctx, name, d, func(ctx context.Context) error {
-			event, err := e.core.EventOf(ctx, d, true)
-			if err != nil {
-				return err
-			}
-			return e.core.Districts.Send(ctx, name, func() error { return districts.InsistOnEpoch(d, h(ctx, event)) })
+
+	deliver := func(ctx context.Context, delivery subscription.Delivery) error {
+		event, err := e.core.EventOf(ctx, delivery, true)
+		if err != nil {
+			return err
+		}
+		return e.core.Districts.Send(ctx, name, func() error {
+			return districts.InsistOnEpoch(delivery, h(ctx, event))
 		})
-	}})
+	}
+
+	return e.core.Subscribe(&subscription.Subscription{
+		Name:        name,
+		WantsEpochs: true,
+		Handle: func(ctx context.Context, delivery subscription.Delivery) error {
+			return e.core.CallHandler(ctx, name, delivery, func(ctx context.Context) error {
+				return deliver(ctx, delivery)
+			})
+		},
+	})
 }
 
 func checkSubscription(name string, lacksHandler bool) error {
@@ -87,39 +99,53 @@ func checkSubscription(name string, lacksHandler bool) error {
 // [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
 // running, it retries its own subscription before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {
-	parked, parkedErr := e.core.Districts.Parked(ctx, "")
+	allParked, parkedErr := e.core.Districts.Parked(ctx, "")
 	letters, lettersErr := e.core.Districts.DeadLetters(ctx, "")
 	if err := cmp.Or(parkedErr, lettersErr); err != nil {
 		return errmap.Wrap(err)
 	}
-	logs := map[string][]string{} // by subscription
-	for _, p := range parked {
-		logs[p.Subscription] = append(logs[p.Subscription], p.District)
+
+	logsBySubscription := map[string][]string{}
+	for _, parked := range allParked {
+		logsBySubscription[parked.Subscription] = append(logsBySubscription[parked.Subscription], parked.District)
 	}
-	for _, l := range letters {
-		logs[l.Subscription] = append(logs[l.Subscription], l.District)
+	for _, letter := range letters {
+		logsBySubscription[letter.Subscription] = append(logsBySubscription[letter.Subscription], letter.District)
 	}
-	for _, subscription := range []string{name, taskPrefix + name} {
-		if slices.Sort(logs[subscription]); len(logs[subscription]) == 0 {
+
+	// The name may be that of a handler, of a task, or of both.
+	for _, storedName := range []string{name, taskPrefix + name} {
+		logs := logsBySubscription[storedName]
+		if len(logs) == 0 {
 			continue
 		}
-		if err := e.core.Districts.Retry(ctx, subscription, slices.Compact(logs[subscription])); err != nil {
+		slices.Sort(logs)
+		if err := e.core.Districts.Retry(ctx, storedName, slices.Compact(logs)); err != nil {
 			return err
 		}
 	}
-	if err := e.core.AnnounceSubscriptions(ctx); err != nil || e.core.Node.Health.IsRunning() {
+
+	if err := e.core.AnnounceSubscriptions(ctx); err != nil {
 		return err
+	}
+	if e.core.Node.Health.IsRunning() {
+		return nil // Run sees the announcement at its next poll
 	}
 	return e.core.RunSubscriptions(ctx)
 }
 
 // ownParked returns the parked cases of this engine's subscriptions, in the districts that answer.
 func (e *Engine) ownParked(ctx context.Context) ([]subscription.Parked, error) {
-	subs := e.core.Node.Subscriptions.All()
-	if len(subs) == 0 {
+	subscriptions := e.core.Node.Subscriptions.All()
+	if len(subscriptions) == 0 {
 		return nil, nil
 	}
+
 	all, err := e.core.Districts.Parked(ctx, "")
-	_, err = directory.Missing(err)
-	return slices.DeleteFunc(all, func(p subscription.Parked) bool { return subs[p.Subscription] == nil }), errmap.Wrap(err)
+	_, err = directory.Missing(err) // a district that does not answer is no error
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	isForeign := func(parked subscription.Parked) bool { return subscriptions[parked.Subscription] == nil }
+	return slices.DeleteFunc(all, isForeign), nil
 }

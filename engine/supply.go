@@ -48,73 +48,108 @@ type Upload struct {
 //
 // Each of the uploads needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
 // allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.
-func (e *Engine) Supply(ctx context.Context, number, code, base string, files iter.Seq2[Upload, error], lang i18n.Lang) (doc view.Progress, err error) {
-	root, d, err := e.findSupplied(ctx, number, code, base, lang)
+func (e *Engine) Supply(
+	ctx context.Context, number, code, base string, files iter.Seq2[Upload, error], lang i18n.Lang,
+) (doc view.Progress, err error) {
+	root, supplied, err := e.findSupplied(ctx, number, code, base, lang)
 	if err != nil {
 		return doc, err
 	}
-	wanted := root.ProgressWith(d).Uploads
-	mv := casefile.SupplyMove(d.Machine, d.File)
-	if mv == nil {
+	wanted := root.ProgressWith(supplied).Uploads
+	move := casefile.SupplyMove(supplied.Machine, supplied.File)
+	if move == nil {
 		return doc, errs.New(ErrInvalid, "this case is not waiting for any document that can be sent online")
 	}
+
+	// The applicant has not signed in, so the quota is that of their case.
 	sender := root.File.District + " " + root.File.ID
-	documents := map[string]string{}
-	count := 0
-	for file, err := range files {
-		if err != nil {
-			return doc, err
-		}
-		if count++; count > MaxSupplyFiles {
-			return doc, &Error{Kind: ErrInvalid, Message: i18n.T("at most %d files can be sent", MaxSupplyFiles)}
-		}
-		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
-			return doc, errs.New(ErrInvalid, "the case does not lack that document")
-		}
-		attachment, err := e.receiveScan(ctx, sender, file)
-		if err != nil {
-			return doc, err
-		}
-		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+attachment.ID, ",")
-	}
-	for _, attachment := range wanted {
-		if documents[attachment.Value] == "" {
-			return doc, errs.New(ErrInvalid, "there is no file for «%s»; all documents must be sent together", attachment.Title)
-		}
-	}
-	applicant := e.core.Operator().ConfinedTo(d.File.District).In(lang)
-	applicant.Who.Channel = casefile.ChannelReceipt
-	_, err = e.newClient(applicant).Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents})
-	if _, isRefused := errors.AsType[*RefusedError](err); isRefused && d != root { // a refusal describes the descendant
-		return doc, refusalByPart(err)
-	}
+	documents, err := e.receiveDocuments(ctx, sender, wanted, files)
 	if err != nil {
 		return doc, err
 	}
+
+	applicant := e.core.Operator().ConfinedTo(supplied.File.District).In(lang)
+	applicant.Who.Channel = casefile.ChannelReceipt
+	cmd := Command{Event: move.Event, Actor: Applicant, Base: cmp.Or(base, supplied.Base()), Documents: documents}
+	if _, err := e.newClient(applicant).Do(ctx, supplied.File.ID, cmd); err != nil {
+		// A descendant's refusal describes that case, which the applicant may not see.
+		if _, isRefused := errors.AsType[*RefusedError](err); isRefused && supplied != root {
+			return doc, refusalByPart(err)
+		}
+		return doc, err
+	}
+
 	e.uploads.reset(sender)
 	return e.Receipt(ctx, number, code, lang)
 }
 
-// findSupplied returns the case of a receipt, and the case that [Engine.Supply] is for: that one or a descendant.
-func (e *Engine) findSupplied(ctx context.Context, number, code, base string, lang i18n.Lang) (root, supplied *presenter.Case, err error) {
-	ctx, q, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
-	if err != nil {
-		return nil, nil, err
+// receiveDocuments stores the files of [Engine.Supply], and returns them as Command.Documents. Each file must be for a
+// wanted document, and each wanted document must get a file.
+func (e *Engine) receiveDocuments(
+	ctx context.Context, sender string, wanted []view.Choice, files iter.Seq2[Upload, error],
+) (map[string]string, error) {
+	documents := map[string]string{}
+	count := 0
+	for file, err := range files {
+		if err != nil {
+			return nil, err
+		}
+		count++
+		if count > MaxSupplyFiles {
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.T("at most %d files can be sent", MaxSupplyFiles)}
+		}
+		if !slices.ContainsFunc(wanted, func(document view.Choice) bool { return document.Value == file.Document }) {
+			return nil, errs.New(ErrInvalid, "the case does not lack that document")
+		}
+
+		stored, err := e.receiveScan(ctx, sender, file)
+		if err != nil {
+			return nil, err
+		}
+		// The files of one document form a comma-separated list.
+		documents[file.Document] = strings.TrimPrefix(documents[file.Document]+","+stored.ID, ",")
 	}
-	root, err = q.readReceipt(ctx, number, code)
-	if err != nil {
-		return nil, nil, err
-	}
-	seen, isBase := record.ParseBase(base)
-	waiting := root.Waiting()
-	if len(waiting) > 0 && (base == "" || !isBase) { // the command rejects what is no base
-		return root, waiting[0], nil
-	}
-	for _, d := range waiting {
-		if holds, err := q.holds(ctx, d.File, seen); err != nil || holds {
-			return root, d, err
+
+	for _, document := range wanted {
+		if documents[document.Value] == "" {
+			return nil, errs.New(ErrInvalid, "there is no file for «%s»; all documents must be sent together", document.Title)
 		}
 	}
+	return documents, nil
+}
+
+// findSupplied returns the case of a receipt, and the case that [Engine.Supply] is for: that one or a descendant.
+func (e *Engine) findSupplied(
+	ctx context.Context, number, code, base string, lang i18n.Lang,
+) (root, supplied *presenter.Case, err error) {
+	ctx, call, err := e.Operator().In(lang).begin(ctx, core.CaseQuery)
+	if err != nil {
+		return nil, nil, err
+	}
+	root, err = call.readReceipt(ctx, number, code)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	// Without a base, the files are for the case whose wait the applicant is shown. The command rejects a
+	// malformed base.
+	seen, isValidBase := record.ParseBase(base)
+	waiting := root.Waiting()
+	if len(waiting) > 0 && (base == "" || !isValidBase) {
+		return root, waiting[0], nil
+	}
+
+	for _, candidate := range waiting {
+		isMeant, err := call.journalHasBase(ctx, candidate.File, seen)
+		if err != nil {
+			return nil, nil, err
+		}
+		if isMeant {
+			return root, candidate, nil
+		}
+	}
+
+	// No waiting case has the base. The files must not go to a descendant that the applicant did not mean.
 	switch {
 	case root.HasUnreadParts:
 		return nil, nil, errs.New(ErrUnavailable, "an office that works on this case cannot be reached now")
@@ -124,11 +159,14 @@ func (e *Engine) findSupplied(ctx context.Context, number, code, base string, la
 	return root, root, nil
 }
 
-// holds reports whether the journal of a case has the entry that a base names.
-func (c call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
-	k := record.CaseKey(f.District, f.ID)
-	for rec, err := range c.Store.Journal(ctx, k.District, k.Case, base.Seq-1) {
-		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, errmap.Wrap(err)
+// journalHasBase reports whether the journal of a case has the entry that a base names.
+func (c call) journalHasBase(ctx context.Context, file *casefile.Case, base record.Base) (bool, error) {
+	key := record.CaseKey(file.District, file.ID)
+	for rec, err := range c.Store.Journal(ctx, key.District, key.Case, base.Seq-1) {
+		if err != nil {
+			return false, errmap.Wrap(err)
+		}
+		return record.NewBase(rec.Seq, rec.Hash) == base, nil // only the first record matters
 	}
 	return false, nil
 }
@@ -146,31 +184,36 @@ func changedRequestError() error {
 }
 
 // receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.
-func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p Attachment, err error) {
+func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (Attachment, error) {
 	name := cleanFileName(file.Name)
-	content := &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1}
+	limited := &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1} // the last byte proves the file too large
+	buffered := bufio.NewReader(limited)
+
 	var head fileHead
-	r := bufio.NewReader(content)
-	first, err := r.Peek(len(head.b))
+	first, err := buffered.Peek(len(head.b))
 	if err != nil && !errors.Is(err, io.EOF) {
-		return p, err
+		return Attachment{}, err
 	}
 	if len(first) == 0 {
-		return p, errs.New(ErrInvalid, "the file «%s» is empty", name).WithHint("scan or save it again")
+		return Attachment{}, errs.New(ErrInvalid, "the file «%s» is empty", name).WithHint("scan or save it again")
 	}
 	_, _ = head.Write(first) // never fails
 	if _, isScan := head.contentType(); !isScan {
-		return p, errs.New(ErrInvalid, "the file «%s» is not a picture (JPEG, PNG) or a PDF", name)
+		return Attachment{}, errs.New(ErrInvalid, "the file «%s» is not a picture (JPEG, PNG) or a PDF", name)
 	}
-	tooLarge := &Error{Kind: ErrInvalid, Message: i18n.T("the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)}
-	p, err = e.receiveWithinQuota(ctx, sender, MaxSupplySize, readerFunc(func(b []byte) (int, error) {
-		n, err := r.Read(b)
-		if content.N == 0 {
-			return 0, tooLarge
+
+	content := readerFunc(func(b []byte) (int, error) {
+		n, err := buffered.Read(b)
+		if limited.N == 0 {
+			message := i18n.T("the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)
+			return 0, &Error{Kind: ErrInvalid, Message: message}
 		}
 		return n, err
-	}), anyUploader) // its id never leaves the engine
-	return p.Named(name), err
+	})
+
+	// The file need not be bound to an uploader, because its id never leaves the engine.
+	stored, err := e.receiveWithinQuota(ctx, sender, MaxSupplySize, content, anyUploader)
+	return stored.Named(name), err
 }
 
 type readerFunc func([]byte) (int, error)

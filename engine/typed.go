@@ -23,27 +23,31 @@ const shortYearReach = 5
 
 // readTyped rewrites a value that a person typed in the form that programs use. The result
 // is false if it cannot be read for certain.
-func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone) (string, bool) {
+func (r *request) readTyped(fieldType procedure.Type, typed string, local calendar.Zone) (string, bool) {
 	plain := strings.TrimSpace(i18n.Plain(typed))
 	isCertain := func(year int) bool {
-		return strings.Contains(plain, strconv.Itoa(year)) || max(year-r.now.Year(), r.now.Year()-year) <= shortYearReach
+		isTypedInFull := strings.Contains(plain, strconv.Itoa(year))
+		yearsAway := max(year-r.now.Year(), r.now.Year()-year)
+		return isTypedInFull || yearsAway <= shortYearReach
 	}
-	switch t {
+
+	switch fieldType {
 	case procedure.Money:
 		plain = currency.ReplaceAllString(plain, "")
 		fallthrough
 	case procedure.Integer:
 		// Spreadsheets add ",00". Three zeros are more likely the other language's thousands.
-		n, ok := i18n.ParseNumber(plain, r.lang)
-		whole, fraction, _ := strings.Cut(n, ".")
-		return whole, ok && strings.HasPrefix("00", fraction)
+		number, ok := i18n.ParseNumber(plain, r.lang)
+		whole, fraction, _ := strings.Cut(number, ".")
+		isWhole := fraction == "" || fraction == "0" || fraction == "00"
+		return whole, ok && isWhole
 	case procedure.Decimal:
 		return i18n.ParseNumber(plain, r.lang)
 	case procedure.PersonalNumber:
 		return strings.NewReplacer(" ", "", ".", "", "-", "").Replace(plain), true
 	case procedure.Date:
-		d, ok := local.ParseDate(plain)
-		return d.String(), ok && isCertain(d.Year())
+		date, ok := local.ParseDate(plain)
+		return date.String(), ok && isCertain(date.Year())
 	case procedure.Instant:
 		at, ok := calendar.ParseTypedInstant(plain, local)
 		return at.Format(time.RFC3339Nano), ok && isCertain(local.Local(at).Year())

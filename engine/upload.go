@@ -20,8 +20,7 @@ import (
 // DefaultUploadQuota is the default of Config.UploadQuota, in bytes.
 const DefaultUploadQuota = 512 << 20
 
-// minUploadShare is the part of the quota that even the smallest file takes, so that the number of
-// files is limited too.
+// minUploadShare limits the number of files too: even the smallest file is charged quota/minUploadShare bytes.
 const minUploadShare = 512
 
 // anyUploader is the uploader of the operator's files, which anyone may hand in.
@@ -46,6 +45,7 @@ type uploadLedger struct {
 func (l *uploadLedger) of(sender string) *uploads {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.bySender == nil {
 		l.bySender = map[string]*uploads{}
 	}
@@ -76,48 +76,70 @@ type upload struct {
 }
 
 // receiveWithinQuota is receive for a sender who may have quota bytes waiting.
-func (e *Engine) receiveWithinQuota(ctx context.Context, sender string, quota int64, r io.Reader, uploader string) (Attachment, error) {
-	if e.core.Config.Attachments == nil {
-		return receive(ctx, r, nil, e.core.Config.Random, uploader)
+func (e *Engine) receiveWithinQuota(
+	ctx context.Context, sender string, quota int64, content io.Reader, uploader string,
+) (Attachment, error) {
+	config := e.core.Config
+	if config.Attachments == nil { // the content is discarded, so it takes no space
+		return receive(ctx, content, nil, config.Random, uploader)
 	}
+
 	own := e.uploads.of(sender)
 	if err := e.releaseUploads(ctx, own, quota); err != nil {
 		return Attachment{}, err
 	}
-	u := &upload{began: e.core.Config.Now()}
+
+	arriving := &upload{began: config.Now()}
 	own.mu.Lock()
-	own.all = append(own.all, u)
+	own.all = append(own.all, arriving)
 	own.mu.Unlock()
-	p, err := receive(ctx, &chargingReader{r: r, to: own, upload: u, quota: quota}, e.core.Config.Attachments, e.core.Config.Random, uploader)
+
+	charged := &chargingReader{source: content, account: own, upload: arriving, quota: quota}
+	stored, err := receive(ctx, charged, config.Attachments, config.Random, uploader)
 	if err != nil {
-		own.release(func(other *upload) bool { return other == u })
-		return p, err
+		own.release(func(other *upload) bool { return other == arriving })
+		return stored, err
 	}
-	files, _ := parseAttachment(p.ID)
+
+	// With a name, the upload can expire or be found to have been handed in.
+	files, _ := parseAttachment(stored.ID)
 	own.mu.Lock()
 	defer own.mu.Unlock()
-	u.name = txn.AttachmentName(files[0].Commitment())
-	return p, nil
+	arriving.name = txn.AttachmentName(files[0].Commitment())
+	return stored, nil
 }
 
 // releaseUploads drops the uploads that have expired. Once a quarter of the quota is used, it also
 // asks the store which have been handed in, through any engine.
 func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) error {
 	now := e.core.Config.Now()
-	var waiting []string
+
+	// The names are only collected here, so that the store is not asked with the lock held.
+	var toCheck []string
 	own.release(func(u *upload) bool {
-		if u.name != "" && own.used > quota/4 {
-			waiting = append(waiting, u.name)
+		if u.name == "" {
+			return false // it is still arriving
 		}
-		return u.name != "" && now.Sub(u.began) >= txn.AttachmentLife
+		if own.used > quota/4 {
+			toCheck = append(toCheck, u.name)
+		}
+		return now.Sub(u.began) >= txn.AttachmentLife
 	})
+
+	// An upload no longer counts once it has been handed in or removed.
 	gone := map[string]bool{}
-	for _, name := range waiting {
-		p, err := e.core.Config.Attachments.Open(ctx, name)
-		if gone[name] = err != nil || p.Attached; err == nil {
-			err = p.Close()
+	for _, name := range toCheck {
+		file, err := e.core.Config.Attachments.Open(ctx, name)
+		if errors.Is(err, store.ErrNotFound) {
+			gone[name] = true
+			continue
 		}
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
+		if err != nil {
+			return attachment.Wrap(err)
+		}
+
+		gone[name] = file.Attached
+		if err := file.Close(); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return attachment.Wrap(err)
 		}
 	}
@@ -129,6 +151,7 @@ func (e *Engine) releaseUploads(ctx context.Context, own *uploads, quota int64) 
 func (own *uploads) release(match func(*upload) bool) {
 	own.mu.Lock()
 	defer own.mu.Unlock()
+
 	own.all = slices.DeleteFunc(own.all, match)
 	own.used = 0
 	for _, u := range own.all {
@@ -138,27 +161,28 @@ func (own *uploads) release(match func(*upload) bool) {
 
 // chargingReader charges an upload as it arrives, so that parallel ones cannot evade the quota.
 type chargingReader struct {
-	r           io.Reader
-	to          *uploads
-	upload      *upload
-	read, quota int64
+	source  io.Reader
+	account *uploads // all uploads of the sender
+	upload  *upload
+	read    int64 // bytes so far
+	quota   int64 // bytes
 }
 
 func (c *chargingReader) Read(b []byte) (int, error) {
-	n, err := c.r.Read(b)
+	n, err := c.source.Read(b)
 	c.read += int64(n)
-	c.to.mu.Lock()
-	defer c.to.mu.Unlock()
+
+	c.account.mu.Lock()
+	defer c.account.mu.Unlock()
+
 	more := max(c.read, c.quota/minUploadShare) - c.upload.charged
-	if c.to.used+more > c.quota {
-		return 0, &Error{
-			Kind:    ErrQuota,
-			Message: i18n.T("your uploads that have not been submitted yet exceed %d MB or %d files", c.quota>>20, minUploadShare),
-			Hint:    i18n.T("submit them, or wait a day until they are removed"),
-		}
+	if c.account.used+more > c.quota {
+		message := i18n.T("your uploads that have not been submitted yet exceed %d MB or %d files",
+			c.quota>>20, minUploadShare)
+		return 0, &Error{Kind: ErrQuota, Message: message, Hint: i18n.T("submit them, or wait a day until they are removed")}
 	}
-	c.to.used = c.to.used + more
-	c.upload.charged = c.upload.charged + more
+	c.account.used += more
+	c.upload.charged += more
 	return n, err
 }
 

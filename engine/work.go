@@ -37,44 +37,59 @@ const (
 // stored and logged, so it must quote no personal value. Retries end when the state's time limit
 // fires its move "after: expiry". The time in the state is charged to no officer. A task that no
 // published version of a procedure has is an ErrNotFound. Everything else is as for On.
-func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
+func (e *Engine) Work(
+	ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error),
+) error {
 	if err := checkSubscription(task, h == nil); err != nil {
 		return err
 	}
 	if err := e.checkTask(ctx, task); err != nil {
 		return err
 	}
+
 	name := taskPrefix + task
+	handle := func(ctx context.Context, delivery subscription.Delivery) error {
+		// The subscription also gets the entries of other tasks, and of cases that have moved on.
+		isWaiting, err := e.awaitsTask(ctx, delivery, task)
+		if err != nil {
+			return err
+		}
+		if !isWaiting {
+			return nil
+		}
+		return e.core.CallHandler(ctx, name, delivery, func(ctx context.Context) error {
+			return e.core.Districts.Send(ctx, name, func() error { return e.runTask(ctx, delivery, task, h) })
+		})
+	}
+
 	return e.core.Subscribe(&subscription.Subscription{
-		Name: name, Wants: concernsTask, ReadsPresent: true,
-		Handle: func(ctx context.Context, d subscription.Delivery) error {
-			if isDue, err := e.awaitsTask(ctx, d, task); !isDue {
-				return err
-			}
-			return e.core.CallHandler(ctx, name, d, func(ctx context.Context) error {
-				return e.core.Districts.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
-			})
-		},
+		Name:         name,
+		Wants:        concernsTask,
+		ReadsPresent: true,
+		Handle:       handle,
 	})
 }
 
 // checkTask returns ErrNotFound, with the nearest names, unless a published procedure has a task.
 func (e *Engine) checkTask(ctx context.Context, task string) error {
-	all, err := e.core.Node.Machines.Mentioning(ctx, "task") // compiling a whole catalogue takes seconds
+	// Only the files that contain the word are compiled, because compiling a whole catalogue takes seconds.
+	candidates, err := e.core.Node.Machines.Mentioning(ctx, "task")
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+
 	var known match.Candidates
-	for _, rulesHash := range all {
-		m, err := e.core.Node.Machines.Get(ctx, rulesHash)
+	for _, rulesHash := range candidates {
+		machine, err := e.core.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		for _, s := range m.States {
-			if s.Task == task {
+		for _, state := range machine.States {
+			if state.Task == task {
 				return nil
-			} else if s.Task != "" {
-				known.Add(s.Task, false, i18n.Text{})
+			}
+			if state.Task != "" {
+				known.Add(state.Task, false, i18n.Text{})
 			}
 		}
 	}
@@ -82,42 +97,65 @@ func (e *Engine) checkTask(ctx context.Context, task string) error {
 }
 
 // concernsTask reports whether an entry may give a program a task, change its input or end its time.
-func concernsTask(e *casefile.Entry) bool {
-	return e.Wait == procedure.WaitsForProgram || e.Kind == casefile.Resumed || e.Kind == casefile.TakenBack ||
-		e.Kind == casefile.Corrected || e.Kind == casefile.Migrated || e.Kind == casefile.Expired
+func concernsTask(entry *casefile.Entry) bool {
+	switch entry.Kind {
+	case casefile.Resumed, casefile.TakenBack, casefile.Corrected, casefile.Migrated, casefile.Expired:
+		return true
+	default:
+		return entry.Wait == procedure.WaitsForProgram
+	}
 }
 
 // awaitsTask reports whether the case of a delivery waits for a task now. It reads only the row.
-func (e *Engine) awaitsTask(ctx context.Context, d subscription.Delivery, task string) (bool, error) {
-	l, err := e.core.LoadCase(ctx, store.Key{District: d.District, Case: d.Case})
-	return err == nil && l.Task(l.Machine) == task, err
+func (e *Engine) awaitsTask(ctx context.Context, delivery subscription.Delivery, task string) (bool, error) {
+	stored, err := e.core.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
+	if err != nil {
+		return false, err
+	}
+	return stored.Task(stored.Machine) == task, nil
 }
 
-// runTask calls a worker and makes its move, unless the case no longer waits for the task.
-func (e *Engine) runTask(ctx context.Context, d subscription.Delivery, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
-	client := e.Operator().Within(d.District)
-	var refusal error
-	for run, seen := 0, int64(0); ; run++ {
-		c, err := client.Case(ctx, d.Case.String())
-		switch {
-		case err == nil && c.Seq < d.Seq: // a query sees no entry that is later than this engine's clock
-			return errs.New(ErrUnavailable, "this engine's clock has not reached the entry yet")
-		case err != nil || c.Task != task:
-			return err
-		case c.Seq == seen || run == maxTaskRuns:
-			return refusal
-		}
-		cmd, err := h(ctx, c)
+// runTask calls a worker and makes its move, unless the case no longer waits for the task. If the move is refused and
+// the case has changed meanwhile, it calls the worker again, up to maxTaskRuns times in all.
+func (e *Engine) runTask(
+	ctx context.Context,
+	delivery subscription.Delivery,
+	task string,
+	handler func(context.Context, view.CaseDetail) (Command, error),
+) error {
+	client := e.Operator().Within(delivery.District)
+	var (
+		refusal   error // of the last run
+		refusedAt int64 // the case's last entry in that run
+	)
+	for run := 0; ; run++ {
+		current, err := client.Case(ctx, delivery.Case.String())
 		if err != nil {
 			return err
 		}
-		cmd.ID = fmt.Sprint("task ", c.ID, " ", c.Seq)
-		cmd.Base = c.Base
-		cmd.Actor = Program
-		_, refusal = client.Do(ctx, c.ID, cmd)
-		if !errors.Is(refusal, ErrRefused) && !errors.Is(refusal, ErrConflict) {
+		switch {
+		case current.Seq < delivery.Seq: // a query sees no entry that is later than this engine's clock
+			return errs.New(ErrUnavailable, "this engine's clock has not reached the entry yet")
+		case current.Task != task:
+			return nil
+		case current.Seq == refusedAt || run == maxTaskRuns:
 			return refusal
 		}
-		seen = c.Seq
+
+		cmd, err := handler(ctx, current)
+		if err != nil {
+			return err
+		}
+
+		// The id derives from what the worker saw, so that a repeated run cannot make the move twice.
+		cmd.ID = fmt.Sprint("task ", current.ID, " ", current.Seq)
+		cmd.Base = current.Base
+		cmd.Actor = Program
+		_, err = client.Do(ctx, current.ID, cmd)
+		if !errors.Is(err, ErrRefused) && !errors.Is(err, ErrConflict) {
+			return err
+		}
+		refusal = err
+		refusedAt = current.Seq
 	}
 }

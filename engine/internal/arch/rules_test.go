@@ -148,7 +148,7 @@ var bans = []ban{
 	},
 	{
 		rule:    "the write path ends at the journal",
-		in:      []string{"engine/internal/node/txn/txn.go", "engine/internal/node/txn/load.go", "engine/internal/node/txn/execute.go", "engine/request.go", "engine/store"},
+		in:      []string{"engine/internal/node/txn/txn.go", "engine/internal/node/txn/load.go", "engine/internal/node/txn/execute.go", "engine/request.go", "engine/request_digest.go", "engine/store"},
 		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},
 	},
 	{
