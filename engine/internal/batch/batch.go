@@ -91,16 +91,10 @@ type batch[Q, A any] struct {
 
 // do queues a request and waits for its result. When ctx ends, the wait stops but the
 // request may still be carried out, so its outcome is unknown.
-func (b *batcher[Q, A]) do(ctx context.Context, district string, q Q) (A, error) {
-	j := &job[Q, A]{district: district, request: q, done: make(chan struct{})}
-	b.mu.Lock()
-	l := &b.shared
-	if !b.mixes || b.own[district] != nil {
-		l = b.ownLane(district)
-	}
-	l.queue = append(l.queue, j)
-	b.startWorker(l)
-	b.mu.Unlock()
+func (b *batcher[Q, A]) do(ctx context.Context, district string, request Q) (A, error) {
+	j := &job[Q, A]{district: district, request: request, done: make(chan struct{})}
+	b.enqueue(j)
+
 	select {
 	case <-j.done:
 		return j.result, j.err
@@ -109,6 +103,19 @@ func (b *batcher[Q, A]) do(ctx context.Context, district string, q Q) (A, error)
 		var none A
 		return none, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
+}
+
+// enqueue adds a job to the lane that its district is in, and sees to it that the lane has a worker.
+func (b *batcher[Q, A]) enqueue(j *job[Q, A]) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	lane := &b.shared
+	if !b.mixes || b.own[j.district] != nil {
+		lane = b.ownLane(j.district)
+	}
+	lane.queue = append(lane.queue, j)
+	b.startWorker(lane)
 }
 
 // ownLane returns the lane of a district, and makes it if there is none. The caller holds b.mu.
@@ -124,10 +131,16 @@ func (b *batcher[Q, A]) ownLane(district string) *lane[Q, A] {
 
 // startWorker starts a worker in a lane if none runs, or if the backlog justifies another. The
 // caller holds b.mu.
-func (b *batcher[Q, A]) startWorker(l *lane[Q, A]) {
-	if len(l.queue) > 0 && (l.running == 0 || l.running < b.maxWorkers && len(l.queue) >= b.minBacklog) {
-		l.running++
-		go b.work(l)
+func (b *batcher[Q, A]) startWorker(lane *lane[Q, A]) {
+	if len(lane.queue) == 0 {
+		return
+	}
+
+	isIdle := lane.running == 0
+	needsAnother := lane.running < b.maxWorkers && len(lane.queue) >= b.minBacklog
+	if isIdle || needsAnother {
+		lane.running++
+		go b.work(lane)
 	}
 }
 
@@ -136,72 +149,90 @@ func (b *batcher[Q, A]) startWorker(l *lane[Q, A]) {
 func (b *batcher[Q, A]) abandon(j *job[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	j.abandoned = true
-	if bt := j.batch; bt != nil {
-		if bt.waiting--; bt.waiting == 0 {
-			b.finish(bt, !bt.isSlow)
-		}
+	batch := j.batch
+	if batch == nil {
+		return // the job is still queued, and nextBatch deals with it
+	}
+
+	batch.waiting--
+	if batch.waiting == 0 {
+		b.finish(batch, !batch.isSlow)
 	}
 }
 
-// work runs one batch of a lane, if a queued job is ready.
-func (b *batcher[Q, A]) work(l *lane[Q, A]) {
+// work runs one batch of a lane, if a queued job is ready. It does not loop, because finish starts the next worker.
+func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 	runtime.Gosched() // let callers that are about to queue join this batch
+
 	b.mu.Lock()
-	ctx, bt := b.nextBatch(l)
-	if bt == nil {
-		l.running--
+	ctx, batch := b.nextBatch(lane)
+	if batch == nil {
+		lane.running--
 		b.mu.Unlock()
 		return
 	}
 	b.mu.Unlock()
-	slow := time.AfterFunc(slowCall, func() { b.setAside(bt) })
-	err := b.call(ctx, bt.jobs, bt.isMixed)
-	slow.Stop()
+
+	slowTimer := time.AfterFunc(slowCall, func() { b.setAside(batch) })
+	err := b.call(ctx, batch.jobs, batch.isMixed)
+	slowTimer.Stop()
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if err != nil && bt.isMixed {
-		b.sendApart(bt)
+	failed := err != nil
+	if failed && batch.isMixed { // one district may be the cause, and the others must not fail with it
+		b.sendApart(batch)
 	} else {
-		for _, j := range bt.jobs {
+		for _, j := range batch.jobs {
 			j.err = cmp.Or(err, j.err)
 			close(j.done)
 		}
 	}
+
 	// A slow call of several districts has shown that none of them is stuck.
-	b.finish(bt, err == nil && (bt.isMixed || !bt.isSlow))
+	wasSlowAlone := batch.isSlow && !batch.isMixed
+	b.finish(batch, !failed && !wasSlowAlone)
 }
 
-// setAside moves a slow call out of the shared lane, into those of its districts.
-func (b *batcher[Q, A]) setAside(bt *batch[Q, A]) {
+// setAside marks a call as slow. If it runs in the shared lane, it moves into the lanes of its districts, so that the
+// other districts need not wait for it.
+func (b *batcher[Q, A]) setAside(batch *batch[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if bt.isSlow = true; bt.finished || bt.lanes[0] != &b.shared {
+
+	batch.isSlow = true
+	if batch.finished || batch.lanes[0] != &b.shared {
 		return
 	}
+
 	b.shared.running--
-	bt.lanes = nil
-	for _, j := range bt.jobs {
-		if l := b.ownLane(j.district); !slices.Contains(bt.lanes, l) {
-			l.running++
-			bt.lanes = append(bt.lanes, l)
+	batch.lanes = nil
+	for _, j := range batch.jobs {
+		lane := b.ownLane(j.district)
+		if !slices.Contains(batch.lanes, lane) {
+			lane.running++
+			batch.lanes = append(batch.lanes, lane)
 		}
 	}
+
 	b.leaveSharedLane()
 	b.startWorker(&b.shared)
 }
 
 // sendApart queues the jobs of a failed call again, first in the lanes of their districts. The
 // caller holds b.mu.
-func (b *batcher[Q, A]) sendApart(bt *batch[Q, A]) {
-	for _, j := range slices.Backward(bt.jobs) {
-		l := b.ownLane(j.district)
+func (b *batcher[Q, A]) sendApart(batch *batch[Q, A]) {
+	for _, j := range slices.Backward(batch.jobs) { // each goes to the front, so they keep their order
+		lane := b.ownLane(j.district)
 		j.batch = nil
-		l.queue = slices.Insert(l.queue, 0, j)
-		l.isTroubled = true
+		lane.queue = slices.Insert(lane.queue, 0, j)
+		lane.isTroubled = true
 	}
+
 	b.leaveSharedLane()
-	for _, j := range bt.jobs {
+	for _, j := range batch.jobs {
 		b.startWorker(b.own[j.district])
 	}
 }
@@ -210,84 +241,114 @@ func (b *batcher[Q, A]) sendApart(bt *batch[Q, A]) {
 // caller holds b.mu.
 func (b *batcher[Q, A]) leaveSharedLane() {
 	b.shared.queue = slices.DeleteFunc(b.shared.queue, func(j *job[Q, A]) bool {
-		l := b.own[j.district]
-		if l != nil {
-			l.queue = append(l.queue, j)
+		lane := b.own[j.district]
+		if lane == nil {
+			return false
 		}
-		return l != nil
+		lane.queue = append(lane.queue, j)
+		return true
 	})
 }
 
 // finish releases the keys and the lanes of a batch, once, and starts the work that waited for
 // them. The caller holds b.mu.
-func (b *batcher[Q, A]) finish(bt *batch[Q, A], wentWell bool) {
-	if bt.finished {
+func (b *batcher[Q, A]) finish(batch *batch[Q, A], wentWell bool) {
+	if batch.finished {
 		return
 	}
-	bt.finished = true
-	bt.cancel()
-	for _, k := range bt.keys {
-		delete(b.busy, k)
+	batch.finished = true
+	batch.cancel()
+
+	for _, key := range batch.keys {
+		delete(b.busy, key)
 	}
-	for _, l := range bt.lanes {
-		l.running--
-		l.isTroubled = !wentWell && l != &b.shared
+	for _, lane := range batch.lanes {
+		lane.running--
+		lane.isTroubled = !wentWell && lane != &b.shared
 	}
-	for _, j := range bt.jobs {
-		switch l := b.own[j.district]; {
-		case l == nil:
-		case l.running == 0 && !l.isTroubled && (b.mixes || len(l.queue) == 0):
-			b.shared.queue = append(b.shared.queue, l.queue...)
-			delete(b.own, j.district)
-		default:
-			b.startWorker(l)
-		}
+
+	for _, j := range batch.jobs {
+		b.resumeOwnLane(j.district)
 	}
 	b.startWorker(&b.shared)
 }
 
-// nextBatch takes the jobs whose keys are free from a lane, in order. A troubled lane drops those
-// for which nobody waits, so that they cannot pile up. The caller holds b.mu.
-func (b *batcher[Q, A]) nextBatch(l *lane[Q, A]) (ctx context.Context, bt *batch[Q, A]) {
-	bt = &batch[Q, A]{lanes: []*lane[Q, A]{l}}
-	l.queue = slices.DeleteFunc(l.queue, func(j *job[Q, A]) bool {
-		if j.abandoned && l.isTroubled {
-			return true
-		}
-		if len(bt.jobs) == b.maxBatch || !b.reserveKeys(bt, &j.request) {
-			return false
-		}
-		if j.batch = bt; !j.abandoned {
-			bt.waiting++
-		}
-		bt.jobs = append(bt.jobs, j)
-		bt.isMixed = bt.isMixed || j.district != bt.jobs[0].district
-		return true
-	})
-	if len(bt.jobs) == 0 {
-		return nil, nil
+// resumeOwnLane goes on with a district's own lane after a call, if it has one. It removes a lane that is no longer
+// needed, and moves its jobs to the shared lane. The caller holds b.mu.
+func (b *batcher[Q, A]) resumeOwnLane(district string) {
+	lane := b.own[district]
+	if lane == nil {
+		return
 	}
-	ctx, bt.cancel = context.WithTimeout(context.Background(), callTimeout)
-	return ctx, bt
+
+	// A store that does not mix districts cannot use the shared lane, so there only an empty lane goes.
+	isAtRest := lane.running == 0 && !lane.isTroubled
+	canMoveQueue := b.mixes || len(lane.queue) == 0
+	if isAtRest && canMoveQueue {
+		b.shared.queue = append(b.shared.queue, lane.queue...)
+		delete(b.own, district)
+		return
+	}
+	b.startWorker(lane)
 }
 
-// reserveKeys takes all keys of a request, or none.
-func (b *batcher[Q, A]) reserveKeys(bt *batch[Q, A], q *Q) bool {
+// nextBatch takes the jobs whose keys are free from a lane, in order, and returns them with the context for their
+// call. It returns a nil batch if there are none. A troubled lane drops the jobs for which nobody waits, so that they
+// cannot pile up. The caller holds b.mu.
+func (b *batcher[Q, A]) nextBatch(from *lane[Q, A]) (ctx context.Context, next *batch[Q, A]) {
+	next = &batch[Q, A]{lanes: []*lane[Q, A]{from}}
+	from.queue = slices.DeleteFunc(from.queue, func(j *job[Q, A]) (leavesQueue bool) {
+		if j.abandoned && from.isTroubled {
+			return true
+		}
+		if len(next.jobs) == b.maxBatch {
+			return false
+		}
+		if !b.reserveKeys(next, &j.request) {
+			return false
+		}
+		next.add(j)
+		return true
+	})
+	if len(next.jobs) == 0 {
+		return nil, nil
+	}
+
+	ctx, next.cancel = context.WithTimeout(context.Background(), callTimeout)
+	return ctx, next
+}
+
+// add makes a job part of the batch.
+func (b *batch[Q, A]) add(j *job[Q, A]) {
+	j.batch = b
+	b.jobs = append(b.jobs, j)
+	if !j.abandoned {
+		b.waiting++
+	}
+	if j.district != b.jobs[0].district {
+		b.isMixed = true
+	}
+}
+
+// reserveKeys takes all keys of a request for a batch, or none. It reports whether it took them.
+func (b *batcher[Q, A]) reserveKeys(batch *batch[Q, A], request *Q) bool {
 	if b.keys == nil {
 		return true
 	}
-	keys := b.keys(q)
-	for _, k := range keys {
-		if _, taken := b.busy[k]; taken {
+
+	keys := b.keys(request)
+	for _, key := range keys {
+		if _, taken := b.busy[key]; taken {
 			return false
 		}
 	}
+
 	if b.busy == nil {
 		b.busy = map[batchKey]struct{}{}
 	}
-	for _, k := range keys {
-		b.busy[k] = struct{}{}
+	for _, key := range keys {
+		b.busy[key] = struct{}{}
 	}
-	bt.keys = append(bt.keys, keys...)
+	batch.keys = append(batch.keys, keys...)
 	return true
 }

@@ -42,8 +42,12 @@ func NewCommitter(s store.Committer, observe func([]store.Change) (end func(erro
 func newCommitter(s store.Committer, workers int, observe func([]store.Change) (end func(error))) *Committer {
 	c := &Committer{store: s, observe: observe}
 	c.batcher = batcher[store.Change, store.Outcome]{
-		maxBatch: MaxChanges, maxWorkers: workers, minBacklog: minBacklog, mixes: s.MixesDistricts(),
-		keys: changeKeys, call: c.commitBatch,
+		maxBatch:   MaxChanges,
+		maxWorkers: workers,
+		minBacklog: minBacklog,
+		mixes:      s.MixesDistricts(),
+		keys:       changeKeys,
+		call:       c.commitBatch,
 	}
 	return c
 }
@@ -66,12 +70,11 @@ func changeKeys(c *store.Change) []batchKey {
 // Commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
 // error means that the change can never succeed. When ctx ends, the change may still be committed.
 func (c *Committer) Commit(ctx context.Context, change store.Change) (store.Outcome, error) {
-	out, err := c.do(ctx, change.Row.District, change)
+	outcome, err := c.do(ctx, change.Row.District, change)
 	if err != nil {
-		return out, err
+		return outcome, err
 	}
-	err = out.Err
-	return out, err
+	return outcome, outcome.Err
 }
 
 // commitBatch commits the changes of jobs. If a reachable store rejects those of one district, one
@@ -81,22 +84,27 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 	for i, j := range jobs {
 		changes[i] = j.request
 	}
+
+	// A batch of several districts is not retried here. If it fails, the batcher sends each district alone.
 	delays := retryDelays
 	if isMixed {
 		delays = nil
 	}
-	outs, err := c.commitWithRetry(ctx, changes, delays)
-	if err != nil && !isMixed && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
+
+	outcomes, err := c.commitWithRetry(ctx, changes, delays)
+	if err != nil {
+		canSplit := !isMixed && len(jobs) > 1
+		if !canSplit || errors.Is(err, store.ErrUnavailable) {
+			return err
+		}
 		for i, j := range jobs {
 			j.err = c.commitBatch(ctx, jobs[i:i+1], false)
 		}
 		return nil
 	}
-	if err != nil {
-		return err
-	}
+
 	for i, j := range jobs {
-		j.result = outs[i]
+		j.result = outcomes[i]
 	}
 	return nil
 }
@@ -104,21 +112,41 @@ func (c *Committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 // commitWithRetry sends the same batch again when the store's answer is lost, as long as a
 // caller waits. Nothing is done twice: a change that had won comes back as a replay, or as
 // a conflict if it has no command id.
-func (c *Committer) commitWithRetry(ctx context.Context, changes []store.Change, delays []time.Duration) ([]store.Outcome, error) {
+func (c *Committer) commitWithRetry(
+	ctx context.Context, changes []store.Change, delays []time.Duration,
+) ([]store.Outcome, error) {
 	for try := 0; ; try++ {
-		// Callers that give up must not interrupt a commit that has started.
-		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
-		began, end := time.Now(), c.observe(changes)
-		outs, err := c.store.Commit(callCtx, changes)
-		end(err)
-		c.calls.Add(1)
-		c.nanoseconds.Add(int64(time.Since(began)))
-		cancel()
-		if err == nil && len(outs) != len(changes) {
-			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
+		outcomes, err := c.commitOnce(ctx, changes)
+		if err != nil {
+			mayRetry := errors.Is(err, store.ErrUnavailable) && try < len(delays)
+			if !mayRetry {
+				return nil, err
+			}
+			if isAwaited := concurrent.Sleep(ctx, delays[try]); !isAwaited {
+				return nil, err
+			}
+			continue
 		}
-		if err == nil || !errors.Is(err, store.ErrUnavailable) || try == len(delays) || !concurrent.Sleep(ctx, delays[try]) {
-			return outs, err
+
+		if len(outcomes) != len(changes) {
+			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outcomes), len(changes))
 		}
+		return outcomes, nil
 	}
+}
+
+// commitOnce makes one call of the store, reports it to the observer, and adds it to the totals.
+func (c *Committer) commitOnce(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	// Callers that give up must not interrupt a commit that has started.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+	defer cancel()
+
+	began := time.Now()
+	end := c.observe(changes)
+	outcomes, err := c.store.Commit(ctx, changes)
+	end(err)
+
+	c.calls.Add(1)
+	c.nanoseconds.Add(int64(time.Since(began)))
+	return outcomes, err
 }

@@ -18,25 +18,36 @@ type RowLoader struct {
 // NewRowLoader returns a loader for a store.
 func NewRowLoader(s store.Store) *RowLoader {
 	read := func(ctx context.Context, jobs []*job[store.Key, store.Row], _ bool) error {
-		keys := make([]store.Key, len(jobs))
-		for i, j := range jobs {
-			keys[i] = j.request
-		}
-		found, err := s.Rows(ctx, keys)
-		if err != nil {
-			return err
-		}
-		if len(found) != len(keys) {
-			return fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
-		}
-		for i, j := range jobs {
-			j.result = found[i]
-		}
-		return nil
+		return readRows(ctx, s, jobs)
 	}
 	return &RowLoader{batcher[store.Key, store.Row]{
-		maxBatch: maxRows, maxWorkers: 2, minBacklog: minBacklog, mixes: s.MixesDistricts(), call: read,
+		maxBatch:   maxRows,
+		maxWorkers: 2,
+		minBacklog: minBacklog,
+		mixes:      s.MixesDistricts(),
+		call:       read,
 	}}
+}
+
+// readRows gives each job its row, with one call of the store.
+func readRows(ctx context.Context, s store.Store, jobs []*job[store.Key, store.Row]) error {
+	keys := make([]store.Key, len(jobs))
+	for i, j := range jobs {
+		keys[i] = j.request
+	}
+
+	rows, err := s.Rows(ctx, keys)
+	if err != nil {
+		return err
+	}
+	if len(rows) != len(keys) {
+		return fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(rows), len(keys))
+	}
+
+	for i, j := range jobs {
+		j.result = rows[i]
+	}
+	return nil
 }
 
 // Load returns the row of a case. Its Seq is 0 if there is no such case.

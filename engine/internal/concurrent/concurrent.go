@@ -35,7 +35,7 @@ func (s WorkSlots) Take() (free func()) {
 	s <- struct{}{}
 	overdue := time.AfterFunc(Timeout, func() { <-s })
 	return func() {
-		if overdue.Stop() {
+		if overdue.Stop() { // otherwise the timer has freed the slot
 			<-s
 		}
 	}
