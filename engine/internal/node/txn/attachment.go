@@ -31,6 +31,7 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 	if cs.attachments == nil || e.Kind == casefile.Erased {
 		return
 	}
+
 	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
 	for _, file := range record.FilesOf(e.Documents) {
 		if err := cs.attachments.Attach(ctx, AttachmentName(file)); err != nil {
@@ -45,15 +46,17 @@ func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, 
 	if from == nil {
 		return nil
 	}
+
 	for _, file := range record.FilesOf(e.Documents) {
-		attached, err := cs.isAttached(ctx, file, id)
+		isShared, err := cs.isAttached(ctx, file, id)
 		if err != nil {
 			return err
 		}
-		if !attached {
-			if err := from.Remove(ctx, AttachmentName(file)); err != nil {
-				return err
-			}
+		if isShared {
+			continue
+		}
+		if err := from.Remove(ctx, AttachmentName(file)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -62,13 +65,22 @@ func (cs *Cases) RemoveAttachments(ctx context.Context, from store.Attachments, 
 // isAttached reports whether an attachment was handed in to a case other than except, in any district.
 func (cs *Cases) isAttached(ctx context.Context, attachment casefile.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := cs.store.Districts(ctx)
-	for _, d := range districts {
-		cases, err := cs.store.Search(ctx, d.Name, record.FileSearchText(attachment), 2)
-		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != except }) {
-			return err == nil, err
+	if err != nil {
+		return false, err
+	}
+
+	isOther := func(id uuid.UUID) bool { return id != except }
+	for _, district := range districts {
+		// Two results are enough, because at most one of them is except.
+		cases, err := cs.store.Search(ctx, district.Name, record.FileSearchText(attachment), 2)
+		if err != nil {
+			return false, err
+		}
+		if slices.ContainsFunc(cases, isOther) {
+			return true, nil
 		}
 	}
-	return false, err
+	return false, nil
 }
 
 // RemoveUnusedUploads is the job that removes uploads that no command handed in, at most once in
@@ -76,39 +88,47 @@ func (cs *Cases) isAttached(ctx context.Context, attachment casefile.Commitment,
 // an unreachable attachment store must not make RunOnce fail.
 func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error) {
 	now := cs.localNow()
-	if last := cs.uploadsCleanedAt.Load(); cs.attachments == nil || last != nil && now.Sub(*last) < uploadCleanupInterval {
+	last := cs.uploadsCleanedAt.Load()
+	ranLately := last != nil && now.Sub(*last) < uploadCleanupInterval
+	if cs.attachments == nil || ranLately {
 		return false, nil
 	}
 	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped would expire every upload
 		return false, nil
 	}
 	cs.uploadsCleanedAt.Store(&now)
+
 	ctx, done := cs.epochs.UntilRolledBack(ctx)
 	defer done()
-	cs.health.ReportFailure(ctx, new(health.FailureLog), "", cs.removeUnattached(ctx, now), "cannot delete attachments that were never submitted")
+	failure := cs.removeUnattached(ctx, now)
+	cs.health.ReportFailure(ctx, new(health.FailureLog), "", failure,
+		"cannot delete attachments that were never submitted")
 	return false, nil
 }
 
 // removeUnattached removes expired uploads, but attaches those that a case turns out to have.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
-	old, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-uploadCleanupInterval))
+	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-uploadCleanupInterval))
 	if err != nil {
 		return err
 	}
-	for _, name := range old {
+
+	for _, name := range expired {
 		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err
 		}
-		attached, err := cs.isAttached(ctx, casefile.Commitment(commitment), uuid.Nil)
+		isHandedIn, err := cs.isAttached(ctx, casefile.Commitment(commitment), uuid.Nil)
 		if err != nil {
 			return err
 		}
-		resolve := cs.attachments.Remove
-		if attached {
-			resolve = cs.attachments.Attach
+
+		if isHandedIn { // KeepAttachments failed or was interrupted
+			err = cs.attachments.Attach(ctx, name)
+		} else {
+			err = cs.attachments.Remove(ctx, name)
 		}
-		if err := resolve(ctx, name); err != nil {
+		if err != nil {
 			return err
 		}
 	}

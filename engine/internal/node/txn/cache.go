@@ -41,17 +41,23 @@ func (c *rowCache) get(k store.Key) (store.Row, bool) {
 
 // put caches a committed row, unless its case has ended and so is unlikely to change again.
 func (c *rowCache) put(row store.Row, now time.Time) {
-	k := record.KeyOf(&row)
+	key := record.KeyOf(&row)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if row.Outcome != "" || now.Before(c.sharedUntil[row.District]) {
-		c.removeLocked(k)
+
+	hasEnded := row.Outcome != ""
+	isShared := now.Before(c.sharedUntil[row.District])
+	if hasEnded || isShared {
+		c.removeLocked(key)
 		return
 	}
-	if len(c.young) >= generationSize || c.young == nil {
-		c.young, c.old = make(map[store.Key]store.Row, generationSize), c.young
+
+	// A full generation replaces the old one, which evicts the rows that were not written since.
+	if c.young == nil || len(c.young) >= generationSize {
+		c.old = c.young
+		c.young = make(map[store.Key]store.Row, generationSize)
 	}
-	c.young[k] = row
+	c.young[key] = row
 }
 
 // remove drops a row that may be stale.
@@ -64,7 +70,8 @@ func (c *rowCache) remove(k store.Key) {
 func (c *rowCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.young, c.old = nil, nil
+	c.young = nil
+	c.old = nil
 }
 
 // markShared stops caching the rows of a district for a while, because another node
@@ -97,31 +104,40 @@ type caseLock struct {
 }
 
 // lock waits for the lock of a case, or for the end of ctx.
-func (ls *caseLocks) lock(ctx context.Context, k store.Key) (unlock func(), err error) {
-	ls.mu.Lock()
-	l := ls.held[k]
-	if l == nil {
-		l = &caseLock{token: make(chan struct{}, 1)}
-		ls.held[k] = l
-	}
-	l.refs++
-	ls.mu.Unlock()
+func (ls *caseLocks) lock(ctx context.Context, key store.Key) (unlock func(), err error) {
+	lock := ls.ref(key)
 	select {
-	case l.token <- struct{}{}:
+	case lock.token <- struct{}{}:
 		return func() {
-			<-l.token
-			ls.unref(k, l)
+			<-lock.token
+			ls.unref(key, lock)
 		}, nil
 	case <-ctx.Done():
-		ls.unref(k, l)
+		ls.unref(key, lock)
 		return nil, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
 }
 
-func (ls *caseLocks) unref(k store.Key, l *caseLock) {
+// ref returns the lock of a case, and keeps it in existence until unref is called.
+func (ls *caseLocks) ref(key store.Key) *caseLock {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	if l.refs--; l.refs == 0 {
-		delete(ls.held, k)
+
+	lock := ls.held[key]
+	if lock == nil {
+		lock = &caseLock{token: make(chan struct{}, 1)}
+		ls.held[key] = lock
+	}
+	lock.refs++
+	return lock
+}
+
+func (ls *caseLocks) unref(key store.Key, lock *caseLock) {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+
+	lock.refs--
+	if lock.refs == 0 {
+		delete(ls.held, key)
 	}
 }

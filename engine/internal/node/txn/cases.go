@@ -26,15 +26,22 @@ import (
 
 // Config says what [Cases] works with.
 type Config struct {
+	// Store holds the cases.
 	Store store.Store
 	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
 	Attachments store.Attachments
-	Machines    *catalogue.Machines
-	Registers   *directory.Registers
-	Health      *health.Monitor
-	Clock       *clock.Clock
-	Epochs      *epoch.Keeper
-	Log         *slog.Logger
+	// Machines finds the procedure of a case.
+	Machines *catalogue.Machines
+	// Registers provides the organisation and the calendar that a decision reads.
+	Registers *directory.Registers
+	// Health is told how commits and the cleanup of uploads went.
+	Health *health.Monitor
+	// Clock dates the messages between cases. Uploads expire only while it is trusted.
+	Clock *clock.Clock
+	// Epochs checks the outcomes of commits for signs that the store has gone back in time.
+	Epochs *epoch.Keeper
+	// Log gets the failures that are returned to no caller.
+	Log *slog.Logger
 	// LocalNow is this machine's clock.
 	LocalNow func() time.Time
 	// InstantDelivery makes a message between cases arrive at the instant it was sent,
@@ -105,7 +112,8 @@ func (c *Committed) Last() int64 { return c.First + int64(len(c.Entries)) - 1 }
 // Record returns the record of entry i as the log has it.
 func (c *Committed) Record(i int) store.Record {
 	rec := c.Records[i]
-	rec.Case, rec.Position = c.Case, c.First+int64(i)
+	rec.Case = c.Case
+	rec.Position = c.First + int64(i)
 	return rec
 }
 

@@ -17,42 +17,53 @@ import (
 // Erase carries out an Erased entry. It removes the values to which the entry commits,
 // with the applicant's handle if the applicant is among them, and erases the same values
 // in the case's relatives. Their drafts go too. Repeating it changes nothing.
-func (cs *Cases) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error {
-	c, err := cs.ReadCase(ctx, k)
+func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
 		return err
 	}
+
 	// Attachments go first: once the private values are gone, nothing shows that work is left.
-	if err := cs.RemoveAttachments(ctx, cs.attachments, k.Case, e); err != nil {
+	if err := cs.RemoveAttachments(ctx, cs.attachments, key.Case, entry); err != nil {
 		return err
 	}
-	if err := kv.EraseCase(ctx, cs.store, k); err != nil && !errors.Is(err, store.ErrReadOnly) { // a projection shows no drafts
+	// A projection cannot delete drafts, and need not, because it shows none.
+	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 		return err
 	}
-	if err := cs.EraseOwn(ctx, k, e); err != nil {
+	if err := cs.EraseOwn(ctx, key, entry); err != nil {
 		return err
 	}
-	for _, ref := range c.Case.Relatives() {
-		relative, err := record.RelativeKey(k, ref.District, ref.Case)
+
+	for _, ref := range loaded.Case.Relatives() {
+		relative, err := record.RelativeKey(key, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}
-		shared, err := cs.erasedValues(ctx, relative, e)
-		if err != nil {
-			return err
-		}
-		if len(shared) == 0 {
-			continue
-		}
-		cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: shared}
-		if err := cs.Send(ctx, relative, cmd, e.At, nil); err != nil {
-			return err
-		}
-		if err := cs.Erase(ctx, relative, &casefile.Entry{At: e.At, Documents: shared}); err != nil {
+		if err := cs.eraseInRelative(ctx, relative, entry); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// eraseInRelative erases a relative's copies of the values to which an Erased entry commits. A case without any is left
+// alone, which also ends the recursion at the case that the erasure came from.
+func (cs *Cases) eraseInRelative(ctx context.Context, relative store.Key, entry *casefile.Entry) error {
+	shared, err := cs.erasedValues(ctx, relative, entry)
+	if err != nil {
+		return err
+	}
+	if len(shared) == 0 {
+		return nil
+	}
+
+	// The relative's own journal records the erasure before the values go.
+	cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: shared}
+	if err := cs.Send(ctx, relative, cmd, entry.At, nil); err != nil {
+		return err
+	}
+	return cs.Erase(ctx, relative, &casefile.Entry{At: entry.At, Documents: shared})
 }
 
 // DraftName returns the name of an item of [kv.Draft].
@@ -65,39 +76,51 @@ func DraftName(id uuid.UUID, officer, event string) string {
 func Segment(officer string) string { return strings.ReplaceAll(officer, "/", " ") }
 
 // EraseOwn removes the erased private values of the case itself.
-func (cs *Cases) EraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) error {
-	own, err := cs.erasedValues(ctx, k, e)
-	if err != nil || len(own) == 0 {
+func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+	own, err := cs.erasedValues(ctx, key, entry)
+	if err != nil {
 		return err
 	}
+	if len(own) == 0 {
+		return nil // without names, the store would erase all values of the case
+	}
+
 	var names []string
-	for _, d := range own {
-		names = append(names, d.Name)
-		if d.Name == record.ApplicantName {
+	for _, value := range own {
+		names = append(names, value.Name)
+		if value.Name == record.ApplicantName {
 			names = append(names, store.HandleName)
 		}
 	}
 	slices.Sort(names)
-	_, err = cs.store.Erase(ctx, k.District, k.Case, slices.Compact(names)...)
+
+	_, err = cs.store.Erase(ctx, key.District, key.Case, slices.Compact(names)...)
 	return err
 }
 
 // erasedValues returns the private values of a case to which an entry commits, under the
 // names that they have in that case. It adds the earlier and later values of those names,
 // because a store erases by name, and the case's journal must record all that is gone.
-func (cs *Cases) erasedValues(ctx context.Context, k store.Key, e *casefile.Entry) ([]casefile.Document, error) {
-	private, err := cs.store.Private(ctx, k.District, k.Case)
+func (cs *Cases) erasedValues(ctx context.Context, key store.Key, entry *casefile.Entry) ([]casefile.Document, error) {
+	private, err := cs.store.Private(ctx, key.District, key.Case)
+	if err != nil {
+		return nil, err
+	}
+
 	var values []casefile.Document
-	isErased := map[string]bool{}
-	for _, p := range private {
-		if p.Name == store.HandleName || len(p.Value) == 0 {
+	isErased := map[string]bool{} // by name
+	for _, stored := range private {
+		if stored.Name == store.HandleName || len(stored.Value) == 0 {
 			continue
 		}
-		value := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
-		if i := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == value.Commitment }); i >= 0 {
-			value.Files, isErased[p.Name] = e.Documents[i].Files, true
+
+		value := casefile.Document{Name: stored.Name, Commitment: record.Commitment(stored.Salt, stored.Value)}
+		isSameValue := func(d casefile.Document) bool { return d.Commitment == value.Commitment }
+		if i := slices.IndexFunc(entry.Documents, isSameValue); i >= 0 {
+			value.Files = entry.Documents[i].Files
+			isErased[value.Name] = true
 		}
 		values = append(values, value)
 	}
-	return slices.DeleteFunc(values, func(d casefile.Document) bool { return !isErased[d.Name] }), err
+	return slices.DeleteFunc(values, func(d casefile.Document) bool { return !isErased[d.Name] }), nil
 }

@@ -3,7 +3,6 @@ package txn
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -15,19 +14,25 @@ import (
 // Execute runs a transaction for the node's own work: a sweep (nil cmd) or a message
 // between cases. inherited are the sender's private values; those to which the command's
 // entry commits are stored with it.
-func (cs *Cases) Execute(ctx context.Context, r Request, cmd *casefile.Command, inherited []store.PrivateValue) (Result, error) {
-	tx, err := cs.Load(ctx, r)
+func (cs *Cases) Execute(
+	ctx context.Context, req Request, cmd *casefile.Command, inherited []store.PrivateValue,
+) (Result, error) {
+	tx, err := cs.Load(ctx, req)
 	if err != nil {
 		return Result{}, err
 	}
 	defer tx.Close()
-	for done := false; !done; {
+
+	for {
 		tx.Decide(cmd)
-		if done, err = tx.Commit(ctx, committedTo(tx.Result.Entry, inherited)); err != nil {
+		done, err := tx.Commit(ctx, committedTo(tx.Result.Entry, inherited))
+		if err != nil {
 			return Result{}, err
 		}
+		if done {
+			return tx.Result, nil
+		}
 	}
-	return tx.Result, nil
 }
 
 // FireTimers commits whatever is due in one case at or before now.
@@ -37,7 +42,9 @@ func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Re
 
 // Send executes the command of a message on its recipient, not before the instant sentAt. It
 // ignores a refusal, which means that the message has arrived before or no longer applies.
-func (cs *Cases) Send(ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue) error {
+func (cs *Cases) Send(
+	ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue,
+) error {
 	at := sentAt
 	if !cs.instantDelivery {
 		now, err := cs.clock.Now(ctx)
@@ -46,33 +53,41 @@ func (cs *Cases) Send(ctx context.Context, to store.Key, cmd *casefile.Command, 
 		}
 		at = calendar.Later(at, now)
 	}
-	_, err := cs.Execute(ctx, Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}, cmd, inherited)
-	if errors.Is(err, casefile.ErrNotRelated) {
-		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases", "district", to.District, "case", to.Case.String(), "error", err)
+
+	req := Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}
+	_, err := cs.Execute(ctx, req, cmd, inherited)
+	if errors.Is(err, casefile.ErrNotRelated) { // sending it again would never help
+		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases",
+			"district", to.District, "case", to.Case.String(), "error", err)
 		return nil
 	}
 	return err
 }
 
 // committedTo returns the values to which an entry commits, under the names that they
-// have in the entry. e may be nil.
-func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {
-	if e == nil {
+// have in the entry. entry may be nil.
+func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.PrivateValue {
+	if entry == nil {
 		return nil
 	}
+
+	var found []store.PrivateValue
 	add := func(name string, commitment casefile.Commitment) {
-		i := slices.IndexFunc(values, func(p store.PrivateValue) bool { return record.Commitment(p.Salt, p.Value) == commitment })
-		if i >= 0 {
-			found = append(found, store.PrivateValue{Name: name, Salt: values[i].Salt, Value: values[i].Value})
+		for _, value := range values {
+			if record.Commitment(value.Salt, value.Value) == commitment {
+				found = append(found, store.PrivateValue{Name: name, Salt: value.Salt, Value: value.Value})
+				return
+			}
 		}
 	}
-	for _, d := range e.Data {
-		if !d.Commitment.IsZero() {
-			add(d.Name, d.Commitment)
+
+	for _, field := range entry.Data {
+		if !field.Commitment.IsZero() {
+			add(field.Name, field.Commitment)
 		}
 	}
-	for _, d := range e.Documents {
-		add(d.Name, d.Commitment)
+	for _, document := range entry.Documents {
+		add(document.Name, document.Commitment)
 	}
 	return found
 }

@@ -18,34 +18,54 @@ func (cs *Cases) CheckJoin() error {
 }
 
 // send commits a change. An accepted command with a function of the program gets a transaction of its own, and every
-// other change joins a batch.
+// other change joins a batch. It returns the reason of an outcome of [store.Failed] as its error.
 func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, error) {
-	cs, inTx := tx.cases, tx.request.InTx
-	if inTx == nil || tx.rejected != nil || tx.Result.Entry == nil {
-		return cs.committer.Commit(ctx, change)
+	isAccepted := tx.rejected == nil && tx.Result.Entry != nil
+	if isAccepted && tx.request.InTx != nil {
+		return tx.sendJoined(ctx, change)
 	}
+	return tx.cases.committer.Commit(ctx, change)
+}
+
+// sendJoined commits a change in one transaction with Request.InTx.
+func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outcome, error) {
+	cases := tx.cases
+	inTx := tx.request.InTx
+
+	// A function that hangs, perhaps on this very lock, must not keep the case. So the case is
+	// unlocked when the function's context ends, and Close must not unlock it a second time.
 	unlock := sync.OnceFunc(tx.unlock)
 	tx.unlock = unlock
-	out, err := cs.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, t *sql.Tx) error {
-		defer context.AfterFunc(ctx, unlock)() // a function that hangs, perhaps on this very lock, must not keep the case
-		return inTx(ctx, t)
+	outcome, err := cases.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
+		cancelUnlock := context.AfterFunc(ctx, unlock)
+		defer cancelUnlock()
+		return inTx(ctx, sqlTx)
 	})
-	if _, isProgram := out.Err.(*store.ProgramError); !isProgram {
-		if ctx.Err() == nil {
-			cs.health.BeginCommit([]store.Change{change})(err)
-		}
-		if err != nil {
-			return out, err
-		}
-		err = out.Err
-		return out, err
+	if _, programFailed := outcome.Err.(*store.ProgramError); programFailed {
+		return tx.replayOrFail(ctx, &change, outcome)
 	}
-	// If the command was accepted before, the function may have failed on the rows of that first time.
-	switch first, err := cs.store.Command(ctx, change.Row.District, change.Command()); {
-	case err == nil:
-		return store.Outcome{Kind: store.Replayed, First: first}, nil
-	case !errors.Is(err, store.ErrNotFound):
-		return out, err
+
+	// This commit bypasses the committer, which reports all others. If the caller has given up,
+	// the result says nothing about the store.
+	if ctx.Err() == nil {
+		endCommit := cases.health.BeginCommit([]store.Change{change})
+		endCommit(err)
 	}
-	return out, out.Err
+	if err != nil {
+		return outcome, err
+	}
+	return outcome, outcome.Err
+}
+
+// replayOrFail returns the outcome of a change for which Request.InTx has failed. If the command was accepted before,
+// the function may have failed on the rows that it wrote that first time, so the outcome is a replay.
+func (tx *Txn) replayOrFail(ctx context.Context, change *store.Change, failed store.Outcome) (store.Outcome, error) {
+	first, err := tx.cases.store.Command(ctx, change.Row.District, change.Command())
+	if errors.Is(err, store.ErrNotFound) {
+		return failed, failed.Err
+	}
+	if err != nil {
+		return failed, err
+	}
+	return store.Outcome{Kind: store.Replayed, First: first}, nil
 }

@@ -15,89 +15,122 @@ import (
 
 // Peek returns the empty case that a request would open, with its procedure and the calendar
 // in force.
-func (cs *Cases) Peek(ctx context.Context, r Request) (*LoadedCase, error) {
-	reg, err := cs.registers.Refresh(ctx, r.District)
+func (cs *Cases) Peek(ctx context.Context, req Request) (*LoadedCase, error) {
+	reg, err := cs.registers.Refresh(ctx, req.District)
 	if err != nil {
 		return nil, err
 	}
-	return cs.newCase(ctx, &r, reg)
+	return cs.newCase(ctx, &req, reg)
 }
 
 // load returns the case of a request. Unless mustRead is set it avoids the store where it
-// can: it trusts the cache and r.Row, and assumes that a case to be opened does not exist.
-func (cs *Cases) load(ctx context.Context, r *Request, mustRead bool) (*LoadedCase, error) {
-	reg, err := cs.registers.Get(ctx, r.District)
+// can: it trusts the cache and req.Row, and assumes that a case to be opened does not exist.
+func (cs *Cases) load(ctx context.Context, req *Request, mustRead bool) (*LoadedCase, error) {
+	reg, err := cs.registers.Get(ctx, req.District)
 	if err != nil {
 		return nil, err
 	}
-	row, cached := cs.cache.get(r.Key)
-	fromStore := mustRead || !cached && r.Row == nil && r.Open == nil
-	switch {
-	case fromStore:
-		row, err = cs.CaseRow(ctx, r.Key)
-	case cached:
-	case r.Row != nil:
-		row = *r.Row
+
+	row, isCached := cs.cache.get(req.Key)
+	canSkipRead := isCached || req.Row != nil || req.Open != nil
+	fromStore := mustRead || !canSkipRead
+	if fromStore {
+		row, err = cs.requestedRow(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+	} else if !isCached && req.Row != nil {
+		row = *req.Row
 	}
-	var c *LoadedCase
-	switch {
-	case row.Seq == 0 && r.Open != nil && (err == nil || errors.Is(err, store.ErrNotFound)):
-		c, err = cs.newCase(ctx, r, reg)
-	case err == nil:
-		c, err = cs.existingCase(ctx, r, reg, &row)
+
+	// A case to be opened may turn out to exist, as when an opening is retried. It is then
+	// loaded like any other.
+	var loaded *LoadedCase
+	if row.Seq == 0 && req.Open != nil {
+		loaded, err = cs.newCase(ctx, req, reg)
+	} else {
+		loaded, err = cs.existingCase(ctx, req, reg, &row)
 	}
 	if err != nil {
 		return nil, err
 	}
-	c.fromStore, c.fromCache = fromStore, cached && !fromStore
-	return c, nil
+
+	loaded.fromStore = fromStore
+	loaded.fromCache = isCached && !fromStore
+	return loaded, nil
+}
+
+// requestedRow reads the row of a request's case. It returns the zero row for a case that is yet to be opened.
+func (cs *Cases) requestedRow(ctx context.Context, req *Request) (store.Row, error) {
+	row, err := cs.CaseRow(ctx, req.Key)
+	if req.Open != nil && errors.Is(err, store.ErrNotFound) {
+		return store.Row{}, nil
+	}
+	return row, err
 }
 
 // existingCase decodes a row and finds the calendar of its case.
-func (cs *Cases) existingCase(ctx context.Context, r *Request, reg *register.State, row *store.Row) (c *LoadedCase, err error) {
-	if r.Refold {
-		c, err = cs.refold(ctx, row)
+func (cs *Cases) existingCase(
+	ctx context.Context, req *Request, reg *register.State, row *store.Row,
+) (loaded *LoadedCase, err error) {
+	if req.Refold {
+		loaded, err = cs.refold(ctx, row)
 	} else {
-		c, err = cs.decode(ctx, row)
+		loaded, err = cs.decode(ctx, row)
 	}
 	if err != nil {
 		return nil, err
 	}
-	version := c.Case.Calendar
-	if reg.Calendar(version) == nil { // another node may have seen more of the register
-		if reg, err = cs.registers.Refresh(ctx, r.District); err != nil {
+
+	// The node that wrote the case may have seen more of the register than this one.
+	version := loaded.Case.Calendar
+	if reg.Calendar(version) == nil {
+		reg, err = cs.registers.Refresh(ctx, req.District)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if c.register, c.Calendar = reg, reg.Calendar(version); c.Calendar == nil {
+
+	loaded.register = reg
+	loaded.Calendar = reg.Calendar(version)
+	if loaded.Calendar == nil {
 		why := i18n.T("calendar %s is not in the district's register", version)
-		return nil, &store.CorruptError{District: r.District, Case: r.Case, Why: why}
+		return nil, &store.CorruptError{District: req.District, Case: req.Case, Why: why}
 	}
-	return c, nil
+	return loaded, nil
 }
 
-// newCase returns r.Open with its procedure version and the calendar in force.
-func (cs *Cases) newCase(ctx context.Context, r *Request, reg *register.State) (c *LoadedCase, err error) {
-	now := directory.AfterLastRecord(reg, r.At)
-	version := cmp.Or(r.Version, reg.Timeline.At(now).Version(r.Procedure))
+// newCase returns req.Open with its procedure version and the calendar in force. It may move req.At forward.
+func (cs *Cases) newCase(ctx context.Context, req *Request, reg *register.State) (_ *LoadedCase, err error) {
+	now := directory.AfterLastRecord(reg, req.At)
+	version := cmp.Or(req.Version, reg.Timeline.At(now).Version(req.Procedure))
 	if version == 0 { // perhaps the procedure was recorded since the register was read
-		if reg, err = cs.registers.Refresh(ctx, r.District); err != nil {
+		reg, err = cs.registers.Refresh(ctx, req.District)
+		if err != nil {
 			return nil, err
 		}
-		now = directory.AfterLastRecord(reg, r.At)
-		version = reg.Timeline.At(now).Version(r.Procedure)
+		now = directory.AfterLastRecord(reg, req.At)
+		version = reg.Timeline.At(now).Version(req.Procedure)
 	}
-	if began := reg.Epoch().At; r.Number.Count == 0 && !now.After(began) && !began.IsZero() {
-		r.At = began.Add(calendar.Tick) // a case that was asked for before an epoch gets a number of that epoch
-		return cs.newCase(ctx, r, reg)
+
+	// A case that was asked for before an epoch began must get a number of that epoch, or it could
+	// repeat a lost one. The series depends on the instant, so the opening moves to just after the epoch.
+	epochBegan := reg.Epoch().At
+	needsNumber := req.Number.Count == 0
+	predatesEpoch := !epochBegan.IsZero() && !now.After(epochBegan)
+	if needsNumber && predatesEpoch {
+		req.At = epochBegan.Add(calendar.Tick)
+		return cs.newCase(ctx, req, reg)
 	}
+
 	cal := reg.CalendarAt(now)
 	if cal == nil {
-		return nil, fmt.Errorf("%q had no calendar at %s: %w", r.District, now, directory.ErrNoDistrict)
+		return nil, fmt.Errorf("%q had no calendar at %s: %w", req.District, now, directory.ErrNoDistrict)
 	}
 	if version == 0 {
-		return nil, fmt.Errorf("%q does not run %q: %w", r.District, r.Procedure, store.ErrNotFound)
+		return nil, fmt.Errorf("%q does not run %q: %w", req.District, req.Procedure, store.ErrNotFound)
 	}
-	published, err := cs.machines.Find(ctx, r.Procedure, version)
-	return &LoadedCase{Case: r.Open.Clone(), Machine: published.Machine, Calendar: cal, register: reg}, err
+
+	published, err := cs.machines.Find(ctx, req.Procedure, version)
+	return &LoadedCase{Case: req.Open.Clone(), Machine: published.Machine, Calendar: cal, register: reg}, err
 }

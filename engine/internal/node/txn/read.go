@@ -35,15 +35,18 @@ type LoadedCase struct {
 }
 
 // decode returns the case that a row holds. It refolds a row of an older encoding.
-func (cs *Cases) decode(ctx context.Context, row *store.Row) (c *LoadedCase, err error) {
+func (cs *Cases) decode(ctx context.Context, row *store.Row) (loaded *LoadedCase, err error) {
 	if record.IsOutdated(row) {
 		return cs.refold(ctx, row)
 	}
-	c = &LoadedCase{Number: row.Number}
-	if c.Case, c.head, err = record.DecodeCase(row); err == nil {
-		c.Machine, err = cs.machines.Of(ctx, c.Case)
+
+	loaded = &LoadedCase{Number: row.Number}
+	loaded.Case, loaded.head, err = record.DecodeCase(row)
+	if err != nil {
+		return loaded, err
 	}
-	return c, err
+	loaded.Machine, err = cs.machines.Of(ctx, loaded.Case)
+	return loaded, err
 }
 
 // Read returns the case that a row holds, and its procedure.
@@ -74,22 +77,26 @@ func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error
 	if cs.store.MixesDistricts() {
 		return cs.store.Rows(ctx, keys)
 	}
+
 	byDistrict := map[string][]store.Key{}
-	for _, k := range keys {
-		byDistrict[k.District] = append(byDistrict[k.District], k)
+	for _, key := range keys {
+		byDistrict[key.District] = append(byDistrict[key.District], key)
 	}
+
+	// The rows of a district come in the order of its keys, so each key takes the first that is left.
 	rows := make([]store.Row, len(keys))
-	read := map[string][]store.Row{}
-	for i, k := range keys {
-		if read[k.District] == nil {
-			found, err := cs.store.Rows(ctx, byDistrict[k.District])
+	remaining := map[string][]store.Row{}
+	for i, key := range keys {
+		district := key.District
+		if remaining[district] == nil {
+			found, err := cs.store.Rows(ctx, byDistrict[district])
 			if err != nil {
 				return nil, err
 			}
-			read[k.District] = found
+			remaining[district] = found
 		}
-		rows[i] = read[k.District][0]
-		read[k.District] = read[k.District][1:]
+		rows[i] = remaining[district][0]
+		remaining[district] = remaining[district][1:]
 	}
 	return rows, nil
 }
@@ -136,49 +143,62 @@ func (cs *Cases) refold(ctx context.Context, row *store.Row) (*LoadedCase, error
 
 // Fold builds a case from its journal, up to and including entry seq. The result has no
 // Number. It returns store.ErrNotFound if there is no such entry.
-func (cs *Cases) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase, err error) {
-	c = &LoadedCase{Case: record.EmptyCase(k)}
-	c.head, err = WalkJournal(ctx, cs.store, k, seq, func(e *casefile.Entry) error { return casefile.Apply(c.Case, e) })
+func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (loaded *LoadedCase, err error) {
+	loaded = &LoadedCase{Case: record.EmptyCase(key)}
+	apply := func(e *casefile.Entry) error { return casefile.Apply(loaded.Case, e) }
+	loaded.head, err = WalkJournal(ctx, cs.store, key, seq, apply)
 	if err != nil {
-		return c, err
+		return loaded, err
 	}
-	if c.Case.Seq == 0 || c.Case.Seq < seq {
-		return c, fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
+	if loaded.Case.Seq == 0 || loaded.Case.Seq < seq {
+		return loaded, fmt.Errorf("entry %d of case %s: %w", seq, key.Case, store.ErrNotFound)
 	}
-	c.Machine, err = cs.machines.Of(ctx, c.Case)
-	return c, err
+
+	loaded.Machine, err = cs.machines.Of(ctx, loaded.Case)
+	return loaded, err
 }
 
 // ReadJournal returns the entries of a case, the case that they make, and the hash of the last.
-func (cs *Cases) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
-	c = record.EmptyCase(k)
-	head, err = WalkJournal(ctx, cs.store, k, math.MaxInt64, func(e *casefile.Entry) error {
+func (cs *Cases) ReadJournal(
+	ctx context.Context, key store.Key,
+) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
+	c = record.EmptyCase(key)
+	head, err = WalkJournal(ctx, cs.store, key, math.MaxInt64, func(e *casefile.Entry) error {
 		entries = append(entries, *e)
 		return casefile.Apply(c, e)
 	})
 	if err != nil {
 		return entries, c, head, err
 	}
+
 	if len(entries) == 0 {
-		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.T("the case has no journal")}
+		err = &store.CorruptError{District: key.District, Case: key.Case, Why: i18n.T("the case has no journal")}
 	}
 	return entries, c, head, err
 }
 
 // WalkJournal calls step for each entry of a case up to and including seq, and returns
 // the hash of the last. A *casefile.FoldError of step becomes a *store.CorruptError.
-func WalkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, step func(*casefile.Entry) error) (head [32]byte, err error) {
-	for rec, err := range s.Journal(ctx, k.District, k.Case, 0) {
-		if err != nil || rec.Seq > seq {
-			return head, err
-		}
-		e, err := record.DecodeEntry(rec)
+func WalkJournal(
+	ctx context.Context, s store.Cases, key store.Key, seq int64, step func(*casefile.Entry) error,
+) (head [32]byte, err error) {
+	for rec, err := range s.Journal(ctx, key.District, key.Case, 0) {
 		if err != nil {
 			return head, err
 		}
-		err = step(&e)
-		if _, broken := errors.AsType[*casefile.FoldError](err); broken {
-			err = &store.CorruptError{District: k.District, Case: k.Case, Seq: rec.Seq, Why: journal.Unreadable(err)}
+		if rec.Seq > seq {
+			break
+		}
+
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return head, err
+		}
+
+		err = step(&entry)
+		if _, isBroken := errors.AsType[*casefile.FoldError](err); isBroken {
+			why := journal.Unreadable(err)
+			return head, &store.CorruptError{District: key.District, Case: key.Case, Seq: rec.Seq, Why: why}
 		}
 		if err != nil {
 			return head, err
@@ -188,36 +208,44 @@ func WalkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, ste
 	return head, nil
 }
 
-// Predecessor fires the timers of a case up to now, and returns what the opening of a case of the
-// given procedure records about it when it follows it.
-func (cs *Cases) Predecessor(ctx context.Context, k store.Key, procedureName string, now time.Time) (casefile.Predecessor, error) {
-	if _, err := cs.FireTimers(ctx, k, now); err != nil {
+// Predecessor fires the timers of a case up to now, and returns what a new case of the given procedure
+// records about that case in its opening if it follows it.
+func (cs *Cases) Predecessor(
+	ctx context.Context, key store.Key, procedureName string, now time.Time,
+) (casefile.Predecessor, error) {
+	if _, err := cs.FireTimers(ctx, key, now); err != nil {
 		return casefile.Predecessor{}, err
 	}
-	b := casefile.PredecessorBuilder{
+
+	builder := casefile.PredecessorBuilder{
 		Machine: func(rulesHash string) (*procedure.Machine, error) { return cs.machines.Get(ctx, rulesHash) },
 	}
-	_, err := WalkJournal(ctx, cs.store, k, math.MaxInt64, b.Step)
-	return b.Predecessor(procedureName), err
+	_, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step)
+	return builder.Predecessor(procedureName), err
 }
 
 // ReplacementOf says whether c was voided and another case counts from its receipt. state is the
 // register of c's district. That case may be in the district that continues it.
-func (cs *Cases) ReplacementOf(ctx context.Context, state *register.State, c *casefile.Case) (finding.Replacement, error) {
-	replacement := finding.NotReplaced
+func (cs *Cases) ReplacementOf(
+	ctx context.Context, state *register.State, c *casefile.Case,
+) (finding.Replacement, error) {
 	if !c.Voided {
-		return replacement, nil
+		return finding.NotReplaced, nil
 	}
-	for _, log := range []string{c.District, state.Timeline.Latest().ContinuedBy()} {
-		if log == "" {
+
+	replacement := finding.NotReplaced
+	successor := state.Timeline.Latest().ContinuedBy()
+	for _, district := range []string{c.District, successor} {
+		if district == "" {
 			break
 		}
-		ids, err := cs.store.Followers(ctx, log, uuid.MustParse(c.ID))
+
+		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}
-		for _, id := range ids {
-			follower, err := cs.ReadCase(ctx, store.Key{District: log, Case: id})
+		for _, id := range followers {
+			follower, err := cs.ReadCase(ctx, store.Key{District: district, Case: id})
 			if err != nil {
 				return finding.NotReplaced, err
 			}

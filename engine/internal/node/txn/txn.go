@@ -26,11 +26,12 @@ type Request struct {
 	At time.Time
 	// Row is the case row if the caller has just read it, else nil.
 	Row *store.Row
-	// Open is the empty case to open under a Version of Procedure or, if that is 0, under the one
-	// in force. It is nil for an existing case.
-	Open      *casefile.Case
+	// Open is the empty case to open. It is nil for an existing case.
+	Open *casefile.Case
+	// Procedure is the name of the procedure under which Open is opened.
 	Procedure string
-	Version   int
+	// Version is the version of Procedure, or 0 for the one in force.
+	Version int
 	// Number is the number of a child case to open. The store numbers all other cases.
 	Number store.Number
 	// Refold builds the case from its journal, because the row lacks what taking a move back needs.
@@ -88,17 +89,18 @@ type Txn struct {
 
 // Load locks the case of a request and loads it, from the cache if possible. The caller
 // must close the transaction.
-func (cs *Cases) Load(ctx context.Context, r Request) (*Txn, error) {
-	unlock, err := cs.locks.lock(ctx, r.Key)
+func (cs *Cases) Load(ctx context.Context, req Request) (*Txn, error) {
+	unlock, err := cs.locks.lock(ctx, req.Key)
 	if err != nil {
 		return nil, err
 	}
-	c, err := cs.load(ctx, &r, false)
+
+	loaded, err := cs.load(ctx, &req, false)
 	if err != nil {
 		unlock()
 		return nil, err
 	}
-	return &Txn{Loaded: c, cases: cs, request: r, unlock: unlock}, nil
+	return &Txn{Loaded: loaded, cases: cs, request: req, unlock: unlock}, nil
 }
 
 // Close unlocks the case. It may be called more than once.
@@ -112,33 +114,53 @@ func (tx *Txn) Close() {
 // Decide fires the timers that are due in the loaded case and then decides cmd. A nil cmd only
 // fires the timers. Decide neither reads nor writes the store.
 func (tx *Txn) Decide(cmd *casefile.Command) {
-	c := tx.Loaded
-	now := directory.AfterLastRecord(c.register, tx.request.At)
+	loaded := tx.Loaded
+	reg := loaded.register
+	now := directory.AfterLastRecord(reg, tx.request.At)
+
 	tx.command = cmd
-	tx.rejected = casefile.DecideIn(c.Machine, c.register, c.register.Timeline, c.Case, cmd, now, &tx.decision)
+	tx.rejected = casefile.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
 // HasEntry reports whether the journal of the loaded case has the entry that base names. That includes the entries of
 // timers that are due, because a query shows them before they are stored. Call it before Decide.
 func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
-	c := tx.Loaded
-	if base.Seq < c.Case.Seq {
-		for rec, err := range tx.cases.store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {
-			return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, err
-		}
-		return false, nil
+	switch lastSeq := tx.Loaded.Case.Seq; {
+	case base.Seq < lastSeq:
+		return tx.hasEarlierEntry(ctx, base)
+	case base.Seq > lastSeq:
+		return tx.hasDueEntry(base)
+	default:
+		return record.NewBase(lastSeq, tx.Loaded.head) == base, nil
 	}
-	seq, head := c.Case.Seq, c.head
-	if base.Seq > seq {
-		tx.Decide(nil)
-		for i := 0; i < len(tx.decision.Entries) && seq < base.Seq; i++ {
-			rec, err := record.EncodeEntry(head, &tx.decision.Entries[i])
-			if err != nil {
-				return false, err
-			}
-			seq, head = rec.Seq, rec.Hash
+}
+
+// hasEarlierEntry is HasEntry for an entry before the last. The row has only the hash of the last, so it reads the
+// journal.
+func (tx *Txn) hasEarlierEntry(ctx context.Context, base record.Base) (bool, error) {
+	for rec, err := range tx.cases.store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {
+		if err != nil {
+			return false, err
 		}
+		return record.NewBase(rec.Seq, rec.Hash) == base, nil
+	}
+	return false, nil
+}
+
+// hasDueEntry is HasEntry for an entry after the last. It fires the due timers in memory, and hashes their entries.
+func (tx *Txn) hasDueEntry(base record.Base) (bool, error) {
+	seq := tx.Loaded.Case.Seq
+	head := tx.Loaded.head
+
+	tx.Decide(nil)
+	for i := 0; i < len(tx.decision.Entries) && seq < base.Seq; i++ {
+		rec, err := record.EncodeEntry(head, &tx.decision.Entries[i])
+		if err != nil {
+			return false, err
+		}
+		seq = rec.Seq
+		head = rec.Hash
 	}
 	return record.NewBase(seq, head) == base, nil
 }
@@ -148,101 +170,183 @@ func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
 // done: the caller must decide again. Otherwise it closes the transaction.
 func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done bool, err error) {
 	stale, err := tx.tryCommit(ctx, private)
-	if stale && err == nil {
+	if err != nil {
+		tx.Close()
+		return false, err
+	}
+	if stale {
 		return false, tx.Reload(ctx)
 	}
+
 	tx.Close()
-	return err == nil, err
+	return true, nil
 }
 
-// tryCommit commits the decision, if it has entries, and completes Result.
+// tryCommit makes one attempt to store the decision, and completes tx.Result. It reports stale if the decision
+// may rest on an outdated case or register. The caller must then reload the case and decide again.
 func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
 	if err := tx.refuseErasedFiles(ctx); err != nil {
 		return false, err
 	}
-	isEmpty := len(tx.decision.Entries) == 0
-	if tx.rejected != nil || isEmpty {
-		if stale, err = tx.verify(ctx); stale || err != nil || tx.Result.First != nil {
-			return stale, err
+
+	// The store detects outdated input only when it is written to. A refusal or an empty
+	// decision may never get that far, so its input is checked here.
+	hasEntries := len(tx.decision.Entries) > 0
+	if tx.rejected != nil || !hasEntries {
+		stale, err := tx.verify(ctx)
+		if err != nil {
+			return false, err
+		}
+		if stale {
+			return true, nil
+		}
+		if tx.Result.First != nil { // this is a retry of a command that was accepted
+			return false, nil
 		}
 	}
-	if tx.rejected != nil && !errors.As(tx.rejected, &tx.Result.Refusal) {
-		return false, tx.rejected
+
+	// A refusal is a result and not an error. It can still have entries to store, such as
+	// those of the timers that fired before the command.
+	if tx.rejected != nil {
+		refusal, isRefusal := errors.AsType[*casefile.Refusal](tx.rejected)
+		if !isRefusal {
+			return false, tx.rejected
+		}
+		tx.Result.Refusal = refusal
 	}
-	if isEmpty {
+
+	if !hasEntries {
 		return false, nil
 	}
+	return tx.write(ctx, private)
+}
+
+// write sends the entries of the decision to the store, and acts on the outcome. Its results are those of tryCommit.
+func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
+	cases := tx.cases
+	key := tx.request.Key
+	known := tx.Loaded.register
+
 	change, err := tx.encode(private)
 	if err != nil {
 		return false, err
 	}
-	cs := tx.cases
-	key := tx.request.Key
-	known := tx.Loaded.register
-	if known.HasLeft() && cs.epochs.IsGuarding() {
-		if latest, err := cs.registers.Refresh(ctx, key.District); err != nil || latest != known {
-			return true, err
+
+	// A district that has moved to another database is closed here. It may have been reopened
+	// since its register was read, so read it again before refusing. A node without a guard
+	// only copies or projects, and may still write.
+	if known.HasLeft() && cases.epochs.IsGuarding() {
+		latest, err := cases.registers.Refresh(ctx, key.District)
+		if err != nil {
+			return false, err
+		}
+		if latest != known {
+			return true, nil
 		}
 		return false, fmt.Errorf("%q: %w", key.District, register.ErrLeft)
 	}
-	if err := cs.registers.CheckPins(ctx, known); err != nil {
+
+	// A restore during this request may have ended the caller's session.
+	if err := cases.registers.CheckPins(ctx, known); err != nil {
 		return false, err
 	}
-	seen := cs.epochs.LastSeen(key.District)
-	out, err := tx.send(ctx, change)
-	if err != nil || out.Kind != store.Won {
-		cs.cache.remove(key)
-	}
-	switch {
-	case err != nil:
+
+	// Read the end of the log before sending. Later, a concurrent commit could have moved it
+	// past ours, which would look like a rollback.
+	logEnd := cases.epochs.LastSeen(key.District)
+	outcome, err := tx.send(ctx, change)
+	if err != nil {
+		cases.cache.remove(key) // the change may have been stored all the same
 		return false, err
-	case out.Kind == store.Replayed:
-		tx.Result = Result{First: new(out.First)}
+	}
+
+	switch outcome.Kind {
+	case store.Replayed:
+		cases.cache.remove(key)
+		tx.Result = Result{First: new(outcome.First)}
 		return false, nil
-	case out.Kind == store.Conflict:
-		if tx.Loaded.fromCache {
-			cs.cache.markShared(key.District, cs.localNow())
-		}
-		if out.Seq == change.Expect || out.Register < known.Position {
-			err = cs.epochs.CheckRegister(ctx, known)
-		}
-		if err != nil {
-			return true, err
-		}
-		_, err = cs.registers.Refresh(ctx, key.District)
-		return true, err
+	case store.Conflict:
+		cases.cache.remove(key)
+		return true, tx.prepareRetry(ctx, &change, &outcome)
+	default: // store.Won, because send returns store.Failed as an error
+		lastPosition := outcome.Position + int64(len(change.Entries)) - 1
+		cases.epochs.CheckPosition(ctx, known, logEnd, outcome.Position, lastPosition)
+		tx.finish(&change, &outcome)
+		return false, nil
 	}
-	cs.epochs.CheckPosition(ctx, known, seen, out.Position, out.Position+int64(len(change.Entries))-1)
-	if change.Expect == 0 {
-		change.Row.Number.Count = out.Count
+}
+
+// prepareRetry brings the node up to date after the store has answered a change with a conflict.
+func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict *store.Outcome) error {
+	cases := tx.cases
+	district := tx.request.District
+	known := tx.Loaded.register
+
+	// If other nodes write to this district too, cached rows would cause more conflicts.
+	if tx.Loaded.fromCache {
+		cases.cache.markShared(district, cases.localNow())
 	}
+
+	// A conflict usually means that another writer changed the case. If the case is still at the
+	// expected seq, either the register has grown or the database was restored. A stored register
+	// that is shorter than the one that was read points to a restore, too.
+	caseUnchanged := conflict.Seq == change.Expect
+	registerShrank := conflict.Register < known.Position
+	if caseUnchanged || registerShrank {
+		if err := cases.epochs.CheckRegister(ctx, known); err != nil {
+			return err
+		}
+	}
+
+	_, err := cases.registers.Refresh(ctx, district)
+	return err
+}
+
+// finish completes tx.Result for a change that is durable, caches its row, and reports it to Config.OnCommit.
+func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
+	if isOpening := change.Expect == 0; isOpening {
+		change.Row.Number.Count = won.Count // the store numbers a new case
+	}
+
 	tx.Result.Entries = tx.decision.Entries
 	tx.Result.After = tx.decision.After()
 	tx.Result.Number = change.Row.Number
 	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
-	cs.cache.put(change.Row, cs.localNow())
-	cs.onCommit(Committed{
-		Key: record.KeyOf(&change.Row), First: out.Position, Entries: tx.Result.Entries, Records: change.Entries,
-		After: tx.Result.After, Wake: change.Row.Wake,
+
+	cases := tx.cases
+	cases.cache.put(change.Row, cases.localNow())
+	cases.onCommit(Committed{
+		Key:     record.KeyOf(&change.Row),
+		First:   won.Position,
+		Entries: tx.Result.Entries,
+		Records: change.Entries,
+		After:   tx.Result.After,
+		Wake:    change.Row.Wake,
 	})
-	return false, nil
 }
 
-// refuseErasedFiles turns the decision into a refusal if the command issues a file that was erased.
+// refuseErasedFiles turns the decision into a refusal if the command issues a file that was erased. Decide cannot
+// know that, because it reads no private values.
 func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
-	e := tx.Result.Entry
-	if e == nil || len(e.IssuedFiles) == 0 {
+	entry := tx.Result.Entry
+	if entry == nil || len(entry.IssuedFiles) == 0 {
 		return nil
 	}
+
 	private, err := tx.cases.store.Private(ctx, tx.request.District, tx.request.Case)
 	if err != nil {
 		return err
 	}
-	for _, issued := range e.IssuedFiles {
-		if !slices.Contains(e.Documents, issued) && record.Find(private, issued.Commitment) == nil {
-			tx.rejected = casefile.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, e.Event, issued.Name)
-			tx.decision.Entries, tx.Result = nil, Result{}
-			break
+
+	for _, issued := range entry.IssuedFiles {
+		if slices.Contains(entry.Documents, issued) {
+			continue // it is handed in with this command, so it is not stored yet
+		}
+		if record.Find(private, issued.Commitment) == nil {
+			tx.rejected = casefile.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, entry.Event, issued.Name)
+			tx.decision.Entries = nil
+			tx.Result = Result{}
+			return nil
 		}
 	}
 	return nil
@@ -259,6 +363,9 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	if tx.rejected == nil {
 		return false, nil
 	}
+
+	// A retry finds the case as its first attempt left it, where the move may no longer be allowed.
+	// It must get the first result all the same (law 7).
 	if tx.command != nil && tx.command.ID != "" {
 		first, err := tx.cases.store.Command(ctx, tx.request.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
@@ -269,60 +376,98 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 			return false, err
 		}
 	}
+
 	latest, err := tx.cases.registers.Refresh(ctx, tx.request.District)
-	return latest != tx.Loaded.register, err
+	if err != nil {
+		return false, err
+	}
+	return latest != tx.Loaded.register, nil
 }
 
 // encode turns the decision into a change for the store.
-func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err error) {
-	c, entries := tx.Loaded, tx.decision.Entries
-	change = store.Change{Expect: c.Case.Seq, Since: c.Case.At, Register: c.register.Position, Epoch: c.register.Epoch().At, Fence: tx.request.Fence}
-	head := c.head
+func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
+	loaded := tx.Loaded
+	entries := tx.decision.Entries
+	change := store.Change{
+		Expect:   loaded.Case.Seq,
+		Since:    loaded.Case.At,
+		Register: loaded.register.Position,
+		Epoch:    loaded.register.Epoch().At,
+		Fence:    tx.request.Fence,
+	}
+
+	// Each entry is chained to the hash of the one before it.
+	head := loaded.head
 	for i := range entries {
 		rec, err := record.EncodeEntry(head, &entries[i])
 		if err != nil {
-			return change, err
+			return store.Change{}, err
 		}
 		head = rec.Hash
 		change.Entries = append(change.Entries, rec)
 	}
-	if change.Row, err = record.EncodeCase(tx.decision.After(), head); err != nil {
-		return change, err
+
+	row, err := record.EncodeCase(tx.decision.After(), head)
+	if err != nil {
+		return store.Change{}, err
 	}
-	change.Row.Wake = tx.decision.Wake
-	change.Row.Number = c.Number
-	if change.Expect == 0 {
-		if change.Row.Number = tx.request.Number; change.Row.Number.Count == 0 {
-			change.Row.Number.Series = c.register.Series(entries[0].At, c.Machine.Confidential)
-		}
-	}
+	row.Wake = tx.decision.Wake
+	row.Number = tx.number()
+	change.Row = row
+
+	// The private values belong to the command's own entry. A refused command has none, and stores none.
 	if own := tx.Result.Entry; own != nil {
 		for i := range private {
 			private[i].Seq = own.Seq
 		}
-		change.Private = append(record.SearchValuesOf(c.Machine, own, private), private...)
+		change.Private = append(record.SearchValuesOf(loaded.Machine, own, private), private...)
 	}
-	found, err := tx.searchValues()
-	change.Private = append(change.Private, found...)
-	return change, err
+
+	searchValues, err := tx.searchValues()
+	if err != nil {
+		return store.Change{}, err
+	}
+	change.Private = append(change.Private, searchValues...)
+	return change, nil
+}
+
+// number returns the case's number for its row. A new case that is no child gets only a series here, because the store
+// assigns the count at the commit.
+func (tx *Txn) number() store.Number {
+	loaded := tx.Loaded
+	if isOpening := loaded.Case.Seq == 0; !isOpening {
+		return loaded.Number
+	}
+
+	number := tx.request.Number
+	if number.Count == 0 {
+		number.Series = loaded.register.Series(tx.decision.Entries[0].At, loaded.Machine.Confidential)
+	}
+	return number
 }
 
 // searchValues returns the search values of the decided entries.
-func (tx *Txn) searchValues() (found []store.PrivateValue, err error) {
-	m := tx.Loaded.Machine
-	c := tx.decision.After()
+func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
+	machine := tx.Loaded.Machine
+	after := tx.decision.After()
 	entries := tx.decision.Entries
+
+	var found []store.PrivateValue
 	for i := range entries {
-		if e := &entries[i]; e.Migration != nil {
-			c = tx.Loaded.Case.Clone()
+		entry := &entries[i]
+
+		// A migration indexes all values of the case anew, under the new version. It needs the case as
+		// it is right after that entry, and the decision keeps only the case after the last.
+		if entry.Migration != nil {
+			after = tx.Loaded.Case.Clone()
 			for j := range entries[:i+1] {
-				if err := casefile.Apply(c, &entries[j]); err != nil {
+				if err := casefile.Apply(after, &entries[j]); err != nil {
 					return nil, err
 				}
 			}
-			m = tx.command.Target(e)
+			machine = tx.command.Target(entry)
 		}
-		found = append(found, record.EntrySearchValues(m, c, &entries[i])...)
+		found = append(found, record.EntrySearchValues(machine, after, entry)...)
 	}
 	return found, nil
 }
@@ -339,31 +484,37 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached row
 		return fmt.Errorf("case %s: %w", tx.request.Case, concurrent.ErrOvertaken)
 	}
+
 	tx.reloads++
 	tx.Loaded, err = tx.cases.load(ctx, &tx.request, true)
 	return err
 }
 
-// entryOf returns the entry that cmd made, or nil. A message between cases has no command
-// id, so its entry is recognised by kind and event.
+// entryOf returns the entry that cmd made, or nil.
 func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 	if cmd == nil {
 		return nil
 	}
+
 	for i := range entries {
-		e := &entries[i]
-		if cmd.ID != "" {
-			if e.Command == cmd.ID {
-				return e
-			}
-			continue
-		}
-		switch e.Kind {
-		case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased, casefile.Corrected:
-			if e.Event == cmd.Event {
-				return e
-			}
+		if isEntryOf(cmd, &entries[i]) {
+			return &entries[i]
 		}
 	}
 	return nil
+}
+
+// isEntryOf reports whether cmd made an entry. A message between cases has no command id, so its entry is recognised
+// by kind and event.
+func isEntryOf(cmd *casefile.Command, entry *casefile.Entry) bool {
+	if cmd.ID != "" {
+		return entry.Command == cmd.ID
+	}
+
+	switch entry.Kind {
+	case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased, casefile.Corrected:
+		return entry.Event == cmd.Event
+	default:
+		return false
+	}
 }
