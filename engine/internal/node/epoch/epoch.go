@@ -20,53 +20,74 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// beginEpochs begins an epoch in the named districts, or in all. One that has left stays closed, unless
-// the cause is Joined or Reopened; for the others those mean Restored.
+// beginEpochs begins an epoch in the named districts, or in all. A district that has left stays closed, unless the
+// cause is Joined or Reopened. For a district that has not left, those causes mean Restored.
 //
-// While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
+// While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at
 // the trusted instant, which ends sessions and suspends tokens, and others follow when it is trusted again.
-func (k *Keeper) beginEpochs(ctx context.Context, s store.Store, e register.Epoch, names ...string) error {
-	now, isUntrusted, err := k.instantIn(ctx, s)
+func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register.Epoch, names ...string) error {
+	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
 	}
-	districts, err := s.Districts(ctx, names...)
+	districts, err := db.Districts(ctx, names...)
 	if err != nil {
 		return err
 	}
+
+	// The restore item stands for the epochs that are to follow, also across a restart.
 	if isUntrusted {
-		if err := WriteRestoreItem(ctx, s, e); err != nil {
+		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
 		}
-		e.Occasion = untrustedClockOccasion
+		epoch.Occasion = untrustedClockOccasion
 	}
+
 	var errs concurrent.Errors
-	machines := catalogue.New(s)
+	machines := catalogue.New(db)
 	concurrent.Each(len(districts), k.clock.Parallelism(maxParallelEpochs), func(i int) {
-		_, err := k.beginEpoch(ctx, s, machines, districts[i].Name, e, now, func(state *register.State) bool {
-			latest := state.LastSignOut() // a node that has seen a loss overrules one that has not
-			if e.Cause == register.Promoted {
-				latest = state.Epoch()
-			}
-			return (!state.HasLeft() || opensDistrict(e.Cause)) && latest.Occasion != e.Occasion
+		_, err := k.beginEpoch(ctx, db, machines, epochRequest{
+			district: districts[i].Name,
+			epoch:    epoch,
+			now:      now,
+			isNeeded: func(state *register.State) bool { return lacksEpoch(state, epoch) },
 		})
 		if err != nil {
 			errs.Add(err)
 		}
 	})
-	if err = errs.Join(); err == nil && len(districts) > 0 {
-		err = kv.Restore.Put(ctx, s, kv.WholeStore, inheritableItem, true)
-	}
-	if err != nil {
+	if err := errs.Join(); err != nil {
 		return err
 	}
+
+	if len(districts) > 0 {
+		if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
+			return err
+		}
+	}
+
+	// The restore item stays until every district has an epoch that a trusted clock has dated.
 	if !isUntrusted && names == nil {
-		if err := kv.Restore.Delete(ctx, s, kv.WholeStore, ""); err != nil {
+		if err := kv.Restore.Delete(ctx, db, kv.WholeStore, ""); err != nil {
 			return err
 		}
 	}
 	k.isOwed.Store(isUntrusted)
 	return nil
+}
+
+// lacksEpoch reports whether a district must still begin an epoch. Several nodes may detect the same occasion, and only
+// the first of them begins one.
+func lacksEpoch(state *register.State, epoch register.Epoch) bool {
+	if state.HasLeft() && !opensDistrict(epoch.Cause) {
+		return false
+	}
+	if epoch.Cause == register.Promoted {
+		return state.Epoch().Occasion != epoch.Occasion
+	}
+
+	// A node that has seen a loss overrules one that has not, so a promotion does not count here.
+	return state.LastSignOut().Occasion != epoch.Occasion
 }
 
 // opensDistrict reports whether a cause is one for a district that has left.
@@ -78,10 +99,10 @@ const untrustedClockOccasion = "untrusted-clock"
 // maxParallelEpochs is in how many districts an epoch is begun at a time.
 const maxParallelEpochs = 4
 
-// instantIn returns the instant at which to date a record of s. It reads nothing but s, because the
+// instantIn returns the instant at which to date a record of db. It reads nothing but db, because the
 // node's own store may be closed.
-func (k *Keeper) instantIn(ctx context.Context, s store.Store) (now time.Time, isUntrusted bool, err error) {
-	now, err = k.clock.Of(s).Now(ctx)
+func (k *Keeper) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
+	now, err = k.clock.Of(db).Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
 		return untrusted.Trusted, true, nil
 	}
@@ -94,78 +115,137 @@ func (k *Keeper) Begin(ctx context.Context, district string, cause register.Caus
 	if err != nil {
 		return nil, err
 	}
+
 	if cause != register.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
 		}
 	}
-	return k.beginEpoch(ctx, k.store, k.machines, district, register.Epoch{Cause: cause}, now, func(state *register.State) bool {
-		return cause != register.Left || !state.HasLeft()
+
+	return k.beginEpoch(ctx, k.store, k.machines, epochRequest{
+		district: district,
+		epoch:    register.Epoch{Cause: cause},
+		now:      now,
+		isNeeded: func(state *register.State) bool {
+			leavesAgain := cause == register.Left && state.HasLeft()
+			return !leavesAgain
+		},
 	})
 }
 
-// beginEpoch completes e and appends it to a register of s, if that needs one. It uses no cached register.
+// epochRequest asks for an epoch in one district.
+type epochRequest struct {
+	district string
+	epoch    register.Epoch // has the cause, and Since and Occasion if they are known
+	now      time.Time
+	// isNeeded is asked before each attempt, because another node may have begun the epoch meanwhile.
+	isNeeded func(*register.State) bool
+}
+
+// beginEpoch completes the requested epoch and appends it to the district's register in db, if that needs one. It
+// returns the register. It uses no cached register, which might belong to the lost history.
 func (k *Keeper) beginEpoch(
-	ctx context.Context, s store.Store, machines *catalogue.Machines, district string, e register.Epoch, now time.Time,
-	isNeeded func(*register.State) bool,
+	ctx context.Context, db store.Store, machines *catalogue.Machines, req epochRequest,
 ) (*register.State, error) {
-	registers := directory.NewRegisters(s, 0)
+	district := req.district
+	epoch := req.epoch
+	registers := directory.NewRegisters(db, 0)
 	conflicts := map[int64]int{} // by the position that was read
+
 	for range 1 + concurrent.Retries {
 		state, err := registers.Refresh(ctx, district)
-		if err != nil || !isNeeded(state) {
-			return state, err
+		if err != nil {
+			return nil, err
 		}
-		ends, err := s.Districts(ctx, district)
+		if !req.isNeeded(state) {
+			return state, nil
+		}
+
+		ends, err := db.Districts(ctx, district)
 		if err != nil {
 			return nil, err
 		}
 		if len(ends) == 0 {
 			return nil, fmt.Errorf("%q: %w", district, directory.ErrNoDistrict)
 		}
-		e.ID = record.RandomID()
-		e.Position = ends[0].Log
-		e.Since = calendar.Later(e.Since, ends[0].Last)
-		e.NeedsApproval = e.Cause != register.Promoted && e.Cause != register.Left
-		e.LastNumber = lastNumber(ctx, s, machines, ends[0])
-		switch last := state.Epoch(); {
-		case last.Cause == register.Promoted && last.Occasion == e.Occasion: // what was done since then is not lost
-			e.Since, e.LastNumber = last.Since, last.LastNumber
-		case last.Cause == register.Promoted && e.Cause == register.Declared && last.Position == e.Position && last.Record == state.Position:
-			e.Since = last.Since // a restore looked like a promotion, and nothing has been written since
-		case opensDistrict(e.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
-			e.Cause = register.Restored
-		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
-			e.Cause, e.Since = register.Reopened, last.At
-		}
-		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
-		position := state.Position
-		if err == nil {
-			state, err = registers.Append(ctx, state, records)
-		}
-		if errors.Is(err, store.ErrConflict) {
-			if conflicts[position]++; conflicts[position] > concurrent.Retries { // another writer would have added a record
+		end := ends[0]
+
+		epoch.ID = record.RandomID()
+		epoch.Position = end.Log
+		epoch.Since = calendar.Later(epoch.Since, end.Last)
+		epoch.NeedsApproval = epoch.Cause != register.Promoted && epoch.Cause != register.Left
+		epoch.LastNumber = lastNumber(ctx, db, machines, end)
+		reconcileWithLast(&epoch, state)
+
+		next, err := appendEpoch(ctx, registers, state, epoch, calendar.Later(req.now, end.Last))
+		switch {
+		case errors.Is(err, store.ErrConflict):
+			// Another writer would have added a record, so the next attempt would read further.
+			conflicts[state.Position]++
+			if conflicts[state.Position] > concurrent.Retries {
 				return nil, fmt.Errorf("%w: the register of %q does not have its stored size", store.ErrCorrupt, district)
 			}
+		case errors.Is(err, store.ErrPast):
+			// Something later was written since the end of the log was read. Try again.
+		case err != nil:
+			return nil, err
+		default:
+			return next, k.activate(ctx, db, next)
 		}
-		if errors.Is(err, store.ErrConflict) || errors.Is(err, store.ErrPast) {
-			continue
-		}
-		if err != nil {
-			return state, err
-		}
-		if k.clock.IsVirtual() {
-			// a record counts only after its instant
-			if err := s.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
-				return state, err
-			}
-		}
-		if k.guard != nil {
-			k.guard.Begun(state)
-		}
-		return state, nil
 	}
 	return nil, fmt.Errorf("register of %q: %w", district, concurrent.ErrOvertaken)
+}
+
+// reconcileWithLast corrects the cause of a new epoch, and the start of what it says is lost, in the light of the
+// district's last epoch.
+func reconcileWithLast(epoch *register.Epoch, state *register.State) {
+	last := state.Epoch()
+	followsPromotion := last.Cause == register.Promoted
+	nothingWrittenSince := last.Position == epoch.Position && last.Record == state.Position
+
+	switch {
+	case followsPromotion && last.Occasion == epoch.Occasion:
+		// The promotion turns out to have lost work. What was done since then is not lost.
+		epoch.Since = last.Since
+		epoch.LastNumber = last.LastNumber
+	case followsPromotion && epoch.Cause == register.Declared && nothingWrittenSince:
+		// The operator declares a restore that looked like a promotion.
+		epoch.Since = last.Since
+	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
+		// A district that has not left can only have been restored. The exception is one that
+		// was opened while the clock was untrusted, and now gets its second epoch.
+		epoch.Cause = register.Restored
+	case state.HasLeft() && (epoch.Cause == register.Declared || epoch.Cause == register.Reopened):
+		// The district opens again where it had left. What it did elsewhere since then is lost.
+		epoch.Cause = register.Reopened
+		epoch.Since = last.At
+	}
+}
+
+// appendEpoch appends the records of an epoch to the register that ends at state, and returns the new state.
+func appendEpoch(
+	ctx context.Context, registers *directory.Registers, state *register.State, epoch register.Epoch, at time.Time,
+) (*register.State, error) {
+	records, err := state.RecordsForEpoch(epoch, register.CommandLine, at)
+	if err != nil {
+		return nil, err
+	}
+	return registers.Append(ctx, state, records)
+}
+
+// activate puts the epoch that was just appended to a register into force, and tells the guard.
+func (k *Keeper) activate(ctx context.Context, db store.Store, state *register.State) error {
+	// A record counts only after its instant, and a virtual clock does not get there by itself.
+	if k.clock.IsVirtual() {
+		if err := db.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
+			return err
+		}
+	}
+
+	if k.guard != nil {
+		k.guard.Begun(state)
+	}
+	return nil
 }
 
 // inheritableItem names the item of [kv.Restore] without which [Keeper.Inherited] need not look at other districts.
@@ -174,66 +254,111 @@ const inheritableItem = "inheritable"
 // Inherited returns the epoch with which a new district must begin, or the zero Epoch. If all other districts have
 // lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
 // approval, the database may be a copy for testing, and the new district must send nothing either.
-func (k *Keeper) Inherited(ctx context.Context, now time.Time) (e register.Epoch, err error) {
-	if _, found, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem); !found {
-		return e, err
+func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, error) {
+	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
+	if err != nil {
+		return register.Epoch{}, err
 	}
-	logs, err := k.districts.Logs(ctx)
+	if !mayInherit {
+		return register.Epoch{}, nil
+	}
+
+	// One district that cannot be read must not keep other districts from being created.
+	districts, err := k.districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
-		return e, err
+		return register.Epoch{}, err
 	}
-	model := ""
-	isRecent := true
-	awaitsApproval := true
-	for _, d := range logs {
-		meta, err := k.districts.Metadata(ctx, d)
-		if err != nil || meta.HasLeft { // one unreadable register must not keep other districts from being created
+
+	model := "" // the district whose epoch is copied
+	allLostLately := true
+	allAwaitApproval := true
+	for _, district := range districts {
+		meta, err := k.districts.Metadata(ctx, district)
+		if err != nil {
 			continue
 		}
-		isRecent = isRecent && now.Sub(meta.LastLoss) < 24*time.Hour
-		awaitsApproval = awaitsApproval && !meta.UnapprovedSince.IsZero()
-		if model = d.Name; !isRecent && !awaitsApproval {
-			return e, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
+		if meta.HasLeft {
+			continue
+		}
+
+		model = district.Name
+		allLostLately = allLostLately && now.Sub(meta.LastLoss) < 24*time.Hour
+		allAwaitApproval = allAwaitApproval && !meta.UnapprovedSince.IsZero()
+		if !allLostLately && !allAwaitApproval { // nothing is left to inherit, so spare later districts this search
+			return register.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
 		}
 	}
 	if model == "" {
-		return e, nil
+		return register.Epoch{}, nil
 	}
+
 	state, err := k.registers.Peek(ctx, model)
 	if err != nil {
-		return e, err
+		return register.Epoch{}, err
 	}
-	if e = state.LastSignOut(); isRecent {
-		e = state.LossBefore(register.EndOfLog)
+	original := state.LastSignOut()
+	if allLostLately {
+		original = state.LossBefore(register.EndOfLog)
 	}
-	if e.Cause == register.Promoted && awaitsApproval { // a promotion is never approved
-		e.Cause = register.Restored
+
+	cause := original.Cause
+	if cause == register.Promoted && allAwaitApproval { // a promotion is never approved
+		cause = register.Restored
 	}
-	return register.Epoch{ID: record.RandomID(), Cause: e.Cause, Since: e.Since, Occasion: e.Occasion, NeedsApproval: awaitsApproval}, nil
+	return register.Epoch{
+		ID:            record.RandomID(),
+		Cause:         cause,
+		Since:         original.Since,
+		Occasion:      original.Occasion,
+		NeedsApproval: allAwaitApproval,
+	}, nil
 }
 
 // lastNumber returns the number of the case that was opened last among the latest entries of a log, or "". It leaves
 // out child cases, which use up no number, and confidential ones. The number is only a help for people, so an error
 // must not keep an epoch from beginning.
-func lastNumber(ctx context.Context, s store.Store, machines *catalogue.Machines, d store.District) string {
-	for _, entries := range []int64{32, 1024} {
+func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, district store.District) string {
+	// Try a short tail of the log before reading a long one.
+	for _, tail := range []int64{32, 1024} {
 		var opened []uuid.UUID
-		for rec, err := range s.Log(ctx, d.Name, max(0, d.Log-entries)) {
-			if err == nil && rec.Seq == 1 && rec.Position <= d.Log {
+		for rec, err := range db.Log(ctx, district.Name, max(0, district.Log-tail)) {
+			if err != nil {
+				continue
+			}
+			if rec.Seq == 1 && rec.Position <= district.Log {
 				opened = append(opened, rec.Case)
 			}
 		}
+
 		for _, id := range slices.Backward(opened) {
-			row, err := store.Case(ctx, s, d.Name, id)
-			if _, _, isChild := row.Number.Parent(); err != nil || isChild {
-				continue
-			}
-			if c, _, err := record.DecodeCase(&row); err == nil {
-				if m, err := machines.Get(ctx, c.RulesHash); err == nil && !m.Confidential {
-					return row.Number.String()
-				}
+			if number, ok := ordinaryNumber(ctx, db, machines, store.Key{District: district.Name, Case: id}); ok {
+				return number
 			}
 		}
 	}
 	return ""
+}
+
+// ordinaryNumber returns the number of a case, unless the case is a child, is confidential or cannot be read.
+func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, key store.Key) (string, bool) {
+	row, err := store.Case(ctx, db, key.District, key.Case)
+	if err != nil {
+		return "", false
+	}
+	if _, _, isChild := row.Number.Parent(); isChild {
+		return "", false
+	}
+
+	c, _, err := record.DecodeCase(&row)
+	if err != nil {
+		return "", false
+	}
+	machine, err := machines.Get(ctx, c.RulesHash)
+	if err != nil {
+		return "", false
+	}
+	if machine.Confidential {
+		return "", false
+	}
+	return row.Number.String(), true
 }

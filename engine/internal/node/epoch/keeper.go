@@ -26,12 +26,18 @@ import (
 
 // Config says what a [Keeper] works with.
 type Config struct {
-	Store     store.Store
-	Machines  *catalogue.Machines
+	// Store is the node's own store, which the keeper watches.
+	Store store.Store
+	// Machines tells which cases are confidential, so that no epoch names their numbers.
+	Machines *catalogue.Machines
+	// Districts reads where the logs end, and the metadata of districts.
 	Districts *directory.Districts
+	// Registers is the node's cache of registers, with which the store is compared.
 	Registers *directory.Registers
-	Clock     *clock.Clock
-	Log       *slog.Logger
+	// Clock dates the epochs.
+	Clock *clock.Clock
+	// Log gets the failures that are returned to no caller.
+	Log *slog.Logger
 	// Caches is cleared when the store has gone back in time.
 	Caches *cache.Group
 }
@@ -79,15 +85,17 @@ type Guard struct {
 
 // Guard makes the node begin an epoch whenever its store turns out to have gone back in time, and
 // does so now if it has. It must be called before the node is used. A read-only store is left alone.
-func (k *Keeper) Guard(ctx context.Context, g Guard) error {
-	k.guard = &g
+func (k *Keeper) Guard(ctx context.Context, guard Guard) error {
+	k.guard = &guard
 	server, isServer := k.store.(store.Server)
 	if !isServer {
 		return k.finishRestore(ctx)
 	}
+
 	if err := server.OnReconnect(ctx, k.reconnect); err != nil {
 		return err
 	}
+	// The host that keeps the restore item may be down, and that must not keep the node from starting.
 	if _, err := ReadRestoreItem(ctx, k.store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
 		return nil
 	}
@@ -103,27 +111,36 @@ func (k *Keeper) MarkAsTrial() { k.isTrial = true }
 // IsTrial reports whether [Keeper.MarkAsTrial] has been called.
 func (k *Keeper) IsTrial() bool { return k.isTrial }
 
-// IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no call of a
-// handler or worker. That is so while the district or one that it continues awaits approval, after it has left, and
-// always in a trial. Whatever sends must ask first. It reads the store only if the district was paused before.
+// IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no
+// call of a handler or worker. That is so while the district or one that it continues awaits approval, after it has
+// left, and always in a trial. Whatever sends must ask first. It reads the store only if the district was paused
+// before. With an error it reports true.
 func (k *Keeper) IsOutboundPaused(ctx context.Context, district string) (bool, error) {
 	if k.isTrial {
 		return true, nil
 	}
-	for names := []string{district}; len(names) > 0; names = names[1:] {
-		isPaused := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
-		state, err := k.registers.Get(ctx, names[0])
+
+	isPaused := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
+	for queue := []string{district}; len(queue) > 0; queue = queue[1:] {
+		name := queue[0]
+		state, err := k.registers.Get(ctx, name)
 		if err != nil {
 			return true, err
 		}
+
+		// The cached register may lack the record that has ended the pause.
 		if isPaused(state) {
-			state, err = k.registers.Refresh(ctx, names[0])
-			if err != nil || isPaused(state) {
+			state, err = k.registers.Refresh(ctx, name)
+			if err != nil {
 				return true, err
 			}
+			if isPaused(state) {
+				return true, nil
+			}
 		}
-		if names[0] == district {
-			names = append(names, state.Timeline.Latest().Continues()...)
+
+		if name == district {
+			queue = append(queue, state.Timeline.Latest().Continues()...)
 		}
 	}
 	return false, nil
@@ -136,12 +153,14 @@ var ErrRolledBack = fmt.Errorf("%w: the store may have been rolled back", store.
 // because work that was read from a lost history must not be written into the new one.
 func (k *Keeper) UntilRolledBack(ctx context.Context) (context.Context, func()) {
 	ctx, stop := context.WithCancelCause(ctx)
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.stops == nil {
 		k.stops = map[*context.CancelCauseFunc]bool{}
 	}
 	k.stops[&stop] = true
+
 	return ctx, func() {
 		stop(nil)
 		k.mu.Lock()

@@ -13,23 +13,24 @@ import (
 
 // ReadRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
 // Left, the backup is a district on its way, which stays closed until it is restored.
-func ReadRestoreItem(ctx context.Context, s store.Store, wait time.Duration) (register.Epoch, error) {
+func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (register.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	e, found, err := kv.Get[register.Epoch](ctx, s, kv.Restore, kv.WholeStore, "")
+
+	epoch, found, err := kv.Get[register.Epoch](ctx, db, kv.Restore, kv.WholeStore, "")
 	if err != nil {
-		return e, err
+		return epoch, err
 	}
 	if !found {
-		err = store.ErrNotFound
+		return epoch, store.ErrNotFound
 	}
-	return e, err
+	return epoch, nil
 }
 
 // WriteRestoreItem makes the next writer of a store begin an epoch in every district.
-func WriteRestoreItem(ctx context.Context, s store.Items, e register.Epoch) error {
+func WriteRestoreItem(ctx context.Context, db store.Items, e register.Epoch) error {
 	e.Occasion = record.RandomID()
-	return kv.Restore.Put(ctx, s, kv.WholeStore, "", e)
+	return kv.Restore.Put(ctx, db, kv.WholeStore, "", e)
 }
 
 // finishRestore begins the epochs of a backup that has not been written to yet. If it is
@@ -37,16 +38,29 @@ func WriteRestoreItem(ctx context.Context, s store.Items, e register.Epoch) erro
 func (k *Keeper) finishRestore(ctx context.Context) error {
 	k.restoring.Lock()
 	defer k.restoring.Unlock()
-	e, err := ReadRestoreItem(ctx, k.store, time.Minute)
-	if err == nil && e.Cause != register.Left {
-		k.isOwed.Store(true)
-		err = k.beginEpochs(ctx, k.store, e)
-		k.clearCaches()
-	}
+
+	// Nothing is owed if there is no item, or if the store is read-only and cannot take an epoch.
+	err := k.actOnRestoreItem(ctx)
 	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrReadOnly) {
 		k.isOwed.Store(false)
 		return nil
 	}
+	return err
+}
+
+// actOnRestoreItem begins the epochs that the restore item asks for. It returns store.ErrNotFound without an item.
+func (k *Keeper) actOnRestoreItem(ctx context.Context) error {
+	epoch, err := ReadRestoreItem(ctx, k.store, time.Minute)
+	if err != nil {
+		return err
+	}
+	if epoch.Cause == register.Left {
+		return nil // the district is on its way to another database, and stays closed
+	}
+
+	k.isOwed.Store(true)
+	err = k.beginEpochs(ctx, k.store, epoch)
+	k.clearCaches() // also after an error, because some districts may have their epoch
 	return err
 }
 

@@ -28,32 +28,48 @@ type highWaterMark struct {
 	register *register.State
 }
 
-// reconnect implements [store.Reconnect].
-func (k *Keeper) reconnect(ctx context.Context, s store.Store, r store.Rewind) error {
+// reconnect implements [store.Reconnect]. It begins the epochs that a restarted or replaced server calls for.
+func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
 	k.stopWork()
-	if r.Occasion == "" {
-		if err := k.compare(ctx, s, true); err != nil { // one host that is down must not close the others
+
+	// The store has no sign of a rollback, but this node may still have seen more than it has.
+	if rewind.Occasion == "" {
+		if err := k.compare(ctx, db, true); err != nil { // one host that is down must not close the others
 			health.LogError(ctx, k.log, "cannot compare the logs with what this node has seen", "", err)
 		}
 		k.clearCaches()
 		return nil
 	}
-	e := register.Epoch{Cause: register.Restored, Since: r.Since, Occasion: r.Occasion}
-	if !r.IsCopy {
-		lost, err := k.losses(ctx, s, true)
-		if err != nil {
-			return err
-		}
-		if e.Cause = register.Promoted; len(lost) > 0 {
-			e.Cause = register.FailedOver
-		}
+
+	cause, err := k.causeOf(ctx, db, rewind)
+	if err != nil {
+		return err
 	}
-	if err := k.beginEpochs(ctx, s, e); err != nil {
-		return err // the next call needs what the node has seen
+	epoch := register.Epoch{Cause: cause, Since: rewind.Since, Occasion: rewind.Occasion}
+	if err := k.beginEpochs(ctx, db, epoch); err != nil {
+		return err // keep the high-water marks and the caches, because the next call needs them
 	}
+
 	k.takeHighWaterMarks()
 	k.clearCaches()
 	return nil
+}
+
+// causeOf returns the cause of the epochs for a rewind: the database is a copy, or a standby has taken over with or
+// without all that this node has seen.
+func (k *Keeper) causeOf(ctx context.Context, db store.Store, rewind store.Rewind) (register.Cause, error) {
+	if rewind.IsCopy {
+		return register.Restored, nil
+	}
+
+	lost, err := k.losses(ctx, db, true)
+	if err != nil {
+		return "", err
+	}
+	if len(lost) > 0 {
+		return register.FailedOver, nil
+	}
+	return register.Promoted, nil
 }
 
 // LastSeen returns the furthest position that the node has seen in a district's log.
@@ -67,11 +83,12 @@ func (k *Keeper) LastSeen(district string) int64 {
 func (k *Keeper) see(state *register.State, position int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if k.seen == nil {
 		k.seen = map[string]highWaterMark{}
 	}
-	if old := k.seen[state.District]; position >= old.log {
-		k.seen[state.District] = highWaterMark{position, state}
+	if position >= k.seen[state.District].log {
+		k.seen[state.District] = highWaterMark{log: position, register: state}
 	}
 }
 
@@ -79,10 +96,14 @@ func (k *Keeper) see(state *register.State, position int64) {
 func (k *Keeper) takeHighWaterMarks(districts ...string) map[string]highWaterMark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	taken := map[string]highWaterMark{}
+
 	if len(districts) == 0 {
-		taken, k.seen = k.seen, nil
+		all := k.seen
+		k.seen = nil
+		return all
 	}
+
+	taken := map[string]highWaterMark{}
 	for _, name := range districts {
 		taken[name] = k.seen[name]
 		delete(k.seen, name)
@@ -90,76 +111,107 @@ func (k *Keeper) takeHighWaterMarks(districts ...string) map[string]highWaterMar
 	return taken
 }
 
-// compare begins an epoch wherever [Keeper.losses] finds one.
-func (k *Keeper) compare(ctx context.Context, s store.Store, isThorough bool) error {
-	lost, err := k.losses(ctx, s, isThorough)
+// compare begins an epoch in each district in which [Keeper.losses] finds a loss, even if others cannot be read.
+func (k *Keeper) compare(ctx context.Context, db store.Store, isThorough bool) error {
+	lost, err := k.losses(ctx, db, isThorough)
 	for _, known := range lost {
-		err = errors.Join(err, k.handleRollback(ctx, s, known))
+		err = errors.Join(err, k.handleRollback(ctx, db, known))
 	}
 	return err
 }
 
-// losses returns the districts whose log or register in s is shorter than the node has seen it, each with its register
-// as the node knew it then. With isThorough it also finds those that other nodes have made long enough again.
-func (k *Keeper) losses(ctx context.Context, s store.Store, isThorough bool) (lost []*register.State, err error) {
+// losses returns the districts whose log or register in db is shorter than the node has seen it, each with its register
+// as the node knew it then. With isThorough it also finds those that other nodes have made long enough again. It raises
+// the high-water marks of the other districts. With an error it still returns the losses that it has found.
+func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*register.State, err error) {
+	// Copy what the node knows before the ends are read, so that none of it can be ahead of them.
 	k.mu.Lock()
-	seen := maps.Clone(k.seen) // before the ends are read, so that none can be ahead of them
+	marks := maps.Clone(k.seen)
 	k.mu.Unlock()
-	known := k.registers.AllCached()
-	if len(known) == 0 && len(seen) == 0 {
+	cached := k.registers.AllCached()
+	if len(cached) == 0 && len(marks) == 0 {
 		return nil, nil
 	}
-	districts, err := s.Districts(ctx)
-	for _, d := range districts {
-		isLost := func(x highWaterMark) bool {
-			if x.register == nil {
-				return false
-			}
-			isGone := d.Register < x.register.Position || d.Log < x.log
-			if !isGone && isThorough && err == nil {
-				isGone, err = x.isOverwritten(ctx, s)
-			}
-			return isGone
+
+	// After the first error, here or in isLost, only lengths are compared, which needs no more reads.
+	districts, err := db.Districts(ctx)
+	isLost := func(mark highWaterMark, stored store.District) bool {
+		if mark.register == nil {
+			return false
 		}
-		switch state := known[d.Name]; {
-		case isLost(highWaterMark{register: state}):
+		if stored.Register < mark.register.Position || stored.Log < mark.log {
+			return true
+		}
+		if err != nil {
+			return false
+		}
+
+		isOverwritten := false
+		if isThorough {
+			isOverwritten, err = mark.isOverwritten(ctx, db)
+		}
+		return isOverwritten
+	}
+
+	for _, stored := range districts {
+		state := cached[stored.Name]
+		mark := marks[stored.Name]
+		switch {
+		case isLost(highWaterMark{register: state}, stored):
 			lost = append(lost, state)
-		case isLost(seen[d.Name]):
-			lost = append(lost, seen[d.Name].register)
-		case state != nil && state.Position == d.Register: // else an epoch that the node does not know may precede d.Log
-			k.see(state, d.Log)
+		case isLost(mark, stored):
+			lost = append(lost, mark.register)
+		case state != nil && state.Position == stored.Register:
+			// Only a complete register will do. Otherwise an epoch that the node does not know
+			// may precede the end of the log.
+			k.see(state, stored.Log)
 		}
 	}
 	return lost, err
 }
 
-// isOverwritten reports whether s has another record in the place of the last one that was seen, or has since
+// isOverwritten reports whether db has another record in the place of the last one that was seen, or has since
 // recorded a promotion which the log survived only up to an earlier position.
-func (x highWaterMark) isOverwritten(ctx context.Context, s store.Store) (bool, error) {
-	records, err := directory.NewRegisters(s, 0).Records(ctx, x.register.District, x.register.Position-1)
-	if err != nil || len(records) == 0 || records[0].Hash != x.register.Head {
-		return err == nil, err
+func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bool, error) {
+	known := mark.register
+	records, err := directory.NewRegisters(db, 0).Records(ctx, known.District, known.Position-1)
+	if err != nil {
+		return false, err
 	}
-	state, err := x.register.With(records[1:])
-	return err == nil && slices.ContainsFunc(state.Epochs(), func(e register.Epoch) bool {
-		return e.Cause == register.Promoted && e.Record > x.register.Position && e.Position < x.log
-	}), err
+	if len(records) == 0 || records[0].Hash != known.Head {
+		return true, nil
+	}
+
+	current, err := known.With(records[1:])
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(current.Epochs(), func(epoch register.Epoch) bool {
+		isLaterPromotion := epoch.Cause == register.Promoted && epoch.Record > known.Position
+		return isLaterPromotion && epoch.Position < mark.log
+	}), nil
 }
 
-// CheckRegister explains a conflict that the case does not: the register on which a decision rested
-// may belong to a history that is lost.
+// CheckRegister is called after a conflict that a change of the case does not explain. If the store no longer has the
+// register on which the decision rested, that history is lost, and CheckRegister begins an epoch.
 func (k *Keeper) CheckRegister(ctx context.Context, known *register.State) error {
 	if k.guard == nil {
 		return nil
 	}
-	if ok, err := k.districts.IsStored(ctx, known); ok || err != nil {
+
+	isStored, err := k.districts.IsStored(ctx, known)
+	if err != nil {
 		return err
+	}
+	if isStored {
+		return nil
 	}
 	return k.handleRollback(ctx, k.store, known)
 }
 
-// CheckPosition records a commit that won at a log position. before is what LastSeen returned before
-// the commit was sent.
+// CheckPosition records a commit that won at the log positions first to last. before is what LastSeen returned before
+// the commit was sent. If the commit does not lie beyond that, the log has shrunk, and CheckPosition begins an epoch.
+// It only logs a failure, because the commit is durable.
 func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, before, first, last int64) {
 	if k.guard == nil {
 		return
@@ -168,10 +220,13 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 		k.see(known, last)
 		return
 	}
-	if seen := k.takeHighWaterMarks(known.District)[known.District]; seen.register != nil {
-		if err := k.handleRollback(ctx, k.store, seen.register); err != nil {
-			health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
-		}
+
+	mark := k.takeHighWaterMarks(known.District)[known.District]
+	if mark.register == nil {
+		return // a concurrent call has taken the mark, and handles the rollback
+	}
+	if err := k.handleRollback(ctx, k.store, mark.register); err != nil {
+		health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 	}
 }
 
@@ -180,27 +235,39 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 //
 // If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
 // that needs approval begins in all of them.
-func (k *Keeper) handleRollback(ctx context.Context, s store.Store, known *register.State) error {
+func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *register.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	k.stopWork()
-	now, _, err := k.instantIn(ctx, s)
+
+	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
 	}
-	isNew := func(e register.Epoch) bool {
-		return e.ID != "" && !slices.ContainsFunc(known.Epochs(), func(old register.Epoch) bool { return old.ID == e.ID })
+
+	isNew := func(epoch register.Epoch) bool {
+		isSame := func(old register.Epoch) bool { return old.ID == epoch.ID }
+		return epoch.ID != "" && !slices.ContainsFunc(known.Epochs(), isSame)
 	}
-	state, err := k.beginEpoch(ctx, s, catalogue.New(s), known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
-		return !state.HasLeft() && !isNew(state.Epoch())
+	state, err := k.beginEpoch(ctx, db, catalogue.New(db), epochRequest{
+		district: known.District,
+		epoch:    register.Epoch{Cause: register.Shrunk},
+		now:      now,
+		isNeeded: func(state *register.State) bool { return !state.HasLeft() && !isNew(state.Epoch()) },
 	})
 	if err != nil {
 		return err
 	}
-	if e := state.Epoch(); e.Cause == register.Promoted || e.Cause == register.FailedOver && isNew(e) {
-		if err := k.beginEpochs(ctx, s, register.Epoch{Cause: register.FailedOver, Occasion: e.Occasion}); err != nil {
+
+	// A failover that another node has recorded here may not have reached all districts yet.
+	latest := state.Epoch()
+	isNewFailover := latest.Cause == register.FailedOver && isNew(latest)
+	if latest.Cause == register.Promoted || isNewFailover {
+		failover := register.Epoch{Cause: register.FailedOver, Occasion: latest.Occasion}
+		if err := k.beginEpochs(ctx, db, failover); err != nil {
 			return err
 		}
 	}
+
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 	return nil
@@ -212,16 +279,23 @@ type answering struct {
 	districts *directory.Districts
 }
 
-func (s answering) Districts(ctx context.Context, names ...string) ([]store.District, error) {
-	return s.districts.Logs(ctx, names...)
+func (db answering) Districts(ctx context.Context, names ...string) ([]store.District, error) {
+	return db.districts.Logs(ctx, names...)
 }
 
 // Watch looks for signs of a rollback that neither a commit nor a new connection would show, until ctx ends. It
-// leaves it to the loop to log that the store does not answer.
+// ignores errors, because the scheduler logs that the store does not answer.
 func (k *Keeper) Watch(ctx context.Context, poll time.Duration) {
 	server, isServer := k.store.(store.Server)
-	for i := 1; isServer && concurrent.Sleep(ctx, poll); i++ {
-		if server.CheckServer(ctx) == nil && i%pollsPerComparison == 0 {
+	if !isServer {
+		return
+	}
+
+	for polls := 1; concurrent.Sleep(ctx, poll); polls++ {
+		if err := server.CheckServer(ctx); err != nil {
+			continue
+		}
+		if polls%pollsPerComparison == 0 {
 			_ = k.compare(ctx, answering{k.store, k.districts}, false)
 		}
 	}
