@@ -20,14 +20,18 @@ import (
 
 // Config says what a [Clock] works with.
 type Config struct {
-	Store     store.Store
+	// Store keeps the last trusted instant, and may have a clock of its own.
+	Store store.Store
+	// Districts tells when the store was last written to, and the local time for messages.
 	Districts *directory.Districts
+	// Registers provides the calendar in which downtime is counted.
 	Registers *directory.Registers
-	Log       *slog.Logger
-	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
-	// it; with a negative Skew the store's clock is ignored.
+	// Log is told when the clock stops being trusted, and when it is trusted again.
+	Log *slog.Logger
+	// LocalNow is this machine's clock.
 	LocalNow func() time.Time
-	Skew     time.Duration
+	// Skew is how far the store's clock may differ from LocalNow. If it is negative, the store's clock is ignored.
+	Skew time.Duration
 	// Virtual is set if the store has a virtual clock, which never moves by itself.
 	Virtual bool
 	// WhenTrusted, if not nil, is called before [Clock.Now] returns a reading of a real clock, and can make it fail. It
@@ -69,8 +73,13 @@ func New(config Config) *Clock {
 func (c *Clock) Of(s store.Store) *Clock {
 	registers := directory.NewRegisters(s, directory.CacheTTL(s))
 	return New(Config{
-		Store: s, Districts: directory.NewDistricts(s, directory.New(s), registers), Registers: registers,
-		Log: c.log, LocalNow: c.localNow, Skew: c.skew, Virtual: c.virtual,
+		Store:     s,
+		Districts: directory.NewDistricts(s, directory.New(s), registers),
+		Registers: registers,
+		Log:       c.log,
+		LocalNow:  c.localNow,
+		Skew:      c.skew,
+		Virtual:   c.virtual,
 	})
 }
 
@@ -93,10 +102,12 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 		now, _, err := c.store.Now(ctx)
 		return calendar.Truncate(now), err
 	}
+
 	now, err := c.source.now(ctx)
 	if err != nil {
 		return time.Time{}, err
 	}
+
 	if c.isDoubted() {
 		if err := c.checkTrust(ctx, now); err != nil {
 			return time.Time{}, err
@@ -117,9 +128,13 @@ func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	if untrusted, ok := errors.AsType[*UntrustedClockError](err); ok {
 		return untrusted.Trusted, nil
 	}
-	if err != nil || c.virtual || c.source.wall == nil {
+	if err != nil {
 		return now, err
 	}
+	if c.virtual || c.source.wall == nil {
+		return now, nil
+	}
+
 	storeTime, err := c.source.wall.WallTime(ctx)
 	return calendar.Later(now, calendar.Truncate(storeTime)), err
 }

@@ -62,21 +62,24 @@ func newSource(st store.Store, local func() time.Time, maxSkew time.Duration) *s
 }
 
 // now returns the current instant, in UTC and truncated to microseconds.
-func (s *source) now(ctx context.Context) (time.Time, error) {
+func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	if s.wall == nil {
 		return calendar.Truncate(s.local()), nil
 	}
-	r := s.last.Load()
-	if r == nil || time.Since(r.received) > refreshAfter {
-		var err error
-		if r, err = s.refresh(ctx, r); err != nil {
+
+	last := s.last.Load()
+	if last == nil || time.Since(last.received) > refreshAfter {
+		last, err = s.refresh(ctx, last)
+		if err != nil {
 			return time.Time{}, err
 		}
 	}
-	elapsed := time.Since(r.received)
-	now := r.storeTime.Add(elapsed - elapsed/maxDrift)
-	if by := s.local().Sub(now); by.Abs() > s.maxSkew {
-		return time.Time{}, &SkewError{By: by}
+
+	// Count a little less than has elapsed, so that a fast machine does not get ahead of the store.
+	elapsed := time.Since(last.received)
+	now := last.storeTime.Add(elapsed - elapsed/maxDrift)
+	if skew := s.local().Sub(now); skew.Abs() > s.maxSkew {
+		return time.Time{}, &SkewError{By: skew}
 	}
 	return calendar.Truncate(now), nil
 }
@@ -84,24 +87,27 @@ func (s *source) now(ctx context.Context) (time.Time, error) {
 // refresh reads the store's clock. Only one caller does so; the others use the old reading
 // until it expires.
 func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
-	isUsable := old != nil && time.Since(old.received) < expireAfter
-	if !isUsable {
+	oldIsUsable := old != nil && time.Since(old.received) < expireAfter
+	if !oldIsUsable {
 		s.mu.Lock()
 	} else if !s.mu.TryLock() {
-		return old, nil
+		return old, nil // another caller is refreshing it
 	}
 	defer s.mu.Unlock()
-	if r := s.last.Load(); r != old {
-		return r, nil // another caller has refreshed it
+
+	if latest := s.last.Load(); latest != old {
+		return latest, nil // another caller has refreshed it
 	}
-	t, err := s.wall.WallTime(ctx)
-	if err != nil && isUsable {
-		return old, nil
-	}
+
+	storeTime, err := s.wall.WallTime(ctx)
 	if err != nil {
+		if oldIsUsable {
+			return old, nil
+		}
 		return nil, err
 	}
-	r := &reading{storeTime: t, received: time.Now()}
-	s.last.Store(r)
-	return r, nil
+
+	fresh := &reading{storeTime: storeTime, received: time.Now()}
+	s.last.Store(fresh)
+	return fresh, nil
 }

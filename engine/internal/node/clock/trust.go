@@ -48,7 +48,8 @@ type UntrustedClockError struct {
 }
 
 func (e *UntrustedClockError) Error() string {
-	return fmt.Sprintf("the clock shows %s, but the last trusted time is %s", e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
+	return fmt.Sprintf("the clock shows %s, but the last trusted time is %s",
+		e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
 }
 
 // Is matches store.ErrUnavailable, because the clock can be corrected or confirmed.
@@ -75,9 +76,12 @@ func (a anchor) now() time.Time {
 	return a.at.Add(max(time.Since(a.set), uptime()-a.uptime)).Truncate(time.Microsecond)
 }
 
-// explains reports whether elapsed time accounts for a reading of the clock.
+// explains reports whether elapsed time accounts for a reading of the clock, with or without the time for which the
+// machine has slept.
 func (a anchor) explains(seen time.Time) bool {
-	return seen.Sub(a.at.Add(time.Since(a.set))).Abs() < MaxJump || seen.Sub(a.now()).Abs() < MaxJump
+	isNear := func(expected time.Time) bool { return seen.Sub(expected).Abs() < MaxJump }
+	withoutSleep := a.at.Add(time.Since(a.set))
+	return isNear(withoutSleep) || isNear(a.now())
 }
 
 // trust is what a node knows about its clock.
@@ -100,66 +104,89 @@ const (
 
 // checkTrust returns an *UntrustedClockError unless a reading of the clock is to be trusted.
 func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
-	t := &c.trust
-	t.mu.RLock()
-	isTrusted := t.state == witnessed || t.state == trusting && t.anchor.explains(seen)
-	t.mu.RUnlock()
+	trust := &c.trust
+
+	// Every command comes here, so the usual case takes only the read lock.
+	trust.mu.RLock()
+	isTrusted := trust.state == witnessed || (trust.state == trusting && trust.anchor.explains(seen))
+	trust.mu.RUnlock()
 	if isTrusted {
 		return nil
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
+
+	trust.mu.Lock()
+	defer trust.mu.Unlock()
 	if err := c.judge(ctx, seen); err != nil {
 		return err
 	}
-	if t.state == untrustedAtStart || t.state == untrustedSinceJump {
+	if trust.state == untrustedAtStart || trust.state == untrustedSinceJump {
 		zone, _ := c.districts.Zone(ctx, "") // UTC will do for a message
-		return &UntrustedClockError{Seen: seen, Trusted: t.anchor.now(), Zone: zone}
+		return &UntrustedClockError{Seen: seen, Trusted: trust.anchor.now(), Zone: zone}
 	}
 	return nil
 }
 
 // judge updates the state of trust for a reading of the clock. The caller holds the lock.
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
-	t := &c.trust
-	switch t.state {
+	trust := &c.trust
+	switch trust.state {
 	case witnessed:
 		return nil
 	case trusting, untrustedSinceJump:
-		if t.state = untrustedSinceJump; t.anchor.explains(seen) {
-			t.state = trusting
+		// A clock that has jumped is trusted again as soon as it is set right.
+		if trust.anchor.explains(seen) {
+			trust.state = trusting
 			return nil
 		}
+		trust.state = untrustedSinceJump
 	case unjudged:
+		// The source has compared the reading with the store's clock, which may be another machine's.
 		if c.source.wall != nil {
-			if isElsewhere, err := c.source.wall.IsElsewhere(ctx); err != nil || isElsewhere {
-				if isElsewhere {
-					t.state = witnessed
-				}
+			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
+			if isElsewhere {
+				trust.state = witnessed
+				return err
+			}
+			if err != nil {
 				return err
 			}
 		}
 	}
-	if t.state != unjudged && time.Since(t.checkedAt) < confirmationInterval {
+
+	checkedLately := trust.state != unjudged && time.Since(trust.checkedAt) < confirmationInterval
+	if checkedLately {
 		return nil
 	}
-	item, last, err := c.readTrust(ctx)
+	return c.judgeByStore(ctx, seen)
+}
+
+// judgeByStore updates the state of trust from the last trusted instant in the store. The caller holds the lock.
+func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
+	trust := &c.trust
+	item, lastWritten, err := c.readTrust(ctx)
 	if err != nil {
 		return err
 	}
-	t.checkedAt = time.Now()
+	trust.checkedAt = time.Now()
+
 	// Somebody has confirmed the clock, or another node sees the same and trusts it.
 	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
-	if t.state != untrustedSinceJump && !isTrusted {
-		if isTrusted, err = c.mayStart(ctx, seen, item, last); err != nil {
+
+	// A gap may be downtime, unless this process has seen the clock jump.
+	if !isTrusted && trust.state != untrustedSinceJump {
+		isTrusted, err = c.mayStart(ctx, seen, item, lastWritten)
+		if err != nil {
 			return err
 		}
 	}
+
 	switch {
 	case isTrusted:
-		t.state, t.anchor = trusting, newAnchor(seen)
-	case t.state == unjudged:
-		t.state, t.anchor = untrustedAtStart, newAnchor(item.At)
+		trust.state = trusting
+		trust.anchor = newAnchor(seen)
+	case trust.state == unjudged:
+		trust.state = untrustedAtStart
+		trust.anchor = newAnchor(item.At)
 	}
 	return nil
 }
@@ -167,52 +194,77 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 // readTrust returns the store's last trusted instant, which is zero for an empty store, and the
 // district that was written to last. Every entry and record was made at a trusted instant, so a
 // later one replaces the item.
-func (c *Clock) readTrust(ctx context.Context) (item trustItem, last store.District, err error) {
+func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error) {
 	districts, err := c.districts.Logs(ctx)
 	missing, err := directory.Missing(err)
-	if err != nil || len(districts) == 0 {
-		return trustItem{}, last, err
+	if err != nil {
+		return trustItem{}, store.District{}, err
 	}
+	if len(districts) == 0 {
+		return trustItem{}, store.District{}, nil
+	}
+
+	value, err := c.readTrustBytes(ctx, len(missing) > 0)
+	if err != nil {
+		return trustItem{}, store.District{}, err
+	}
+	var item trustItem
+	if value != nil {
+		if err := json.Unmarshal(value, &item); err != nil {
+			return trustItem{}, store.District{}, fmt.Errorf("%w: the last trusted time: %w", store.ErrCorrupt, err)
+		}
+	}
+
+	lastWritten := slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) })
+	if lastWritten.Last.After(item.At) {
+		item = trustItem{At: lastWritten.Last}
+	}
+	return item, lastWritten, nil
+}
+
+// readTrustBytes returns the stored trustItem, or nil if there is none. If some districts are missing, the item may be
+// on a host that is down. It then waits only briefly, and returns nil without an answer, so that the entries must do.
+func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte, error) {
 	read := func(ctx context.Context, _ []string) ([]byte, error) {
 		return kv.Clock.Bytes(ctx, c.store, kv.WholeStore, "")
 	}
-	var value []byte
-	if len(missing) == 0 {
-		value, err = read(ctx, nil)
-	} else if value, err = directory.ReadInTime(ctx, kv.WholeStore, read); errors.Is(err, store.ErrUnavailable) {
-		value, err = nil, nil // it is kept on a host that is down, so the entries must do
+	if !someAreMissing {
+		return read(ctx, nil)
 	}
-	if err != nil {
-		return item, last, err
+
+	value, err := directory.ReadInTime(ctx, kv.WholeStore, read)
+	if errors.Is(err, store.ErrUnavailable) {
+		return nil, nil
 	}
-	if value != nil {
-		if err := json.Unmarshal(value, &item); err != nil {
-			return item, last, fmt.Errorf("%w: the last trusted time: %w", store.ErrCorrupt, err)
-		}
-	}
-	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(item.At) {
-		item = trustItem{At: last.Last}
-	}
-	return item, last, nil
+	return value, err
 }
 
 // mayStart reports whether a process that has measured no time yet may trust the clock. Downtime
 // is counted in the calendar of the district last.
 func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
-	switch gap := seen.Sub(item.At); {
-	case item.At.IsZero():
-		return true, nil
-	case gap <= -MaxJump, item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo):
-		return false, nil
-	case gap <= maxDowntime*24*time.Hour:
-		return true, nil
+	if item.At.IsZero() {
+		return true, nil // an empty store has nothing to compare with
 	}
+
+	gap := seen.Sub(item.At)
+	isBehind := gap <= -MaxJump
+	stillShowsJump := item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo)
+	if isBehind || stillShowsJump {
+		return false, nil
+	}
+	if gap <= maxDowntime*24*time.Hour {
+		return true, nil // that cannot be too many working days, whatever the calendar
+	}
+
 	reg, err := c.registers.Refresh(ctx, last.Name)
 	if err != nil {
 		return false, err
 	}
-	days, beyond := reg.LatestCalendar().OpenDays(item.At, seen)
-	return beyond == nil && days <= maxDowntime, nil
+	days, err := reg.LatestCalendar().OpenDays(item.At, seen)
+	if err != nil {
+		return false, nil // the calendar does not cover the gap, so it cannot vouch for the clock
+	}
+	return days <= maxDowntime, nil
 }
 
 func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
@@ -225,9 +277,11 @@ func (c *Clock) Trust(ctx context.Context, seen time.Time) error {
 	if err := c.writeTrust(ctx, trustItem{At: seen}); err != nil {
 		return err
 	}
+
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
-	c.trust.state, c.trust.anchor = trusting, newAnchor(seen)
+	c.trust.state = trusting
+	c.trust.anchor = newAnchor(seen)
 	return nil
 }
 
@@ -241,10 +295,15 @@ func (c *Clock) Distrust() {
 // Watch records the trusted instant each minute, and logs and records an untrusted clock, until ctx ends.
 // It looks at the clock once in every poll.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
-	var recordedAt, loggedAt time.Time // loggedAt is zero while the clock is trusted
+	var recordedAt time.Time // when the trusted instant was last recorded; zero if that is due at once
+	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted
+
 	for c.isDoubted() && ctx.Err() == nil {
 		now, err := c.Now(ctx)
+		isTrusted := err == nil
 		untrusted, isUntrusted := errors.AsType[*UntrustedClockError](err)
+
+		// After any other error, nothing is known about the clock until the next poll.
 		switch {
 		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
 			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
@@ -252,14 +311,17 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 			if loggedAt.IsZero() {
 				c.recordJump(ctx, untrusted)
 			}
-			loggedAt, recordedAt = time.Now(), time.Time{}
-		case err == nil && time.Since(recordedAt) >= trustInterval:
+			loggedAt = time.Now()
+			recordedAt = time.Time{}
+		case isTrusted && time.Since(recordedAt) >= trustInterval:
 			if !loggedAt.IsZero() {
 				c.log.InfoContext(ctx, "the system clock is trusted again", "clock", now)
 			}
-			loggedAt, recordedAt = time.Time{}, time.Now()
+			loggedAt = time.Time{}
+			recordedAt = time.Now()
 			c.renewTrust(ctx, now)
 		}
+
 		concurrent.Sleep(ctx, poll)
 	}
 }
@@ -270,6 +332,7 @@ func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	c.trust.mu.Lock()
 	c.trust.anchor = newAnchor(now)
 	c.trust.mu.Unlock()
+
 	if err := c.writeTrust(ctx, trustItem{At: now}); err != nil {
 		health.LogError(ctx, c.log, "cannot record the last trusted time", "", err)
 	}
@@ -283,6 +346,7 @@ func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) 
 	if !hasJumped {
 		return
 	}
+
 	if err := c.writeTrust(ctx, trustItem{At: untrusted.Trusted, JumpedTo: untrusted.Seen}); err != nil {
 		health.LogError(ctx, c.log, "cannot record that the system clock has jumped", "", err)
 	}

@@ -61,10 +61,12 @@ func (c *Cursor) Load(ctx context.Context) error {
 	if c.loaded {
 		return nil
 	}
+
 	value, err := c.store.Cursor(ctx, c.district, c.name)
 	if err != nil {
 		return err
 	}
+
 	c.loaded = true
 	c.value = value
 	c.savedAt = time.Time{}
@@ -76,19 +78,24 @@ func (c *Cursor) MoveTo(ctx context.Context, to int64) error {
 	if to <= c.value {
 		return nil
 	}
-	return c.Moved(to, c.store.SetCursor(ctx, c.district, c.name, c.value, to))
+	err := c.store.SetCursor(ctx, c.district, c.name, c.value, to)
+	return c.Moved(to, err)
 }
 
 // Moved records the result of a store call that moves the cursor. A conflict is no error:
 // another node has moved the cursor, and the next Load continues from there.
 func (c *Cursor) Moved(to int64, err error) error {
-	if c.loaded = c.loaded && err == nil; err == nil {
-		c.value, c.savedAt = to, time.Now()
+	if err != nil {
+		c.loaded = false // the stored value is no longer known
+		if errors.Is(err, store.ErrConflict) {
+			return nil
+		}
+		return err
 	}
-	if errors.Is(err, store.ErrConflict) {
-		return nil
-	}
-	return err
+
+	c.value = to
+	c.savedAt = time.Now()
+	return nil
 }
 
 // Log says where a district's log ends, and how far its readers have come.

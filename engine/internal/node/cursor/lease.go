@@ -37,7 +37,9 @@ func (l *Lease) IsHeld() bool { return l.cursor.value%2 == 1 }
 // Await reports whether the lease can be taken: it is free, or its holder has not renewed it for a
 // period. It gives up as soon as the holder shows a sign of life.
 func (l *Lease) Await(ctx context.Context) (bool, error) {
-	seen, since := l.cursor.value, time.Now()
+	seen := l.cursor.value
+	since := time.Now()
+
 	for l.IsHeld() && l.cursor.value == seen {
 		if time.Since(since) > l.period {
 			return true, nil
@@ -45,7 +47,8 @@ func (l *Lease) Await(ctx context.Context) (bool, error) {
 		if !concurrent.Sleep(ctx, l.period/leasePolls) {
 			return false, ctx.Err()
 		}
-		l.cursor.loaded = false
+
+		l.cursor.Unload()
 		if err := l.cursor.Load(ctx); err != nil {
 			return false, err
 		}
@@ -55,7 +58,7 @@ func (l *Lease) Await(ctx context.Context) (bool, error) {
 
 // Acquire takes or renews the lease. It returns store.ErrFenced if another node was faster.
 func (l *Lease) Acquire(ctx context.Context) error {
-	next := (l.cursor.value + 1) | 1
+	next := (l.cursor.value + 1) | 1 // the next odd number
 	err := l.cursor.store.SetCursor(ctx, l.cursor.district, l.cursor.name, l.cursor.value, next)
 	if errors.Is(err, store.ErrConflict) {
 		return store.ErrFenced
@@ -91,52 +94,69 @@ type Steps struct {
 func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+
+	// The timer starts before the lease is taken, so that it fires before another node can take over.
 	lapse := time.AfterFunc(l.period, func() { stop(errLapsed) })
 	defer lapse.Stop()
 	if err := l.Acquire(ctx); err != nil {
 		return false, err
 	}
+
 	err = steps.loadAndWork(ctx, stop, l.period, lapse)
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(time.Second, l.period/leaseRenewals))
+
+	// Save and release even if ctx has ended.
+	cleanupTimeout := max(time.Second, l.period/leaseRenewals)
+	cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
 	if steps.Save != nil {
-		err = cmp.Or(err, steps.Save(last))
+		saveErr := steps.Save(cleanupCtx)
+		err = cmp.Or(err, saveErr)
 	}
-	_ = l.release(last) // on failure the lease runs out
+	_ = l.release(cleanupCtx) // on failure the lease runs out
 	return true, err
 }
 
 // loadAndWork loads, and then works while it renews the lease. It returns the error of loading, or the cause for which
 // the work was stopped.
-func (s Steps) loadAndWork(ctx context.Context, stop context.CancelCauseFunc, period time.Duration, lapse *time.Timer) error {
+func (s Steps) loadAndWork(
+	ctx context.Context, stop context.CancelCauseFunc, period time.Duration, lapse *time.Timer,
+) error {
 	if s.Load != nil {
 		if err := s.Load(ctx); err != nil {
 			return err
 		}
 	}
-	var keeper sync.WaitGroup
-	ended := make(chan struct{})
-	keeper.Go(func() {
-		if err := keepRenewing(ctx, period, ended, lapse, s.Renew); err != nil {
+
+	var renewer sync.WaitGroup
+	workEnded := make(chan struct{})
+	renewer.Go(func() {
+		if err := keepRenewing(ctx, period, workEnded, lapse, s.Renew); err != nil {
 			stop(err)
 		}
 	})
+
 	s.Work(ctx, stop)
-	close(ended)
-	keeper.Wait()
+	close(workEnded)
+	renewer.Wait()
 	return context.Cause(ctx)
 }
 
-// keepRenewing calls renew and puts off lapse, until ended is closed or that fails.
-func keepRenewing(ctx context.Context, period time.Duration, ended <-chan struct{}, lapse *time.Timer, renew func(context.Context) error) error {
+// keepRenewing calls renew regularly and puts off the timer lapse, until ended is closed or renew fails.
+func keepRenewing(
+	ctx context.Context, period time.Duration, ended <-chan struct{}, lapse *time.Timer,
+	renew func(context.Context) error,
+) error {
 	ticker := time.NewTicker(period / leaseRenewals)
 	defer ticker.Stop()
+
 	for {
 		select {
 		case <-ended:
 			return nil
 		case <-ticker.C:
 		}
+
+		// Other nodes may see the renewal long before its answer arrives, so the period counts from its start.
 		began := time.Now()
 		if err := renew(ctx); err != nil {
 			return err
@@ -163,27 +183,44 @@ func (ls Leases) PollInterval() time.Duration { return ls.period / leasePolls }
 // Among returns the lease of a subscription, given the cursors of its district as the caller has just read them.
 func (ls Leases) Among(cursors map[string]int64, district, subscription string) Lease {
 	name := leasePrefix + subscription
-	return Lease{Cursor{store: ls.store, district: district, name: name, loaded: true, value: cursors[name]}, ls.period}
+	return Lease{
+		cursor: Cursor{store: ls.store, district: district, name: name, loaded: true, value: cursors[name]},
+		period: ls.period,
+	}
 }
 
 // Exclusively does some work under a lease of that name in a district, and reports whether it did. It does
 // not if a living node has the lease. The context of the work ends if the lease is lost. If the work was
 // done, the error is the work's own.
-func (ls Leases) Exclusively(ctx context.Context, district, name string, work func(context.Context) error) (isDone bool, err error) {
-	l := Lease{Cursor{store: ls.store, district: district, name: leasePrefix + ":" + name}, ls.period}
-	if err := l.cursor.Load(ctx); err != nil {
+func (ls Leases) Exclusively(
+	ctx context.Context, district, name string, work func(context.Context) error,
+) (isDone bool, err error) {
+	lease := Lease{
+		cursor: Cursor{store: ls.store, district: district, name: leasePrefix + ":" + name},
+		period: ls.period,
+	}
+	if err := lease.cursor.Load(ctx); err != nil {
 		return false, err
 	}
-	if ok, err := l.Await(ctx); !ok {
+
+	canTake, err := lease.Await(ctx)
+	if err != nil {
 		return false, err
 	}
+	if !canTake {
+		return false, nil
+	}
+
 	var workErr error
-	isDone, err = l.Run(ctx, Steps{
+	wasHeld, err := lease.Run(ctx, Steps{
 		Work:  func(ctx context.Context, _ context.CancelCauseFunc) { workErr = work(ctx) },
-		Renew: l.Acquire,
+		Renew: lease.Acquire,
 	})
-	if isDone || errors.Is(err, store.ErrFenced) {
-		return isDone, workErr
+	if wasHeld {
+		return true, workErr
+	}
+	if errors.Is(err, store.ErrFenced) {
+		return false, nil // another node was faster
 	}
 	return false, err
 }

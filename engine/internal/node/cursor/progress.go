@@ -33,10 +33,13 @@ func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 	if !p.started || first <= p.done {
 		return
 	}
+
+	// Dropping the ranges loses nothing, because the reader then reads them from the log.
 	if p.own == nil || len(p.own) == maxOwnRanges {
 		p.own = map[int64]logRange{}
 	}
-	p.own[first], p.ownEnd = logRange{last, records}, max(p.ownEnd, last)
+	p.own[first] = logRange{last: last, records: records}
+	p.ownEnd = max(p.ownEnd, last)
 	p.skipEmptyRanges()
 }
 
@@ -45,37 +48,54 @@ func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 func (p *Progress) ownAfter(position int64) (records []store.Record, last int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	last = max(position, p.done)
-	for s, ok := p.own[last+1]; ok; s, ok = p.own[last+1] {
-		records, last = append(records, s.records...), s.last
+	for {
+		next, ok := p.own[last+1]
+		if !ok {
+			return records, last
+		}
+		records = append(records, next.records...)
+		last = next.last
 	}
-	return records, last
 }
 
 // HasGap reports whether own commits reach end, but not in an unbroken run after a position.
 func (p *Progress) HasGap(position, end int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	last := max(position, p.done)
-	for s, ok := p.own[last+1]; ok; s, ok = p.own[last+1] {
-		last = s.last
+	for {
+		next, ok := p.own[last+1]
+		if !ok {
+			return last < end && p.ownEnd >= end
+		}
+		last = next.last
 	}
-	return last < end && p.ownEnd >= end
 }
 
 // AdvanceTo records that nothing is left to handle up to a position.
 func (p *Progress) AdvanceTo(position int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.started, p.done = true, max(p.done, position)
+
+	p.started = true
+	p.done = max(p.done, position)
 	maps.DeleteFunc(p.own, func(first int64, _ logRange) bool { return first <= p.done })
 	p.skipEmptyRanges()
 }
 
+// skipEmptyRanges advances p.done over the own commits that follow it and hold nothing for the reader. The caller
+// holds p.mu.
 func (p *Progress) skipEmptyRanges() {
-	for s, ok := p.own[p.done+1]; ok && len(s.records) == 0; s, ok = p.own[p.done+1] {
+	for {
+		next, ok := p.own[p.done+1]
+		if !ok || len(next.records) > 0 {
+			return
+		}
 		delete(p.own, p.done+1)
-		p.done = s.last
+		p.done = next.last
 	}
 }
 
@@ -90,7 +110,8 @@ func (p *Progress) SetSaved(position int64) {
 func (p *Progress) Rewind() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.done, p.own = p.saved, nil
+	p.done = p.saved
+	p.own = nil
 }
 
 // IsStarted reports whether it is known how far the reader has come.

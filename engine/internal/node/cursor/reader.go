@@ -71,43 +71,60 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
-		r.read, r.failed = r.value, nil
+		r.read = r.value
+		r.failed = nil
 	}
+
+	// A failure to read does not keep the records that were read from being handled.
 	page, readErr := r.takeFailed(ctx)
-	flush := func() (err error) {
-		if len(page) > 0 {
-			err = handle(page)
-		}
-		page, r.loaded = nil, r.loaded && err == nil
-		return err
-	}
 	for rec, err := range r.Unread(ctx, end) {
 		if err != nil {
 			readErr = errors.Join(readErr, err)
 			break
 		}
-		if page = append(page, rec); len(page) < PageSize {
+		page = append(page, rec)
+		if len(page) < PageSize {
 			continue
 		}
-		if err := flush(); !r.loaded || ctx.Err() != nil {
-			return errors.Join(readErr, err)
+
+		handleErr := r.handlePage(page, handle)
+		if !r.loaded || ctx.Err() != nil { // a failed page and a lost cursor both unload the cursor
+			return errors.Join(readErr, handleErr)
 		}
+		page = nil
 	}
-	err := flush()
+
+	handleErr := r.handlePage(page, handle)
 	if r.loaded && len(r.failed) == 0 {
 		r.Progress.AdvanceTo(r.read)
 	}
-	return errors.Join(readErr, err)
+	return errors.Join(readErr, handleErr)
 }
 
-// takeFailed reads the failed records again. Those that it cannot read stay failed.
-func (r *Reader) takeFailed(ctx context.Context) (records []store.Record, err error) {
+// handlePage calls handle unless the page is empty. After an error it unloads the cursor, because r.read has passed
+// records that were not handled.
+func (r *Reader) handlePage(page []store.Record, handle func(page []store.Record) error) error {
+	if len(page) == 0 {
+		return nil
+	}
+	if err := handle(page); err != nil {
+		r.Unload()
+		return err
+	}
+	return nil
+}
+
+// takeFailed reads the failed records again, unless their retry is delayed. Those that it cannot read stay failed.
+func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	if time.Now().Before(r.retryAt) {
 		return nil, nil
 	}
-	var errs concurrent.Errors
+
 	failed := r.failed
 	r.failed = nil
+
+	var records []store.Record
+	var errs concurrent.Errors
 	for _, position := range slices.Sorted(maps.Keys(failed)) {
 		for rec, err := range r.store.Log(ctx, r.district, position-1) {
 			if err != nil {
@@ -116,7 +133,7 @@ func (r *Reader) takeFailed(ctx context.Context) (records []store.Record, err er
 			} else {
 				records = append(records, rec)
 			}
-			break
+			break // only the record at position is wanted
 		}
 	}
 	return records, errs.Join()
@@ -126,33 +143,44 @@ func (r *Reader) takeFailed(ctx context.Context) (records []store.Record, err er
 // node's own commits from memory, and reads the log only to close a gap before end.
 func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
-		yieldOwn := func() bool {
-			own, last := r.Progress.ownAfter(r.read)
-			for _, rec := range own {
-				if r.read = rec.Position; !yield(rec, nil) {
-					return false
-				}
-			}
-			r.read = last
-			return true
-		}
-		if !yieldOwn() || r.read >= end {
+		if !r.yieldOwn(yield) {
 			return
 		}
+		if r.read >= end {
+			return
+		}
+
 		for rec, err := range r.store.Log(ctx, r.district, r.read) {
 			if err != nil {
 				yield(rec, err)
 				return
 			}
-			if r.read = rec.Position; r.wants(rec) && !yield(rec, nil) {
+			r.read = rec.Position
+			if r.wants(rec) && !yield(rec, nil) {
 				return
 			}
 			if r.read >= end {
 				break
 			}
 		}
-		yieldOwn()
+
+		// Now that the gap is closed, more of this node's own commits may follow.
+		r.yieldOwn(yield)
 	}
+}
+
+// yieldOwn yields the wanted records of the unbroken run of this node's commits after r.read, and advances r.read. It
+// reports false if yield did.
+func (r *Reader) yieldOwn(yield func(store.Record, error) bool) bool {
+	records, last := r.Progress.ownAfter(r.read)
+	for _, rec := range records {
+		r.read = rec.Position
+		if !yield(rec, nil) {
+			return false
+		}
+	}
+	r.read = last
+	return true
 }
 
 // Fail marks the position of an entry of a case to be handled again by the next CatchUp.
