@@ -51,14 +51,16 @@ import (
 
 // Config says what a Node works with.
 type Config struct {
+	// Store is the database of the node's districts.
 	Store store.Store
 	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
 	Attachments store.Attachments
-	Log         *slog.Logger
-	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
-	// it; with a negative Skew the store's clock is ignored.
+	// Log gets the failures of background work.
+	Log *slog.Logger
+	// LocalNow is this machine's clock.
 	LocalNow func() time.Time
-	Skew     time.Duration
+	// Skew is how far the store's clock may differ from LocalNow. If it is negative, the store's clock is ignored.
+	Skew time.Duration
 	// Virtual is set if the store has a virtual clock, which never moves by itself.
 	Virtual bool
 	// Lease is how long a lease lasts.
@@ -126,10 +128,15 @@ func (n *Node) ForCopy(to store.Store) *Node {
 
 // NewProjector returns a projector for a node from [Node.Over]. until and isPast are those of its overlay.
 func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
-	return projection.NewProjector(projection.Config{
-		Store: n.Store, Districts: n.Districts, Registers: n.Registers,
-		Cases: n.Cases, Scheduler: n.Scheduler, Courier: n.Courier,
-	}, until, isPast)
+	config := projection.Config{
+		Store:     n.Store,
+		Districts: n.Districts,
+		Registers: n.Registers,
+		Cases:     n.Cases,
+		Scheduler: n.Scheduler,
+		Courier:   n.Courier,
+	}
+	return projection.NewProjector(config, until, isPast)
 }
 
 // build makes the parts that the node does not share with another. It runs for every query, so it must stay cheap.
@@ -146,44 +153,89 @@ func (n *Node) build(instantDelivery bool) {
 	n.Districts = directory.NewDistricts(n.Store, n.Directory, n.Registers)
 
 	n.Health = health.New(health.Config{
-		Store: n.Store, Directory: n.Directory, Log: n.Log, LocalNow: n.LocalNow, Virtual: n.Virtual,
+		Store:     n.Store,
+		Directory: n.Directory,
+		Log:       n.Log,
+		LocalNow:  n.LocalNow,
+		Virtual:   n.Virtual,
 	})
 	n.Clock = clock.New(clock.Config{
-		Store: n.Store, Districts: n.Districts, Registers: n.Registers,
-		Log: n.Log, LocalNow: n.LocalNow, Skew: n.Skew, Virtual: n.Virtual,
+		Store:     n.Store,
+		Districts: n.Districts,
+		Registers: n.Registers,
+		Log:       n.Log,
+		LocalNow:  n.LocalNow,
+		Skew:      n.Skew,
+		Virtual:   n.Virtual,
+		// This is a closure because n.Epochs is not built yet.
 		WhenTrusted: func(ctx context.Context) error { return n.Epochs.FinishOwedRestore(ctx) },
 	})
 	n.Epochs = epoch.New(epoch.Config{
-		Store: n.Store, Machines: n.Machines, Districts: n.Districts, Registers: n.Registers, Clock: n.Clock,
-		Log: n.Log, Caches: &n.Caches,
+		Store:     n.Store,
+		Machines:  n.Machines,
+		Districts: n.Districts,
+		Registers: n.Registers,
+		Clock:     n.Clock,
+		Log:       n.Log,
+		Caches:    &n.Caches,
 	})
 	n.Leases = cursor.NewLeases(n.Store, n.Lease)
 
 	n.Cases = txn.New(txn.Config{
-		Store: n.Store, Attachments: n.Attachments, Machines: n.Machines, Registers: n.Registers,
-		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs,
-		Log: n.Log, LocalNow: n.LocalNow, InstantDelivery: instantDelivery,
-		OnCommit: func(c txn.Committed) { n.Scheduler.NoteCommit(&c) },
+		Store:           n.Store,
+		Attachments:     n.Attachments,
+		Machines:        n.Machines,
+		Registers:       n.Registers,
+		Health:          n.Health,
+		Clock:           n.Clock,
+		Epochs:          n.Epochs,
+		Log:             n.Log,
+		LocalNow:        n.LocalNow,
+		InstantDelivery: instantDelivery,
+		OnCommit:        func(c txn.Committed) { n.Scheduler.NoteCommit(&c) },
 	})
 	n.Summaries = summary.New(n.Store, n.Machines, n.Cases)
 
 	wakeup := concurrent.NewSignal()
 	n.Subscriptions = subscription.New(subscription.Config{
-		Store: n.Store, Machines: n.Machines, Directory: n.Directory, Districts: n.Districts, Registers: n.Registers,
-		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs, Leases: n.Leases, Cases: n.Cases, Wakeup: wakeup,
+		Store:     n.Store,
+		Machines:  n.Machines,
+		Directory: n.Directory,
+		Districts: n.Districts,
+		Registers: n.Registers,
+		Health:    n.Health,
+		Clock:     n.Clock,
+		Epochs:    n.Epochs,
+		Leases:    n.Leases,
+		Cases:     n.Cases,
+		Wakeup:    wakeup,
 	})
 	n.Scheduler = scheduler.New(scheduler.Config{
-		Store: n.Store, Machines: n.Machines, Directory: n.Directory, Districts: n.Districts, Registers: n.Registers,
-		Health: n.Health, Clock: n.Clock, Epochs: n.Epochs,
-		Cases: n.Cases, Summaries: n.Summaries, Subscriptions: n.Subscriptions,
-		Log: n.Log, InstantDelivery: instantDelivery, LeasePeriod: n.Lease, Wakeup: wakeup,
+		Store:           n.Store,
+		Machines:        n.Machines,
+		Directory:       n.Directory,
+		Districts:       n.Districts,
+		Registers:       n.Registers,
+		Health:          n.Health,
+		Clock:           n.Clock,
+		Epochs:          n.Epochs,
+		Cases:           n.Cases,
+		Summaries:       n.Summaries,
+		Subscriptions:   n.Subscriptions,
+		Log:             n.Log,
+		InstantDelivery: instantDelivery,
+		LeasePeriod:     n.Lease,
+		Wakeup:          wakeup,
 	})
 	n.Courier = n.Scheduler.Courier()
 	n.Previewer = projection.NewPreviewer(n.Cases, n.Scheduler)
 
 	// These join first, so they are empty by the time that the caches which are computed from them are cleared.
 	n.Caches.Add(
-		n.Scheduler.ClearCache, n.Registers.ClearCache, n.Machines.ClearCache, n.Cases.ClearCache,
+		n.Scheduler.ClearCache,
+		n.Registers.ClearCache,
+		n.Machines.ClearCache,
+		n.Cases.ClearCache,
 		n.Subscriptions.ClearJournals,
 	)
 }

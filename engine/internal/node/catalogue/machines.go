@@ -45,8 +45,12 @@ type Version struct {
 // New returns an empty cache of the procedures in a store.
 func New(s store.Definitions) *Machines {
 	return &Machines{
-		store: s, byRulesHash: map[string]Published{}, byTextsHash: map[[2]string]Published{}, rulesHashes: map[Version]string{},
-		opinions: map[string]opinionKey{}, byFileHash: map[[32]byte]Published{},
+		store:       s,
+		byRulesHash: map[string]Published{},
+		byTextsHash: map[[2]string]Published{},
+		rulesHashes: map[Version]string{},
+		opinions:    map[string]opinionKey{},
+		byFileHash:  map[[32]byte]Published{},
 	}
 }
 
@@ -64,25 +68,31 @@ func (m *Machines) ClearCache() {
 	clear(m.byFileHash)
 }
 
-// definitions returns all stored definitions in the order of publication. It reads only the new ones.
+// definitions returns all stored definitions in the order of publication. It reads only the new ones. With an error it
+// returns those that it had read before.
 func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) {
 	m.mu.RLock()
-	all := m.defs
+	known := m.defs
 	m.mu.RUnlock()
-	more, err := m.store.ListDefinitions(ctx, len(all))
-	if err != nil || len(more) == 0 {
-		return all, err
+
+	more, err := m.store.ListDefinitions(ctx, len(known))
+	if err != nil {
+		return known, err
 	}
-	all = append(slices.Clip(all), more...)
+	if len(more) == 0 {
+		return known, nil
+	}
+	all := append(slices.Clip(known), more...) // a copy, because other callers share known
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.defs) < len(all) {
+	if len(m.defs) < len(all) { // a concurrent call may have read more
 		m.defs = all
 	}
 	return all, nil
 }
 
-// CopyFrom adopts the compiled procedures of another cache. That is safe because an
+// CopyFrom adopts the compiled procedures of another cache. That is safe because a
 // rules hash means the same in every store; this store's definitions still decide which
 // procedures exist.
 func (m *Machines) CopyFrom(other *Machines) {
@@ -107,9 +117,10 @@ func (m *Machines) Source(ctx context.Context, rulesHash string) ([]byte, error)
 // Mentioning returns the rules hashes whose files contain all the words. It compiles none.
 func (m *Machines) Mentioning(ctx context.Context, words ...string) (rulesHashes []string, err error) {
 	all, err := m.definitions(ctx)
-	for _, d := range all {
-		if !slices.ContainsFunc(words, func(word string) bool { return !bytes.Contains(d.Source, []byte(word)) }) {
-			rulesHashes = append(rulesHashes, d.RulesHash)
+	for _, def := range all {
+		isMissing := func(word string) bool { return !bytes.Contains(def.Source, []byte(word)) }
+		if !slices.ContainsFunc(words, isMissing) {
+			rulesHashes = append(rulesHashes, def.RulesHash)
 		}
 	}
 	return rulesHashes, err
@@ -127,9 +138,13 @@ func (m *Machines) Get(ctx context.Context, rulesHash string) (*procedure.Machin
 // its texts behind.
 func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (Published, error) {
 	latest, err := m.get(ctx, rulesHash)
-	if err != nil || latest.TextsHash == textsHash {
+	if err != nil {
 		return latest, err
 	}
+	if latest.TextsHash == textsHash {
+		return latest, nil
+	}
+
 	key := [2]string{rulesHash, textsHash}
 	m.mu.RLock()
 	found, isCached := m.byTextsHash[key]
@@ -137,23 +152,35 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 	if isCached {
 		return found, nil
 	}
+
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return latest, err
 	}
-	found = latest
-	if latest.IsOpinion() {
-		found, err = opinionWithTexts(all, latest, textsHash)
-	} else if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.RulesHash == rulesHash && d.TextsHash == textsHash }); i >= 0 {
-		found, err = compileStored(all, i)
-	}
+	found, err = compileWithTexts(all, latest, textsHash)
 	if err != nil {
 		return found, err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.byTextsHash[key] = found
 	return found, nil
+}
+
+// compileWithTexts compiles the stored definition that has the rules of latest and another texts hash. It returns
+// latest if there is none.
+func compileWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
+	if latest.IsOpinion() {
+		return opinionWithTexts(all, latest, textsHash)
+	}
+
+	for i, def := range all {
+		if def.RulesHash == latest.RulesHash && def.TextsHash == textsHash {
+			return compileStored(all, i)
+		}
+	}
+	return latest, nil
 }
 
 // Of returns the version that a case is pinned to, with the case's texts.
@@ -179,6 +206,7 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
+// get returns the procedure of a rules hash with its latest texts, and compiles it if it is not cached.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
 	if found := m.cached(rulesHash); found.Machine != nil {
 		return found, nil
@@ -190,15 +218,18 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 		}
 		return parent.opinionProcedure(key.child)
 	}
+
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return Published{}, err
 	}
-	for i, d := range slices.Backward(all) {
-		if d.RulesHash == rulesHash {
+	for i, def := range slices.Backward(all) { // the last one has the latest texts
+		if def.RulesHash == rulesHash {
 			return m.compileAndCache(all, i)
 		}
 	}
+
+	// The procedure of an opinion has no definition of its own.
 	return m.searchOpinion(ctx, rulesHash)
 }
 
@@ -210,8 +241,9 @@ func Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 }
 
 func compile(all []store.Definition, i int) (Published, error) {
-	found, def, faults := source.Procedure(all[i].Procedure, all[i].Source, firstOf(latestIn(all[:i])))
-	return Published{found, def, faults}, faults.Err()
+	children := firstOf(latestIn(all[:i]))
+	machine, def, faults := source.Procedure(all[i].Procedure, all[i].Source, children)
+	return Published{Machine: machine, Definition: def, Warnings: faults}, faults.Err()
 }
 
 // Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of an opinion.
@@ -223,26 +255,37 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 		}
 		return parent.opinionProcedure(child)
 	}
-	key := Version{name, number}
-	m.mu.RLock()
-	rulesHash := m.rulesHashes[key]
-	m.mu.RUnlock()
-	if rulesHash != "" {
-		return m.get(ctx, rulesHash)
-	}
-	all, err := m.definitions(ctx)
+
+	rulesHash, err := m.rulesHashOf(ctx, Version{Name: name, Number: number})
 	if err != nil {
 		return Published{}, err
 	}
-	for i := range all {
-		if all[i].Procedure == name && all[i].Version == strconv.Itoa(number) {
+	return m.get(ctx, rulesHash)
+}
+
+// rulesHashOf returns the rules hash of a stored version, or store.ErrNotFound. It caches the result, because a version
+// never gets other rules (law 6).
+func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, error) {
+	m.mu.RLock()
+	cached := m.rulesHashes[version]
+	m.mu.RUnlock()
+	if cached != "" {
+		return cached, nil
+	}
+
+	all, err := m.definitions(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, def := range all {
+		if def.Procedure == version.Name && def.Version == strconv.Itoa(version.Number) {
 			m.mu.Lock()
-			m.rulesHashes[key] = all[i].RulesHash
+			m.rulesHashes[version] = def.RulesHash
 			m.mu.Unlock()
-			return m.get(ctx, all[i].RulesHash)
+			return def.RulesHash, nil
 		}
 	}
-	return Published{}, fmt.Errorf("procedure %q version %d: %w", name, number, store.ErrNotFound)
+	return "", fmt.Errorf("procedure %q version %d: %w", version.Name, version.Number, store.ErrNotFound)
 }
 
 // Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
@@ -252,20 +295,24 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bo
 	if err != nil {
 		return nil, false, err
 	}
+
 	for i := range list {
 		if !list[i].Confidential {
 			continue
 		}
-		version, err := m.Get(ctx, list[i].RulesHash)
+		machine, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
 			return nil, false, err
 		}
-		names = append(names, version.Name)
-		for _, opinion := range version.Opinions {
+		names = append(names, machine.Name)
+		for _, opinion := range machine.Opinions {
 			names = append(names, opinion.Name)
 		}
 	}
-	isMixed = slices.ContainsFunc(list, func(v Listed) bool { return !v.Confidential && slices.Contains(names, v.Name) })
+
+	isMixed = slices.ContainsFunc(list, func(version Listed) bool {
+		return !version.Confidential && slices.Contains(names, version.Name)
+	})
 	slices.Sort(names)
 	return slices.Compact(names), isMixed, nil
 }
@@ -280,30 +327,42 @@ type Listed struct {
 // compiles nothing. The result is shared and must not be changed.
 func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	defs, err := m.definitions(ctx)
+
 	m.mu.RLock()
-	list, done := m.listed, m.listedDefs
+	list := m.listed
+	listedDefs := m.listedDefs
 	m.mu.RUnlock()
-	if err != nil || done >= len(defs) {
+	if err != nil {
 		return list, err
 	}
-	latest := make(map[string]Listed, len(defs))
-	for _, l := range list {
-		latest[l.RulesHash] = l
+	if listedDefs >= len(defs) {
+		return list, nil
 	}
-	for _, d := range defs[done:] {
-		h := source.ReadHeading(d.Source)
-		h.Name, h.Version = d.Procedure, versionOf(d)
-		latest[d.RulesHash] = Listed{h, d.RulesHash, d.TextsHash}
+
+	// Only the new definitions are read. One with a known rules hash brings later texts.
+	latest := make(map[string]Listed, len(defs))
+	for _, version := range list {
+		latest[version.RulesHash] = version
+	}
+	for _, def := range defs[listedDefs:] {
+		heading := source.ReadHeading(def.Source)
+		heading.Name = def.Procedure
+		heading.Version = versionOf(def)
+		latest[def.RulesHash] = Listed{Heading: heading, RulesHash: def.RulesHash, TextsHash: def.TextsHash}
 	}
 	list = slices.SortedFunc(maps.Values(latest), func(a, b Listed) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Version, b.Version))
 	})
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.listed, m.listedDefs = list, len(defs)
-	maps.DeleteFunc(m.byRulesHash, func(rulesHash string, p Published) bool { // another process has reworded it
-		l, isStored := latest[rulesHash]
-		return isStored && l.TextsHash != p.TextsHash
+	m.listed = list
+	m.listedDefs = len(defs)
+
+	// Drop the compiled procedures for which another process has published later texts.
+	maps.DeleteFunc(m.byRulesHash, func(rulesHash string, cached Published) bool {
+		stored, isStored := latest[rulesHash]
+		return isStored && stored.TextsHash != cached.TextsHash
 	})
 	return list, nil
 }
@@ -324,25 +383,31 @@ func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 // AllVersions is Versions for every procedure, by name.
 func (m *Machines) AllVersions(ctx context.Context) (map[string][]int, error) {
 	all, err := m.definitions(ctx)
-	numbers := map[string][]int{}
-	for _, d := range all {
-		if at, isKnown := slices.BinarySearch(numbers[d.Procedure], versionOf(d)); !isKnown {
-			numbers[d.Procedure] = slices.Insert(numbers[d.Procedure], at, versionOf(d))
+
+	versions := map[string][]int{}
+	for _, def := range all {
+		number := versionOf(def)
+		known := versions[def.Procedure]
+		if i, isKnown := slices.BinarySearch(known, number); !isKnown {
+			versions[def.Procedure] = slices.Insert(known, i, number)
 		}
 	}
-	return numbers, err
+	return versions, err
 }
 
 // Latest returns the rules hash of each procedure's highest version, by name.
 func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)
-	last, numbers := map[string]string{}, map[string]int{}
-	for _, d := range all {
-		if n := versionOf(d); n >= numbers[d.Procedure] {
-			last[d.Procedure], numbers[d.Procedure] = d.RulesHash, n
+
+	rulesHashes := map[string]string{}
+	highest := map[string]int{}
+	for _, def := range all {
+		if number := versionOf(def); number >= highest[def.Procedure] {
+			rulesHashes[def.Procedure] = def.RulesHash
+			highest[def.Procedure] = number
 		}
 	}
-	return last, err
+	return rulesHashes, err
 }
 
 // versionOf parses the version of a definition, which was written from a number.
@@ -367,10 +432,18 @@ func (m *Machines) cached(rulesHash string) Published {
 
 // compileStored compiles the stored definition all[i], and checks its rules hash.
 func compileStored(all []store.Definition, i int) (Published, error) {
+	def := &all[i]
+	corrupt := func(cause error) error {
+		return fmt.Errorf("%w: definition of %q does not compile to rules hash %s: %v",
+			store.ErrCorrupt, def.Procedure, def.RulesHash, cause)
+	}
+
 	found, err := compile(all, i)
-	if d := &all[i]; err != nil || found.RulesHash != d.RulesHash {
-		return Published{}, fmt.Errorf("%w: definition of %q does not compile to rules hash %s: %v",
-			store.ErrCorrupt, d.Procedure, d.RulesHash, err)
+	if err != nil {
+		return Published{}, corrupt(err)
+	}
+	if found.RulesHash != def.RulesHash {
+		return Published{}, corrupt(nil)
 	}
 	return found, nil
 }
@@ -381,6 +454,7 @@ func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, er
 	if err != nil {
 		return found, err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.byRulesHash[found.RulesHash] = found

@@ -19,7 +19,8 @@ type opinionKey struct{ parent, child string }
 func (p Published) opinionProcedure(child string) (Published, error) {
 	derived := p.Machine.Opinion(child)
 	if derived == nil {
-		return Published{}, fmt.Errorf("opinion %q of procedure %q version %d: %w", child, p.Name, p.Version, store.ErrNotFound)
+		return Published{}, fmt.Errorf("opinion %q of procedure %q version %d: %w",
+			child, p.Name, p.Version, store.ErrNotFound)
 	}
 	return Published{Machine: derived, Definition: p.Definition.Opinion(child)}, nil
 }
@@ -33,10 +34,12 @@ func (m *Machines) knownOpinion(rulesHash string) (key opinionKey, isKnown bool)
 
 // searchOpinion finds the opinion with a rules hash among those of the stored procedures, or returns store.ErrNotFound.
 func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Published, error) {
-	candidates, err := m.Mentioning(ctx, "opens") // compiling a whole catalogue takes seconds
+	// Compiling a whole catalogue takes seconds, and only a file with the key "opens" has children.
+	candidates, err := m.Mentioning(ctx, "opens")
 	if err != nil {
 		return Published{}, err
 	}
+
 	for _, candidate := range slices.Backward(candidates) {
 		parent, err := m.get(ctx, candidate)
 		if err != nil {
@@ -46,28 +49,35 @@ func (m *Machines) searchOpinion(ctx context.Context, rulesHash string) (Publish
 		if i < 0 {
 			continue
 		}
+
 		_, child := procedure.SplitOpinion(parent.Opinions[i].Name)
 		m.mu.Lock()
-		m.opinions[rulesHash] = opinionKey{candidate, child}
+		m.opinions[rulesHash] = opinionKey{parent: candidate, child: child}
 		m.mu.Unlock()
 		return parent.opinionProcedure(child)
 	}
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
 }
 
-// opinionWithTexts returns an opinion with the texts hash that one of its parent's stored definitions yields, or else latest.
+// opinionWithTexts returns the procedure of an opinion with a texts hash, if one of its parent's stored definitions
+// yields that. Otherwise it returns latest.
 func opinionWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
-	name, child := procedure.SplitOpinion(latest.Name)
-	for i, d := range all {
-		if d.Procedure != name || versionOf(d) != latest.Version {
+	parentName, child := procedure.SplitOpinion(latest.Name)
+	for i, def := range all {
+		if def.Procedure != parentName || versionOf(def) != latest.Version {
 			continue
 		}
+
 		parent, err := compileStored(all, i)
 		if err != nil {
 			return Published{}, err
 		}
-		if found, err := parent.opinionProcedure(child); err != nil || found.TextsHash == textsHash {
-			return found, err
+		opinion, err := parent.opinionProcedure(child)
+		if err != nil {
+			return Published{}, err
+		}
+		if opinion.TextsHash == textsHash {
+			return opinion, nil
 		}
 	}
 	return latest, nil

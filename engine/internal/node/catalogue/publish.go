@@ -25,8 +25,12 @@ func (e *LockedError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *LockedError) Text() i18n.Text {
-	f := procedure.Fault{Code: "C40", Path: "version", Args: []string{e.Procedure, strconv.Itoa(e.Version), strconv.Itoa(e.Version + 1)}}
-	return i18n.T("C40 %s", f.Text())
+	fault := procedure.Fault{
+		Code: "C40",
+		Path: "version",
+		Args: []string{e.Procedure, strconv.Itoa(e.Version), strconv.Itoa(e.Version + 1)},
+	}
+	return i18n.T("C40 %s", fault.Text())
 }
 
 // Prepare compiles files of procedures and of their children. Calling put then stores
@@ -39,27 +43,39 @@ func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
 	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
-		return known, func(context.Context) error { return nil }, nil
+		putNothing := func(context.Context) error { return nil }
+		return known, putNothing, nil
 	}
-	all, err := m.definitions(ctx)
+
+	stored, err := m.definitions(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &publication{existing: all, faults: knownFaults, done: map[[32]byte]Published{}, visiting: map[string]bool{}}
-	defer p.workers.Wait() // they read the caller's bytes and call its lookups
-	inFiles, err := p.lookupIn(files)
+	pub := &publication{
+		existing: stored,
+		faults:   knownFaults,
+		done:     map[[32]byte]Published{},
+		visiting: map[string]bool{},
+	}
+	defer pub.workers.Wait() // they read the caller's bytes and call its lookups
+
+	inFiles, err := pub.lookupIn(files)
 	if err != nil {
 		return nil, nil, err
 	}
-	p.lookup = firstOf(inFiles, local, latestIn(all), shipped)
-	p.startCompiling(files)
+	pub.lookup = firstOf(inFiles, local, latestIn(stored), shipped)
+
+	pub.startCompiling(files)
 	compiled = make([]Published, len(files))
-	for i, f := range files {
-		if compiled[i], err = p.visit(f); err != nil {
+	for i, file := range files {
+		compiled[i], err = pub.visit(file)
+		if err != nil {
 			return nil, nil, err
 		}
 	}
-	return compiled, func(ctx context.Context) error { return m.put(ctx, p) }, p.faults.Err()
+
+	put = func(ctx context.Context) error { return m.put(ctx, pub) }
+	return compiled, put, pub.faults.Err()
 }
 
 // Check compiles the file of a procedure without storing it. Children are looked up in the
@@ -70,7 +86,7 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 		return Published{}, err
 	}
 	machine, def, faults := source.Procedure(f.Name, f.Text, firstOf(latestIn(all), shipped))
-	return Published{machine, def, faults}, nil
+	return Published{Machine: machine, Definition: def, Warnings: faults}, nil
 }
 
 // Declares returns the procedure and version that a file declares, without compiling it.
@@ -99,19 +115,21 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 }
 
 // put stores a publication. It fails if someone has taken a name and version meanwhile.
-func (m *Machines) put(ctx context.Context, p *publication) error {
-	err := m.store.PutDefinitions(ctx, p.pending)
+func (m *Machines) put(ctx context.Context, pub *publication) error {
+	err := m.store.PutDefinitions(ctx, pub.pending)
 	if errors.Is(err, store.ErrConflict) {
+		// The store does not say which version was taken, so find out.
 		all, listErr := m.definitions(ctx)
-		return cmp.Or(listErr, checkLocked(all, p.pending), err)
+		return cmp.Or(listErr, checkLocked(all, pub.pending), err)
 	}
 	if err != nil {
 		return err
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for text, published := range p.done {
-		m.byFileHash[text] = published
+	for fileHash, published := range pub.done {
+		m.byFileHash[fileHash] = published
 		m.byRulesHash[published.RulesHash] = published
 	}
 	return nil
@@ -119,9 +137,9 @@ func (m *Machines) put(ctx context.Context, p *publication) error {
 
 // checkLocked returns a *LockedError for the first definition of put that contradicts one of all.
 func checkLocked(all, put []store.Definition) error {
-	for _, d := range put {
-		if i := slices.IndexFunc(all, d.Contradicts); i >= 0 {
-			return &LockedError{Procedure: d.Procedure, Version: versionOf(d)}
+	for _, def := range put {
+		if slices.ContainsFunc(all, def.Contradicts) {
+			return &LockedError{Procedure: def.Procedure, Version: versionOf(def)}
 		}
 	}
 	return nil
@@ -140,31 +158,40 @@ type publication struct {
 	workers   sync.WaitGroup // parse and compile ahead
 }
 
-// lookupIn returns a lookup for the highest version of each procedure among files.
+// lookupIn returns a lookup for the highest version of each procedure among files. It returns a *source.DuplicateError
+// if two files declare the same version.
 func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
-	for _, f := range files {
-		p.workers.Go(func() { p.parse(f.Text) }) // fills the cache in parallel
+	for _, file := range files {
+		p.workers.Go(func() { p.parse(file.Text) }) // fills the cache in parallel
 	}
-	type fileVersion struct{ version, file int }
-	last := map[string]fileVersion{}
-	declared := map[Version]string{}
-	for i, f := range files {
-		d := p.parse(f.Text).Definition
-		if d.Name == "" {
-			continue
+
+	type candidate struct {
+		version int
+		text    []byte
+	}
+	highest := map[string]candidate{}
+	declaredIn := map[Version]string{}
+	for _, file := range files {
+		def := p.parse(file.Text).Definition
+		if def.Name == "" {
+			continue // compiling the file reports its faults
 		}
-		key := Version{d.Name, d.Version}
-		if other, ok := declared[key]; ok {
-			return nil, &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
+
+		version := Version{Name: def.Name, Number: def.Version}
+		if other, ok := declaredIn[version]; ok {
+			both := [2]string{other, file.Name}
+			return nil, &source.DuplicateError{Procedure: def.Name, Version: def.Version, Files: both}
 		}
-		declared[key] = f.Name
-		if at, ok := last[d.Name]; !ok || at.version < d.Version {
-			last[d.Name] = fileVersion{d.Version, i}
+		declaredIn[version] = file.Name
+
+		if best, ok := highest[def.Name]; !ok || best.version < def.Version {
+			highest[def.Name] = candidate{version: def.Version, text: file.Text}
 		}
 	}
+
 	return func(name string) ([]byte, error) {
-		if at, ok := last[name]; ok {
-			return files[at.file].Text, nil
+		if best, ok := highest[name]; ok {
+			return best.text, nil
 		}
 		return nil, errNoProcedure
 	}, nil
@@ -182,65 +209,88 @@ func (p *publication) startCompiling(files []source.File) {
 
 // parse parses each text once, however many files refer to it.
 func (p *publication) parse(text []byte) *source.Parsed {
-	once, _ := p.parsed.LoadOrStore(string(text), sync.OnceValue(func() *source.Parsed { return source.Read(text) }))
-	return once.(func() *source.Parsed)()
+	read := sync.OnceValue(func() *source.Parsed { return source.Read(text) })
+	shared, _ := p.parsed.LoadOrStore(string(text), read)
+	return shared.(func() *source.Parsed)()
 }
 
-func (p *publication) compile(f source.File) Published {
-	m, def, faults := p.parse(f.Text).Compile(f.Name, func(name string) *source.Parsed {
+func (p *publication) compile(file source.File) Published {
+	findChild := func(name string) *source.Parsed {
 		text, err := p.lookup(name)
 		if err != nil {
 			return nil
 		}
 		return p.parse(text)
-	})
-	return Published{m, def, faults}
+	}
+
+	machine, def, faults := p.parse(file.Text).Compile(file.Name, findChild)
+	return Published{Machine: machine, Definition: def, Warnings: faults}
 }
 
-// visit adds a compiled file to p.pending, after the files of its children.
-func (p *publication) visit(f source.File) (Published, error) {
-	text := sha256.Sum256(f.Text)
-	if published, ok := p.done[text]; ok {
+// visit adds a compiled file to p.pending, after the files of its children. A file that does not compile is no error
+// here. Its faults go to p.faults, so that those of all files are reported together.
+func (p *publication) visit(file source.File) (Published, error) {
+	fileHash := sha256.Sum256(file.Text)
+	if published, ok := p.done[fileHash]; ok {
 		return published, nil
 	}
-	compiled := p.compiling[text]
-	if compiled == nil {
-		compiled = func() Published { return p.compile(f) }
+
+	// Only the caller's own files are compiled ahead, and not the children that a lookup has found.
+	var published Published
+	if awaitCompiled := p.compiling[fileHash]; awaitCompiled != nil {
+		published = awaitCompiled()
+	} else {
+		published = p.compile(file)
 	}
-	published := compiled()
 	if published.Machine == nil {
 		p.faults = append(p.faults, published.Warnings...)
 		return Published{}, nil
 	}
-	p.visiting[published.Name] = true
-	for _, child := range childProcedures(published.Machine) {
+
+	if err := p.visitChildren(published.Machine); err != nil {
+		return Published{}, err
+	}
+
+	def := store.Definition{
+		Procedure: published.Name,
+		Version:   strconv.Itoa(published.Version),
+		RulesHash: published.RulesHash,
+		TextsHash: published.TextsHash,
+		Source:    file.Text,
+	}
+	p.done[fileHash] = published
+	p.pending = append(p.pending, def)
+	return published, checkLocked(p.existing, []store.Definition{def})
+}
+
+// visitChildren visits the files of a procedure's children.
+func (p *publication) visitChildren(parent *procedure.Machine) error {
+	p.visiting[parent.Name] = true
+	defer delete(p.visiting, parent.Name)
+
+	for _, child := range childProcedures(parent) {
 		if p.visiting[child] {
-			continue
+			continue // following a cycle would never end
 		}
 		text, err := p.lookup(child)
 		if err != nil {
-			return Published{}, err
+			return err
 		}
 		if _, err := p.visit(source.File{Name: child, Text: text}); err != nil {
-			return Published{}, err
+			return err
 		}
 	}
-	delete(p.visiting, published.Name)
-	p.done[text] = published
-	p.pending = append(p.pending, store.Definition{
-		Procedure: published.Name, Version: strconv.Itoa(published.Version),
-		RulesHash: published.RulesHash, TextsHash: published.TextsHash, Source: f.Text,
-	})
-	return published, checkLocked(p.existing, p.pending[len(p.pending)-1:])
+	return nil
 }
 
-// childProcedures returns the distinct written procedures of a machine's children, in the
-// order of its states.
+// childProcedures returns the distinct procedures of a machine's children, in the order of its states. It leaves out
+// opinions, which have no file.
 func childProcedures(m *procedure.Machine) []string {
 	var names []string
-	for _, s := range m.States {
-		for i := range s.Opens {
-			if name := s.Opens[i].Procedure; !s.Opens[i].IsOpinion() && !slices.Contains(names, name) {
+	for _, state := range m.States {
+		for i := range state.Opens {
+			name := state.Opens[i].Procedure
+			if !state.Opens[i].IsOpinion() && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
@@ -251,11 +301,13 @@ func childProcedures(m *procedure.Machine) []string {
 // latestIn returns a lookup for the highest version of each procedure among definitions,
 // with its latest texts.
 func latestIn(all []store.Definition) source.Lookup {
-	return func(name string) (text []byte, err error) {
-		last := 0
-		for _, d := range all {
-			if d.Procedure == name && versionOf(d) >= last {
-				text, last = d.Source, versionOf(d)
+	return func(name string) ([]byte, error) {
+		var text []byte
+		highest := 0
+		for _, def := range all {
+			if def.Procedure == name && versionOf(def) >= highest {
+				text = def.Source
+				highest = versionOf(def)
 			}
 		}
 		return text, nil
@@ -264,15 +316,19 @@ func latestIn(all []store.Definition) source.Lookup {
 
 var errNoProcedure = errors.New("no such procedure")
 
-// firstOf returns a lookup that tries lookups in turn. It skips those that are nil.
+// firstOf returns a lookup that tries lookups in turn. It skips those that are nil, that fail or that find nothing.
 func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {
 			if lookup == nil {
 				continue
 			}
-			if b, err := lookup(name); err == nil && b != nil {
-				return b, nil
+			text, err := lookup(name)
+			if err != nil {
+				continue
+			}
+			if text != nil {
+				return text, nil
 			}
 		}
 		return nil, errNoProcedure

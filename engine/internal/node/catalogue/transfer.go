@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -15,32 +16,56 @@ import (
 func (m *Machines) ToTransfer(
 	ctx context.Context, all, existing []store.Definition, isNeeded map[Version]bool,
 ) (wanted []store.Definition, err error) {
-	for i, d := range slices.Backward(all) {
-		if !isNeeded[Version{d.Procedure, versionOf(d)}] || slices.ContainsFunc(existing, func(o store.Definition) bool { return o.RulesHash == d.RulesHash }) {
+	// Children are published before their parents, so a backward pass reaches each child after it is marked.
+	for i, def := range slices.Backward(all) {
+		if !isNeeded[Version{Name: def.Procedure, Number: versionOf(def)}] {
 			continue
 		}
-		wanted = append(wanted, d)
-		machine, err := m.Get(ctx, d.RulesHash)
+		hasSameRules := func(other store.Definition) bool { return other.RulesHash == def.RulesHash }
+		if slices.ContainsFunc(existing, hasSameRules) {
+			continue
+		}
+		wanted = append(wanted, def)
+
+		machine, err := m.Get(ctx, def.RulesHash)
 		if err != nil {
 			return nil, err
 		}
-		for _, child := range childProcedures(machine) {
-			for _, earlier := range all[:i] {
-				if earlier.Procedure == child {
-					isNeeded[Version{child, versionOf(earlier)}] = true
-				}
+		markChildren(isNeeded, machine, all[:i])
+	}
+	slices.Reverse(wanted)
+
+	if err := checkLocked(existing, wanted); err != nil {
+		return wanted, err
+	}
+	if len(existing) == 0 {
+		return wanted, nil
+	}
+	if err := checkSameRules(existing, wanted); err != nil {
+		return nil, err
+	}
+	return wanted, nil
+}
+
+// markChildren adds to isNeeded every version of a machine's children that is among the earlier definitions.
+func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier []store.Definition) {
+	for _, child := range childProcedures(machine) {
+		for _, def := range earlier {
+			if def.Procedure == child {
+				isNeeded[Version{Name: child, Number: versionOf(def)}] = true
 			}
 		}
 	}
-	slices.Reverse(wanted)
-	if err := checkLocked(existing, wanted); err != nil || len(existing) == 0 {
-		return wanted, err
-	}
-	together := slices.Concat(existing, wanted)
-	for i := len(existing); i < len(together); i++ { // its children may be other versions there
-		if machine, err := Compile(together, i); err != nil || machine.RulesHash != together[i].RulesHash {
-			return nil, &LockedError{Procedure: together[i].Procedure, Version: versionOf(together[i])}
+}
+
+// checkSameRules returns a *LockedError for the first of added that no longer compiles to its rules hash when it is
+// stored after existing. Its children may be other versions there.
+func checkSameRules(existing, added []store.Definition) error {
+	together := slices.Concat(existing, added)
+	for i, def := range added {
+		if _, err := compileStored(together, len(existing)+i); err != nil {
+			return &LockedError{Procedure: def.Procedure, Version: versionOf(def)}
 		}
 	}
-	return wanted, nil
+	return nil
 }

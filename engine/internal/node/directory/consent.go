@@ -14,23 +14,32 @@ import (
 // ConsentedFrom returns the first instant, not before from, at which a district accepts the request of another for an
 // opinion. It must have the unit that is asked, and must name a district of the asker's lineage in its answers, or
 // belong to that lineage itself. It returns zero if there is no such instant yet.
-func (rs *Registers) ConsentedFrom(ctx context.Context, asker string, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
+func (rs *Registers) ConsentedFrom(
+	ctx context.Context, asker string, req *casefile.ChildRequest, from time.Time,
+) (time.Time, error) {
 	asked, err := rs.Refresh(ctx, req.District)
-	if errors.Is(err, ErrNoDistrict) || err == nil && asked.HasLeft() {
+	if errors.Is(err, ErrNoDistrict) {
 		return time.Time{}, nil
 	}
 	if err != nil {
 		return time.Time{}, err
 	}
+	if asked.HasLeft() {
+		return time.Time{}, nil
+	}
+
 	successors, err := rs.successorsOf(ctx, asker)
 	if err != nil {
 		return time.Time{}, err
 	}
+
+	// The answer can change only when one of these registers does, so only those instants are tried.
 	registers := append([]*register.State{asked}, successors...)
 	for at := AfterLastRecord(asked, from); !at.IsZero(); at = afterNextChange(registers, at) {
 		org := asked.Timeline.At(at)
 		lineage := lineageAt(successors, at)
 		isOfLineage := func(district string) bool { return slices.Contains(lineage, district) }
+
 		hasUnit := org.Unit(org.CurrentUnit(req.Unit)) != nil
 		if hasUnit && (isOfLineage(req.District) || slices.ContainsFunc(org.Answers(), isOfLineage)) {
 			return at, nil
@@ -40,10 +49,13 @@ func (rs *Registers) ConsentedFrom(ctx context.Context, asker string, req *casef
 }
 
 // AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
-func (rs *Registers) AskersOf(ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time) ([]string, error) {
+func (rs *Registers) AskersOf(
+	ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time,
+) ([]string, error) {
 	if len(req.Askers) == 0 {
 		return nil, nil
 	}
+
 	successors, err := rs.successorsOf(ctx, req.District)
 	if err != nil {
 		return nil, err
@@ -52,9 +64,14 @@ func (rs *Registers) AskersOf(ctx context.Context, parent string, req *casefile.
 }
 
 // successorsOf returns the register of a district, followed by those of the districts that have continued it in turn.
-func (rs *Registers) successorsOf(ctx context.Context, district string) (states []*register.State, err error) {
-	isRead := func(s *register.State) bool { return s.District == district }
-	for district != "" && !slices.ContainsFunc(states, isRead) {
+func (rs *Registers) successorsOf(ctx context.Context, district string) ([]*register.State, error) {
+	var states []*register.State
+	for district != "" {
+		isCycle := slices.ContainsFunc(states, func(s *register.State) bool { return s.District == district })
+		if isCycle {
+			break
+		}
+
 		state, err := rs.Refresh(ctx, district)
 		if errors.Is(err, ErrNoDistrict) {
 			break

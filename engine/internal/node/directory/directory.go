@@ -80,13 +80,16 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	names := make([]string, len(listings))
 	hosts := map[string]string{}
-	for i, l := range listings {
-		if names[i] = l.Name; l.Host != "" {
-			hosts[l.Name] = l.Host
+	for i, listing := range listings {
+		names[i] = listing.Name
+		if listing.Host != "" {
+			hosts[listing.Name] = listing.Host
 		}
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.hosts = hosts
@@ -105,12 +108,14 @@ func (d *Directory) group(names []string) (byHost map[string][]string, unreachab
 	byHost = map[string][]string{}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	for _, name := range names {
 		if at, ok := d.unreachableAt[name]; ok && time.Since(at) < unreachableMemory {
 			unreachable = append(unreachable, name)
-		} else {
-			byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
+			continue
 		}
+		host := d.hosts[name]
+		byHost[host] = append(byHost[host], name)
 	}
 	return byHost, unreachable
 }
@@ -119,9 +124,12 @@ func (d *Directory) group(names []string) (byHost map[string][]string, unreachab
 func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	for _, name := range names {
-		if delete(d.unreachableAt, name); isUnreachable {
+		if isUnreachable {
 			d.unreachableAt[name] = time.Now()
+		} else {
+			delete(d.unreachableAt, name)
 		}
 	}
 }
@@ -132,16 +140,19 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()
 	for name := range d.unreachableAt {
-		byHost[d.hosts[name]] = append(byHost[d.hosts[name]], name)
+		host := d.hosts[name]
+		byHost[host] = append(byHost[host], name)
 	}
 	d.mu.Unlock()
+
+	read := func(ctx context.Context, names []string) ([]store.District, error) {
+		return d.store.Districts(ctx, names...)
+	}
 	var probes sync.WaitGroup
 	for _, names := range byHost {
 		probes.Go(func() {
-			r := readWithTimeout(ctx, names[0], func(ctx context.Context, names []string) ([]store.District, error) {
-				return d.store.Districts(ctx, names...)
-			})
-			d.setUnreachable(r.err == errUnreachable, names...)
+			result := readWithTimeout(ctx, names[0], read)
+			d.setUnreachable(result.err == errUnreachable, names...)
 		})
 	}
 	probes.Wait()

@@ -29,10 +29,13 @@ func NewDistricts(s store.Store, d *Directory, rs *Registers) *Districts {
 // are those of [Gather].
 func (ds *Districts) Logs(ctx context.Context, names ...string) (all []store.District, err error) {
 	if len(names) == 0 {
-		if names, err = ds.directory.Names(ctx); err != nil {
+		names, err = ds.directory.Names(ctx)
+		if err != nil {
 			return nil, err
 		}
 	}
+
+	// With a *MissingError, the districts that did answer are returned too.
 	parts, err := Gather(ctx, ds.directory, names, ds.readLogs)
 	all = slices.Concat(parts...)
 	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
@@ -56,19 +59,29 @@ func (ds *Districts) readLogs(ctx context.Context, names []string) ([]store.Dist
 func (ds *Districts) Zone(ctx context.Context, district string) (calendar.Zone, error) {
 	if district == "" {
 		logs, err := ds.Logs(ctx)
-		if _, err = Missing(err); err != nil || len(logs) == 0 {
+		if _, err := Missing(err); err != nil {
 			return calendar.Zone{}, err
+		}
+		if len(logs) == 0 {
+			return calendar.Zone{}, nil
 		}
 		district = logs[0].Name
 	}
+
 	state, err := ds.registers.Recent(ctx, district)
-	return state.Zone(), err
+	if err != nil {
+		return calendar.Zone{}, err
+	}
+	return state.Zone(), nil
 }
 
 // IsStored reports whether the store has the last record of a register.
 func (ds *Districts) IsStored(ctx context.Context, known *register.State) (bool, error) {
 	for rec, err := range ds.store.Register(ctx, known.District, known.Position-1) {
-		return err == nil && rec.Hash == known.Head, err
+		if err != nil {
+			return false, err
+		}
+		return rec.Hash == known.Head, nil
 	}
 	return false, nil
 }

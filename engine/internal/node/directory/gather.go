@@ -22,6 +22,7 @@ type reply[T any] struct {
 	err   error
 }
 
+// start calls read in a goroutine, which ends even if nobody receives the reply.
 func (read Read[T]) start(ctx context.Context, names []string) <-chan reply[T] {
 	done := make(chan reply[T], 1)
 	go func() {
@@ -53,52 +54,62 @@ func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error
 // Ask reads a district for work that can go on without it. If the district fails, or does not
 // answer within a second, the error is a *MissingError.
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
-	r := reply[T]{err: errUnreachable}
+	// A district that has timed out lately is not waited for again.
+	result := reply[T]{err: errUnreachable}
 	if _, unreachable := d.group([]string{name}); len(unreachable) == 0 {
-		r = readWithTimeout(ctx, name, read)
-		d.setUnreachable(r.err == errUnreachable, name)
+		result = readWithTimeout(ctx, name, read)
+		d.setUnreachable(result.err == errUnreachable, name)
 	}
-	if r.err != nil && ctx.Err() == nil {
-		r.err = &MissingError{[]string{name}, r.err}
+
+	if result.err == nil {
+		return result.value, nil
 	}
-	return r.value, r.err
+	if ctx.Err() != nil { // the caller has given up, so the district is not to blame
+		return result.value, result.err
+	}
+	return result.value, &MissingError{Districts: []string{name}, Cause: result.err}
 }
 
 // Gather reads districts so that the trouble of some does not keep the others from being read. It
 // returns, in no order, the results of reads that together cover each district once. As a rule
 // there is one for each host. If some districts fail, or do not answer within a second, it returns
 // the results of the others with a *MissingError. If none answers, it returns only the error of one.
-func Gather[T any](ctx context.Context, d *Directory, names []string, read Read[T]) ([]T, error) {
-	if len(names) == 1 { // nobody else is waiting
+func Gather[T any](ctx context.Context, dir *Directory, names []string, read Read[T]) ([]T, error) {
+	// A single district can hold up no other, so it gets no timeout.
+	if len(names) == 1 {
 		value, err := read(ctx, names)
 		if err != nil {
 			return nil, err
 		}
 		return []T{value}, nil
 	}
-	byHost, unreachable := d.group(names)
-	all := gathered[T]{failed: map[string]error{}}
-	all.fail(errUnreachable, unreachable...)
+
+	byHost, unreachable := dir.group(names)
 	results := make(chan gathered[T], len(byHost))
 	for host, names := range byHost {
 		go func() { results <- readHost(ctx, host, names, read) }()
 	}
+
+	all := gathered[T]{failed: map[string]error{}}
+	all.fail(errUnreachable, unreachable...)
 	for range byHost {
-		r := <-results
-		all.values = append(all.values, r.values...)
-		for name, err := range r.failed {
+		ofHost := <-results
+		all.values = append(all.values, ofHost.values...)
+		for name, err := range ofHost.failed {
 			all.fail(err, name)
-			d.setUnreachable(err == errUnreachable, name)
+			dir.setUnreachable(err == errUnreachable, name)
 		}
 	}
 	if len(all.failed) == 0 {
 		return all.values, nil
 	}
+
 	missing := slices.Sorted(maps.Keys(all.failed))
-	if cause := all.failed[missing[0]]; len(all.values) == 0 || ctx.Err() != nil {
+	cause := all.failed[missing[0]]
+	if len(all.values) == 0 || ctx.Err() != nil {
 		return nil, cause
 	}
-	return all.values, &MissingError{missing, all.failed[missing[0]]}
+	return all.values, &MissingError{Districts: missing, Cause: cause}
 }
 
 // gathered is what has been read of some districts, and why the others were not.
@@ -119,66 +130,77 @@ func readHost[T any](ctx context.Context, host string, names []string, read Read
 	if len(names) == 1 {
 		return readEach(ctx, host, names, read)
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
+	// Each channel is set to nil once it has served, which takes it out of the select.
 	together := read.start(ctx, names)
 	split := time.After(splitAfter)
 	apart := make(chan gathered[T], 1)
-	var each gathered[T]
+
+	var oneByOne gathered[T]
 	for together != nil || apart != nil {
 		select {
-		case r := <-together:
-			if together = nil; r.err == nil {
-				return gathered[T]{values: []T{r.value}}
+		case result := <-together:
+			if result.err == nil {
+				return gathered[T]{values: []T{result.value}}
 			}
+			together = nil
 		case <-split:
-		case each = <-apart:
-			// If the store's only machine is slow as a whole, there is nobody to serve instead.
-			if apart = nil; len(each.values) > 0 || host != "" {
-				return each
+		case oneByOne = <-apart:
+			if len(oneByOne.values) > 0 || host != "" {
+				return oneByOne
 			}
+			// The store's only machine may be slow as a whole. There is nobody to serve instead,
+			// so go on waiting for the single call.
+			apart = nil
 		}
+
+		// The first time here, the single call has failed or is slow.
 		if split != nil {
 			split = nil
 			go func(done chan<- gathered[T]) { done <- readEach(ctx, host, names, read) }(apart)
 		}
 	}
-	return each
+	return oneByOne
 }
 
 // readEach reads the districts of a host one by one.
 func readEach[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
-	g := gathered[T]{failed: map[string]error{}}
+	all := gathered[T]{failed: map[string]error{}}
+	split := min(len(names), maxAsked)
+	first := names[:split]
+	rest := names[split:]
+
+	// If none of the first few answers, the host is down, and waiting for the rest would only take time.
+	all.readConcurrently(ctx, first, read)
+	if len(all.values) == 0 && host != "" {
+		all.fail(all.failed[names[0]], rest...)
+		return all
+	}
+
+	all.readConcurrently(ctx, rest, read)
+	return all
+}
+
+// readConcurrently reads each district in a call of its own, maxAsked at a time, and adds the results to g.
+func (g *gathered[T]) readConcurrently(ctx context.Context, names []string, read Read[T]) {
 	var mu sync.Mutex
-	readAll := func(names []string) {
-		var reads sync.WaitGroup
-		slots := make(chan struct{}, maxAsked)
-		for _, name := range names {
-			slots <- struct{}{}
-			reads.Go(func() {
-				r := reply[T]{err: unavailable(ctx)}
-				if r.err == nil {
-					r = readWithTimeout(ctx, name, read)
-				}
-				<-slots
-				mu.Lock()
-				defer mu.Unlock()
-				if r.err != nil {
-					g.fail(r.err, name)
-				} else {
-					g.values = append(g.values, r.value)
-				}
-			})
+	concurrent.Each(len(names), maxAsked, func(i int) {
+		result := reply[T]{err: unavailable(ctx)}
+		if result.err == nil {
+			result = readWithTimeout(ctx, names[i], read)
 		}
-		reads.Wait()
-	}
-	first := min(len(names), maxAsked)
-	if readAll(names[:first]); len(g.values) == 0 && host != "" {
-		g.fail(g.failed[names[0]], names[first:]...)
-	} else {
-		readAll(names[first:])
-	}
-	return g
+
+		mu.Lock()
+		defer mu.Unlock()
+		if result.err != nil {
+			g.fail(result.err, names[i])
+			return
+		}
+		g.values = append(g.values, result.value)
+	})
 }
 
 // unavailable returns the store's error for a context that has ended, or nil.

@@ -26,40 +26,51 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 	if len(ds.registers.withStaleMetadata(districts)) > FewDistricts {
 		ds.readAllMetadata(ctx, districts)
 	}
+
 	all := make([]*register.Metadata, 0, len(districts))
 	var errs concurrent.Errors
-	for _, d := range districts {
-		if meta, err := ds.Metadata(ctx, d); err == nil {
-			all = append(all, meta)
-		} else if errs.Add(err); ctx.Err() != nil {
-			break
+	for _, district := range districts {
+		meta, err := ds.Metadata(ctx, district)
+		if err != nil {
+			errs.Add(err)
+			if ctx.Err() != nil {
+				break
+			}
+			continue
 		}
+		all = append(all, meta)
 	}
 	return all, errs.Join()
 }
 
 // readAllMetadata caches the stored metadata of districts with one call. If that fails, they are read one by one.
 func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.District) {
-	select { // the first requests of a new node all come here
+	// The first requests of a new node all come here. One of them reads, and the others then
+	// find the metadata cached.
+	select {
 	case ds.registers.bulkRead <- struct{}{}:
 		defer func() { <-ds.registers.bulkRead }()
 	case <-ctx.Done():
 		return
 	}
+
 	generation := ds.registers.currentCacheGeneration()
 	wanted := ds.registers.withStaleMetadata(districts)
 	if len(wanted) <= FewDistricts {
 		return
 	}
+
 	items, _ := Ask(ctx, ds.directory, "", func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Metadata.Items(ctx, ds.store, "")
 	})
+
 	var decoding sync.WaitGroup
-	for some := range slices.Chunk(items, 1+len(items)/runtime.GOMAXPROCS(0)) {
+	itemsPerCPU := 1 + len(items)/runtime.GOMAXPROCS(0)
+	for chunk := range slices.Chunk(items, itemsPerCPU) {
 		decoding.Go(func() {
-			for _, item := range some {
-				if d, ok := wanted[item.District]; ok {
-					ds.registers.putMetadata(generation, decodeMetadata(item.Value, d))
+			for _, item := range chunk {
+				if district, ok := wanted[item.District]; ok {
+					ds.registers.putMetadata(generation, decodeMetadata(item.Value, district))
 				}
 			}
 		})
@@ -68,36 +79,46 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 }
 
 // Metadata returns the metadata of a district: the cached one, the stored one, or else that of its register.
-func (ds *Districts) Metadata(ctx context.Context, d store.District) (*register.Metadata, error) {
-	if meta := ds.registers.cachedMetadata(d.Name); meta != nil && meta.Position >= d.Register {
+func (ds *Districts) Metadata(ctx context.Context, district store.District) (*register.Metadata, error) {
+	if meta := ds.registers.cachedMetadata(district.Name); meta != nil && meta.Position >= district.Register {
 		return meta, nil
 	}
+
 	generation := ds.registers.currentCacheGeneration()
-	value, err := kv.Metadata.Bytes(ctx, ds.store, d.Name, "")
+	value, err := kv.Metadata.Bytes(ctx, ds.store, district.Name, "")
 	if err != nil {
 		return nil, err
 	}
-	meta := decodeMetadata(value, d)
+
+	meta := decodeMetadata(value, district)
 	if meta == nil {
-		state, err := ds.registers.Peek(ctx, d.Name)
+		state, err := ds.registers.Peek(ctx, district.Name)
 		if err != nil {
 			return nil, err
 		}
 		meta = state.Metadata()
 	}
+
 	ds.registers.putMetadata(generation, meta)
 	return meta, nil
 }
 
-// decodeMetadata returns the metadata in an item, or nil unless it is that of the district as it is.
-func decodeMetadata(value []byte, d store.District) *register.Metadata {
+// decodeMetadata returns the metadata in an item. It returns nil if the item is missing or unreadable, or is not of the
+// district's current register.
+func decodeMetadata(value []byte, district store.District) *register.Metadata {
 	var meta register.Metadata
-	if json.Unmarshal(value, &meta) != nil || meta.District != d.Name || meta.Position != d.Register {
+	if err := json.Unmarshal(value, &meta); err != nil {
 		return nil
 	}
-	meta.Runs = slices.Clone(meta.Runs) // without the room to grow
+	if meta.District != district.Name || meta.Position != district.Register {
+		return nil
+	}
+
+	// The metadata of every district stays in memory. So drop the spare capacity, and share the
+	// names of procedures, which are much the same in all districts.
+	meta.Runs = slices.Clone(meta.Runs)
 	for i := range meta.Runs {
-		meta.Runs[i].Name = unique.Make(meta.Runs[i].Name).Value() // all districts have much the same
+		meta.Runs[i].Name = unique.Make(meta.Runs[i].Name).Value()
 	}
 	return &meta
 }
@@ -106,9 +127,12 @@ func decodeMetadata(value []byte, d store.District) *register.Metadata {
 // the register is then read in its place.
 func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
-	if meta := decodeMetadata(old, store.District{Name: state.District, Register: state.Position}); meta != nil && meta.Logins != nil {
+	stored := decodeMetadata(old, store.District{Name: state.District, Register: state.Position})
+	if stored != nil && stored.Logins != nil {
 		return
 	}
+
+	// The logins are not in the register, but in the items with the officers' names.
 	items, err := kv.Name.Items(ctx, ds.store, state.District)
 	if err != nil {
 		return
@@ -119,21 +143,32 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 			names[item.Name] = name
 		}
 	}
+
 	meta := state.Metadata()
 	meta.SetLogins(state, names)
 	value, err := json.Marshal(meta)
-	if err != nil || bytes.Equal(value, old) {
+	if err != nil {
 		return
 	}
-	if ok, _ := ds.IsStored(ctx, state); ok { // other records will take the positions of those that are lost
+	if bytes.Equal(value, old) {
+		return
+	}
+
+	// Metadata is matched to a register by position alone. That of a lost history must not be
+	// stored, because other records will take its positions.
+	if isStored, _ := ds.IsStored(ctx, state); isStored {
 		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
 	}
 }
 
 // LastMetadata returns the metadata of a district as it was last read, or nil. It asks no store.
 func (rs *Registers) LastMetadata(name string) *register.Metadata {
-	meta, state := rs.cachedMetadata(name), rs.Cached(name)
-	if state != nil && (meta == nil || meta.Position < state.Position) {
+	meta := rs.cachedMetadata(name)
+	state := rs.Cached(name)
+	if state == nil {
+		return meta
+	}
+	if meta == nil || meta.Position < state.Position {
 		return state.Metadata()
 	}
 	return meta
@@ -158,9 +193,16 @@ func (rs *Registers) withStaleMetadata(districts []store.District) map[string]st
 
 // putMetadata caches metadata that was read in a generation of the cache, unless it is nil or a later one is cached.
 func (rs *Registers) putMetadata(generation int, meta *register.Metadata) {
+	if meta == nil {
+		return
+	}
+
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	if meta != nil && generation == rs.cacheGeneration && (rs.metadata[meta.District] == nil || rs.metadata[meta.District].Position < meta.Position) {
+	if generation != rs.cacheGeneration {
+		return // the cache was cleared meanwhile, so meta may be of a lost history
+	}
+	if cached := rs.metadata[meta.District]; cached == nil || cached.Position < meta.Position {
 		rs.metadata[meta.District] = meta
 	}
 }

@@ -69,19 +69,19 @@ func CacheTTL(s store.Store) time.Duration {
 // queries, and 0 otherwise.
 func NewRegisters(s store.Registers, ttl time.Duration) *Registers {
 	return &Registers{
-		store: s, ttl: ttl, bulkRead: make(chan struct{}, 1),
-		known: map[string]*register.State{}, metadata: map[string]*register.Metadata{},
+		store:    s,
+		ttl:      ttl,
+		bulkRead: make(chan struct{}, 1),
+		known:    map[string]*register.State{},
+		metadata: map[string]*register.Metadata{},
 	}
 }
 
 // Get returns the cached register of a district, and reads it only if there is none. It
 // may lag behind the store; a commit that rests on it detects that.
 func (rs *Registers) Get(ctx context.Context, name string) (*register.State, error) {
-	rs.mu.RLock()
-	found := rs.known[name]
-	rs.mu.RUnlock()
-	if found != nil {
-		return found, nil
+	if cached := rs.Cached(name); cached != nil {
+		return cached, nil
 	}
 	return rs.Refresh(ctx, name)
 }
@@ -97,31 +97,39 @@ func (rs *Registers) Peek(ctx context.Context, name string) (*register.State, er
 	return rs.read(ctx, name, false)
 }
 
-func (rs *Registers) read(ctx context.Context, name string, keeps bool) (*register.State, error) {
+// read brings a register up to date. It caches the result if shouldCache is set, or if the register was cached before.
+func (rs *Registers) read(ctx context.Context, name string, shouldCache bool) (*register.State, error) {
 	rs.mu.RLock()
-	state, generation := rs.known[name], rs.cacheGeneration
+	state := rs.known[name]
+	generation := rs.cacheGeneration
 	rs.mu.RUnlock()
-	if keeps = keeps || state != nil; state == nil {
+
+	if state == nil {
 		state = rs.Empty(name)
+	} else {
+		shouldCache = true
 	}
+
 	records, err := rs.Records(ctx, name, state.Position)
 	if err != nil {
 		return nil, err
 	}
-	if rs.currentCacheGeneration() != generation { // the records may continue another history
-		return rs.read(ctx, name, keeps)
-	}
-	if len(records) == 0 && state.Position == 0 {
-		return nil, fmt.Errorf("%q: %w", name, ErrNoDistrict)
+	// If the cache was cleared meanwhile, the records may continue another history than that of state.
+	if rs.currentCacheGeneration() != generation {
+		return rs.read(ctx, name, shouldCache)
 	}
 	if len(records) == 0 {
+		if state.Position == 0 {
+			return nil, fmt.Errorf("%q: %w", name, ErrNoDistrict)
+		}
 		return state, nil
 	}
+
 	next, err := state.With(records)
 	if err != nil {
 		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
 	}
-	if keeps {
+	if shouldCache {
 		return rs.put(next), nil
 	}
 	return next, nil
@@ -185,33 +193,47 @@ func (rs *Registers) Records(ctx context.Context, name string, after int64) ([]r
 // Append appends records to the register that ends at state, and returns the new state. It
 // fails with store.ErrConflict if someone else has appended meanwhile. It returns once no node
 // relies on the old state any more.
-func (rs *Registers) Append(ctx context.Context, state *register.State, records []register.Record) (_ *register.State, err error) {
+func (rs *Registers) Append(
+	ctx context.Context, state *register.State, records []register.Record,
+) (_ *register.State, err error) {
+	// Wait until every node has to read the register again; see CacheTTL. Nobody has a copy of an
+	// empty register, and after a conflict nothing was changed.
 	defer func() {
-		if state.Position > 0 && !errors.Is(err, store.ErrConflict) { // nobody has a copy of an empty register
+		if state.Position > 0 && !errors.Is(err, store.ErrConflict) {
 			time.Sleep(rs.ttl)
 		}
 	}()
+
 	rows := make([]store.RegisterRecord, len(records))
 	for i, r := range records {
 		rows[i] = store.RegisterRecord{Position: r.Position, At: r.At, Kind: r.Kind, Bytes: r.Bytes, Hash: r.Hash}
 	}
+
 	err = rs.store.Append(ctx, state.District, state.Position, rows)
 	if errors.Is(err, store.ErrUnavailable) {
 		// The outcome is unknown: the records may have been stored.
-		last := &records[len(records)-1]
-		if latest, readErr := rs.Refresh(ctx, state.District); readErr == nil && latest.Position >= last.Position && latest.Head == last.Hash {
+		if latest, ok := rs.endsWith(ctx, state.District, &records[len(records)-1]); ok {
 			return latest, nil
 		}
-		return nil, err
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	next, err := state.With(records)
 	if err != nil {
 		return nil, err
 	}
 	return rs.put(next), nil
+}
+
+// endsWith reads the register of a district, and reports whether it could be read and ends with a record.
+func (rs *Registers) endsWith(ctx context.Context, name string, last *register.Record) (*register.State, bool) {
+	latest, err := rs.Refresh(ctx, name)
+	if err != nil {
+		return nil, false
+	}
+	return latest, latest.Position >= last.Position && latest.Head == last.Hash
 }
 
 // AfterLastRecord returns now, or one tick later if the register's last change has that
@@ -223,14 +245,21 @@ func AfterLastRecord(s *register.State, now time.Time) time.Time {
 	return now
 }
 
-// HasLeft reports whether a district is closed here. It reads the store only if that was so before.
+// HasLeft reports whether a district is closed here. It reads the store only if that was so before. It reports false if
+// the register cannot be read.
 func (rs *Registers) HasLeft(ctx context.Context, district string) bool {
-	state, err := rs.Get(ctx, district)
+	cached, err := rs.Get(ctx, district)
 	if err != nil {
-		return err == nil && state.HasLeft()
+		return false
 	}
-	if state.HasLeft() {
-		state, err = rs.Refresh(ctx, district)
+	if !cached.HasLeft() {
+		return false
 	}
-	return err == nil && state.HasLeft()
+
+	// The district may have been reopened since its register was cached.
+	latest, err := rs.Refresh(ctx, district)
+	if err != nil {
+		return false
+	}
+	return latest.HasLeft()
 }

@@ -70,36 +70,42 @@ func (rs *Registers) PinEpoch(ctx context.Context, state *register.State) {
 	if !ok {
 		return
 	}
+
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	k := registerKey{rs, state.District}
-	if !slices.ContainsFunc(cache.pins, func(p epochPin) bool { return p.registerKey == k }) {
-		cache.pins = append(cache.pins, epochPin{k, state.LastSignOut().ID})
+	key := registerKey{rs, state.District}
+	isPinned := slices.ContainsFunc(cache.pins, func(pin epochPin) bool { return pin.registerKey == key })
+	if !isPinned {
+		cache.pins = append(cache.pins, epochPin{registerKey: key, epoch: state.LastSignOut().ID})
 	}
 }
 
-// CheckPins fails if a district has left the epoch that was pinned. known is the register on which
-// a decision rests.
+// CheckPins fails if an epoch that ends sessions has begun in a district since [Registers.PinEpoch] was called for it.
+// known is the register on which a decision rests.
 func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {
 		return nil
 	}
+
 	cache.mu.Lock()
 	pins := cache.pins
 	cache.mu.Unlock()
+
 	for _, pin := range pins {
-		if pin.registers != rs { // such as those of a trial run
+		if pin.registers != rs { // the pin is of another node, as in a trial run
 			continue
 		}
-		name, state := pin.name, known
-		if name != known.District {
-			if state, err = rs.Get(ctx, name); err != nil {
+
+		state := known
+		if pin.name != known.District {
+			state, err = rs.Get(ctx, pin.name)
+			if err != nil {
 				return err
 			}
 		}
 		if state.LastSignOut().ID != pin.epoch {
-			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, name)
+			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, pin.name)
 		}
 	}
 	return nil
@@ -109,25 +115,30 @@ func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err 
 func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, error) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {
-		return rs.lately(ctx, name)
+		return rs.refreshIfExpired(ctx, name)
 	}
-	if cache.isFresh(registerKey{rs, name}) {
+
+	key := registerKey{rs, name}
+	if cache.isFresh(key) {
 		return rs.Get(ctx, name)
 	}
-	state, err := rs.lately(ctx, name)
+
+	state, err := rs.refreshIfExpired(ctx, name)
 	if err != nil {
 		return state, err
 	}
-	cache.noteRead(registerKey{rs, name})
+	cache.noteRead(key)
 	return state, nil
 }
 
-// lately is Refresh, unless a read began less than ttl ago. It still returns every record whose
+// refreshIfExpired is Refresh, unless a read began less than ttl ago. It still returns every record whose
 // Append has returned.
-func (rs *Registers) lately(ctx context.Context, name string) (*register.State, error) {
+func (rs *Registers) refreshIfExpired(ctx context.Context, name string) (*register.State, error) {
 	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
 		return rs.Get(ctx, name)
 	}
+
+	// The ttl counts from before the read, which may miss a record that is appended while it runs.
 	began := time.Now()
 	state, err := rs.Refresh(ctx, name)
 	if err != nil {
@@ -146,6 +157,7 @@ func (rs *Registers) NoteCurrent(ctx context.Context, all []store.District) {
 	if !ok {
 		return
 	}
+
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	for _, district := range all {

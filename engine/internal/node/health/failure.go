@@ -15,18 +15,24 @@ const LogRepeatInterval = 15 * time.Minute
 // ReportFailure records the result of background work in a district, or in none for "". It counts a failure in
 // [Status], and logs it with the given attributes unless recent shows that it was logged lately. It does nothing if
 // ctx has ended.
-func (m *Monitor) ReportFailure(ctx context.Context, recent *FailureLog, district string, err error, message string, attrs ...any) {
+func (m *Monitor) ReportFailure(
+	ctx context.Context, recent *FailureLog, district string, err error, message string, attrs ...any,
+) {
 	if ctx.Err() != nil {
 		return
 	}
-	if m.record(stallKey{Background, district, recent}, 0, err); err == nil {
+
+	// A success is recorded too, because it ends a stall.
+	m.record(stallKey{work: Background, district: district, source: recent}, 0, err)
+	if err == nil {
 		return
 	}
+
 	if district != "" {
 		attrs = append(attrs, "district", district)
 	}
 	m.failures.Add(1)
-	if recent.add(err) {
+	if isNew := recent.add(err); isNew {
 		m.log.ErrorContext(ctx, message, append(attrs, "error", err)...)
 	}
 }
@@ -43,13 +49,16 @@ type FailureLog struct {
 func (l *FailureLog) add(err error) (isNew bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if l.loggedAt == nil {
 		l.loggedAt = map[string]time.Time{}
 	}
 	maps.DeleteFunc(l.loggedAt, func(_ string, at time.Time) bool { return time.Since(at) >= LogRepeatInterval })
+
 	for line := range strings.SplitSeq(err.Error(), "\n") {
 		if l.loggedAt[line].IsZero() {
-			l.loggedAt[line], isNew = time.Now(), true
+			l.loggedAt[line] = time.Now()
+			isNew = true
 		}
 	}
 	return isNew

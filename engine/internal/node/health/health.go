@@ -17,12 +17,16 @@ import (
 
 // Config says what a [Monitor] works with.
 type Config struct {
-	Store     store.Store
+	// Store is written to only to find out whether a full disk has space again.
+	Store store.Store
+	// Directory tells which districts share a machine.
 	Directory *directory.Directory
-	Log       *slog.Logger
-	// LocalNow is this machine's clock, and Virtual is set if the store has a virtual one.
+	// Log gets the failures of background work.
+	Log *slog.Logger
+	// LocalNow is this machine's clock.
 	LocalNow func() time.Time
-	Virtual  bool
+	// Virtual is set if the store has a virtual clock.
+	Virtual bool
 }
 
 // Monitor records what goes wrong in the work of one node. It is safe for concurrent use.

@@ -20,9 +20,10 @@ var errReadersBehind = errors.New("messages between cases, or summaries, are beh
 // AwaitReaders records that the readers of a district have reached a position of its log, short of its end. They lag
 // until they pass that end, however far the log has grown by then.
 func (m *Monitor) AwaitReaders(district string, reached, end int64) {
-	if old, ok := m.awaited.Load(district); !ok || reached >= old.(*awaited).position {
-		m.awaited.Store(district, &awaited{district, end, time.Now(), errReadersBehind})
+	if old, ok := m.awaited.Load(district); ok && reached < old.(*awaited).position {
+		return // the earlier lag goes on
 	}
+	m.awaited.Store(district, &awaited{district: district, position: end, began: time.Now(), err: errReadersBehind})
 }
 
 // EndReadersLag records that the readers of a district have nothing left to do.
@@ -36,12 +37,18 @@ func (m *Monitor) AwaitCall(unfinished error) (end func()) {
 }
 
 // Lags returns the readers and the calls that have been awaited for more than a second. It asks no store.
-func (m *Monitor) Lags() (all []Stall) {
+func (m *Monitor) Lags() []Stall {
 	now := m.localNow()
+
+	var lags []Stall
 	for _, value := range m.awaited.Range {
-		if a := value.(*awaited); time.Since(a.began) > concurrent.Timeout {
-			all = append(all, Stall{Work: Lagging, District: a.district, Since: now.Add(-time.Since(a.began)), Last: now, Err: a.err})
+		work := value.(*awaited)
+		age := time.Since(work.began)
+		if age <= concurrent.Timeout {
+			continue
 		}
+		lag := Stall{Work: Lagging, District: work.district, Since: now.Add(-age), Last: now, Err: work.err}
+		lags = append(lags, lag)
 	}
-	return all
+	return lags
 }

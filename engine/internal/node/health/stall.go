@@ -60,25 +60,31 @@ type pendingCommit struct {
 	began   time.Time
 }
 
-// record records the result of an attempt that took some time.
-func (m *Monitor) record(k stallKey, took time.Duration, err error) {
+// record records the result of an attempt that took some time. A success ends the stall of that work, and a failure
+// begins or prolongs it.
+func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if err == nil {
-		delete(m.current, k)
+		delete(m.current, key)
 		return
 	}
-	now := m.localNow()
-	began := now.Add(-took)
+
+	// A full disk is one stall, whatever work runs into it.
 	if errors.Is(err, store.ErrNoSpace) {
-		if k = (stallKey{work: Growing, district: k.district}); m.directory.Host(k.district) == "" {
-			k.district = "" // all districts are on that disk
+		key = stallKey{work: Growing, district: key.district}
+		if m.directory.Host(key.district) == "" {
+			key.district = "" // all districts are on that disk
 		}
 	}
-	if earlier, ok := m.current[k]; ok && !earlier.isOver(now) {
-		began = earlier.Since
+
+	now := m.localNow()
+	since := now.Add(-took)
+	if earlier, ok := m.current[key]; ok && !earlier.isOver(now) {
+		since = earlier.Since
 	}
-	m.current[k] = Stall{Work: k.work, District: k.district, Since: began, Last: now, Err: err}
+	m.current[key] = Stall{Work: key.work, District: key.district, Since: since, Last: now, Err: err}
 }
 
 // RecordRead records whether the loop could read a district.
@@ -89,20 +95,34 @@ func (m *Monitor) RecordRead(district string, err error) {
 // BeginCommit records that a call of Commit begins, and returns the function that records its result. The failure of a
 // batch that mixes districts is blamed on none, because each is then sent alone.
 func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
-	first, began := &changes[0], time.Now()
+	call := pendingCommit{changes: changes, began: time.Now()}
+
 	m.mu.Lock()
-	m.pending[first] = pendingCommit{changes, began}
-	m.mu.Unlock()
-	return func(err error) {
-		m.mu.Lock()
-		delete(m.pending, first)
-		for i := 0; err == nil && len(m.current) > 0 && i < len(changes); i++ {
-			m.endCommitting(changes[i].Row.District)
+	defer m.mu.Unlock()
+	m.pending[&changes[0]] = call
+	return func(err error) { m.endCommit(call, err) }
+}
+
+// endCommit records the result of a call of Commit.
+func (m *Monitor) endCommit(call pendingCommit, err error) {
+	first := &call.changes[0]
+
+	m.mu.Lock()
+	delete(m.pending, first)
+	if err == nil {
+		// Usually nothing has stalled, and the changes need not be looked at.
+		for i := 0; len(m.current) > 0 && i < len(call.changes); i++ {
+			m.endCommitting(call.changes[i].Row.District)
 		}
 		m.mu.Unlock()
-		if err != nil && !slices.ContainsFunc(changes, func(c store.Change) bool { return c.Row.District != first.Row.District }) {
-			m.record(stallKey{work: Committing, district: first.Row.District}, time.Since(began), err)
-		}
+		return
+	}
+	m.mu.Unlock()
+
+	district := first.Row.District
+	isMixed := slices.ContainsFunc(call.changes, func(c store.Change) bool { return c.Row.District != district })
+	if !isMixed {
+		m.record(stallKey{work: Committing, district: district}, time.Since(call.began), err)
 	}
 }
 
@@ -112,11 +132,20 @@ func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 func (m *Monitor) endCommitting(district string) {
 	own := stallKey{work: Committing, district: district}
 	ended, ok := m.current[own]
-	if delete(m.current, own); ok && !errors.Is(ended.Err, store.ErrLocked) {
-		maps.DeleteFunc(m.current, func(k stallKey, other Stall) bool {
-			return k.work == Committing && !errors.Is(other.Err, store.ErrLocked) && m.directory.Host(k.district) == m.directory.Host(district)
-		})
+	if !ok {
+		return
 	}
+	delete(m.current, own)
+	if errors.Is(ended.Err, store.ErrLocked) {
+		return
+	}
+
+	maps.DeleteFunc(m.current, func(key stallKey, other Stall) bool {
+		if key.work != Committing || errors.Is(other.Err, store.ErrLocked) {
+			return false
+		}
+		return m.directory.Host(key.district) == m.directory.Host(district)
+	})
 }
 
 // isOver reports whether nobody has repeated the work for stallMemory. Only [Monitor.ProbeSpace] ends a stall
@@ -129,15 +158,27 @@ var errUnfinished = errors.New("a commit has not returned")
 func (m *Monitor) Stalls() []Stall {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	now := m.localNow()
 	maps.DeleteFunc(m.current, func(_ stallKey, s Stall) bool { return s.isOver(now) })
 	all := maps.Clone(m.current)
-	for _, p := range m.pending {
-		age := time.Since(p.began)
-		for i := 0; age > concurrent.Timeout && i < len(p.changes); i++ {
-			k := stallKey{work: Committing, district: p.changes[i].Row.District}
-			s := all[k]
-			all[k] = Stall{Work: k.work, District: k.district, Since: calendar.Sooner(s.Since, now.Add(-age)), Last: now, Err: cmp.Or(s.Err, errUnfinished)}
+
+	// A commit that hangs has not failed yet, but it stalls each of its districts just the same.
+	for _, call := range m.pending {
+		age := time.Since(call.began)
+		if age <= concurrent.Timeout {
+			continue
+		}
+		for i := range call.changes {
+			key := stallKey{work: Committing, district: call.changes[i].Row.District}
+			earlier := all[key]
+			all[key] = Stall{
+				Work:     key.work,
+				District: key.district,
+				Since:    calendar.Sooner(earlier.Since, now.Add(-age)),
+				Last:     now,
+				Err:      cmp.Or(earlier.Err, errUnfinished),
+			}
 		}
 	}
 	return slices.Collect(maps.Values(all))
@@ -150,9 +191,14 @@ const answerTimeout = 5 * time.Second
 // answering the running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
 func (m *Monitor) CheckAnswering(district string) error {
 	m.mu.Lock()
-	s, ok := m.current[stallKey{work: Reading, district: district}]
+	stall, isStalled := m.current[stallKey{work: Reading, district: district}]
 	m.mu.Unlock()
-	if ok && s.Last.Sub(s.Since) >= answerTimeout && m.IsRunning() && m.directory.Host(district) != "" {
+	if !isStalled || stall.Last.Sub(stall.Since) < answerTimeout {
+		return nil
+	}
+
+	// Only running background work would notice that the machine is back, and end the stall.
+	if m.IsRunning() && m.directory.Host(district) != "" {
 		return directory.Unreachable(district)
 	}
 	return nil
@@ -167,23 +213,41 @@ const (
 // ProbeSpace ends a stall of [Growing] once the disk takes a large write. A commit that succeeds proves nothing,
 // because it may fit into space that the database has already.
 func (m *Monitor) ProbeSpace(ctx context.Context) (again bool, err error) {
-	var full []stallKey
-	m.mu.Lock()
-	if m.virtual || time.Since(m.probedAt) >= spaceProbeInterval {
-		for k := range m.current {
-			if k.work == Growing {
-				full, m.probedAt = append(full, k), time.Now()
-			}
-		}
-	}
-	m.mu.Unlock()
-	for _, k := range full {
-		district := cmp.Or(k.district, kv.WholeStore)
-		filler := make([]byte, spaceProbeBytes)
-		rand.Read(filler) // never fails; a database would compress anything regular
-		if kv.Probe.PutBytes(ctx, m.store, district, "", filler) == nil && kv.Probe.Delete(ctx, m.store, district, "") == nil {
-			m.record(k, 0, nil)
+	for _, key := range m.takeDueProbes() {
+		if m.hasSpace(ctx, cmp.Or(key.district, kv.WholeStore)) {
+			m.record(key, 0, nil)
 		}
 	}
 	return false, nil
+}
+
+// takeDueProbes returns the stalls of [Growing] if it is time to probe them, and counts them as probed.
+func (m *Monitor) takeDueProbes() []stallKey {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	isDue := m.virtual || time.Since(m.probedAt) >= spaceProbeInterval
+	if !isDue {
+		return nil
+	}
+
+	var full []stallKey
+	for key := range m.current {
+		if key.work == Growing {
+			full = append(full, key)
+			m.probedAt = time.Now()
+		}
+	}
+	return full
+}
+
+// hasSpace reports whether a large item can be written to a district and deleted again.
+func (m *Monitor) hasSpace(ctx context.Context, district string) bool {
+	filler := make([]byte, spaceProbeBytes)
+	rand.Read(filler) // never fails; a database would compress anything regular
+
+	if err := kv.Probe.PutBytes(ctx, m.store, district, "", filler); err != nil {
+		return false
+	}
+	return kv.Probe.Delete(ctx, m.store, district, "") == nil
 }
