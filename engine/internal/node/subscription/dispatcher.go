@@ -22,18 +22,43 @@ import (
 
 // Config says what a [Dispatcher] works with.
 type Config struct {
-	Store     store.Store
-	Machines  *catalogue.Machines
+	// Store holds the logs, and the cursors, parked cases and dead letters of subscriptions.
+	Store store.Store
+	// Machines supplies the procedure versions of a [Journal].
+	Machines *catalogue.Machines
+	// Directory reads many districts at once, without waiting long for one that does not answer.
 	Directory *directory.Directory
+	// Districts says where the logs end, and has the metadata of registers.
 	Districts *directory.Districts
+	// Registers supplies the epochs of a district.
 	Registers *directory.Registers
-	Health    *health.Monitor
-	Clock     *clock.Clock
-	Epochs    *epoch.Keeper
-	Leases    cursor.Leases
-	Cases     *txn.Cases
+	// Health is told of sessions that fail.
+	Health *health.Monitor
+	// Clock is the time by which parked cases are retried.
+	Clock *clock.Clock
+	// Epochs says whether deliveries are paused, and ends the sessions after a rollback.
+	Epochs *epoch.Keeper
+	// Leases gives each subscription in each district to one node at a time.
+	Leases cursor.Leases
+	// Cases supplies the number of a [Journal]'s case.
+	Cases *txn.Cases
 	// Wakeup makes the scheduler plan a round, after which the subscribers look for work.
 	Wakeup concurrent.Signal
+}
+
+// subscriptionsOf returns the subscriptions that read a district's log.
+func (dp *Dispatcher) subscriptionsOf(district string) []*Subscription {
+	index := dp.byDistrict.Load()
+	if index == nil {
+		return nil
+	}
+
+	ofAll := (*index)[""]
+	ofDistrict := (*index)[district]
+	if ofDistrict == nil { // every commit comes here, so copy only if need be
+		return ofAll
+	}
+	return slices.Concat(ofAll, ofDistrict)
 }
 
 // Dispatcher runs the subscriptions of one node. It is safe for concurrent use.
@@ -85,26 +110,17 @@ func New(config Config) *Dispatcher {
 // ClearJournals drops the cached journals.
 func (dp *Dispatcher) ClearJournals() { dp.journals.clear() }
 
-// of returns the subscriptions that read a district's log.
-func (dp *Dispatcher) of(district string) []*Subscription {
-	index := dp.byDistrict.Load()
-	switch {
-	case index == nil:
-		return nil
-	case (*index)[district] == nil:
-		return (*index)[""]
-	}
-	return slices.Concat((*index)[""], (*index)[district])
-}
-
 // All returns the node's subscriptions by name.
 func (dp *Dispatcher) All() map[string]*Subscription {
 	all := map[string]*Subscription{}
-	if index := dp.byDistrict.Load(); index != nil {
-		for _, subs := range *index {
-			for _, s := range subs {
-				all[s.Name] = s
-			}
+	index := dp.byDistrict.Load()
+	if index == nil {
+		return all
+	}
+
+	for _, subs := range *index {
+		for _, sub := range subs {
+			all[sub.Name] = sub
 		}
 	}
 	return all
@@ -114,21 +130,25 @@ func (dp *Dispatcher) All() map[string]*Subscription {
 func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	dp.changing.Lock()
 	defer dp.changing.Unlock()
+
 	all := dp.All()
-	if change(all); maps.Equal(all, dp.All()) {
+	change(all)
+	if maps.Equal(all, dp.All()) {
 		return
 	}
+
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		s := all[name]
-		if s.Districts == nil {
-			index[""] = append(index[""], s)
+		sub := all[name]
+		if sub.Districts == nil {
+			index[""] = append(index[""], sub)
 		}
-		for _, district := range s.Districts {
-			index[district] = append(index[district], s)
+		for _, district := range sub.Districts {
+			index[district] = append(index[district], sub)
 		}
 	}
 	dp.byDistrict.Store(&index)
+
 	for _, d := range dp.allDistricts() {
 		d.keepOnly(all)
 	}
@@ -138,17 +158,29 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 // Begin makes a new subscription of all districts skip what their logs hold so far. It does nothing if the store
 // knows the name. A district without a cursor is read from its beginning.
 func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
-	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
+	isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
+	if err != nil {
 		return err
 	}
+	if isKnown {
+		return nil
+	}
+
 	ends, err := dp.districts.Logs(ctx)
 	if err != nil {
 		return err
 	}
-	// If it is still new, no other node has promised an entry before these ends.
-	if isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name); isKnown || err != nil {
+
+	// Another node may have begun the subscription meanwhile. If the name is still new, no node has promised to
+	// deliver an entry before these ends.
+	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
+	if err != nil {
 		return err
 	}
+	if isKnown {
+		return nil
+	}
+
 	if err := dp.SkipTo(ctx, name, ends); err != nil {
 		return err
 	}
@@ -165,6 +197,7 @@ func (dp *Dispatcher) Handled(ctx context.Context, name, district string) (int64
 func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.District) error {
 	var errs concurrent.Errors
 	concurrent.Each(len(ends), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
+		// The cursor is not loaded, so it moves only if it is still at 0. A conflict is no error.
 		c := cursor.New(dp.store, ends[i].Name, subscriptionPrefix+name)
 		if err := c.MoveTo(ctx, ends[i].Log); err != nil {
 			errs.Add(err)

@@ -73,36 +73,41 @@ func (d *District) extendTo(ends store.District) {
 func (d *District) ends() (ends store.District, hasGrown bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return store.District{Name: d.name, Log: d.logEnd, Register: d.registerEnd}, d.metadataPosition < d.registerEnd
+	ends = store.District{Name: d.name, Log: d.logEnd, Register: d.registerEnd}
+	return ends, d.metadataPosition < d.registerEnd
 }
 
 // Feed hands a commit of this node to the district's subscribers, so that they need not read it back.
-func (d *District) Feed(c *txn.Committed) {
-	for _, sub := range d.dispatcher.of(d.name) {
+func (d *District) Feed(commit *txn.Committed) {
+	for _, sub := range d.dispatcher.subscriptionsOf(d.name) {
 		var wanted []store.Record
-		for i := range c.Entries {
-			if sub.Wants == nil || sub.Wants(&c.Entries[i]) {
-				wanted = append(wanted, c.Record(i))
+		for i := range commit.Entries {
+			if sub.Wants == nil || sub.Wants(&commit.Entries[i]) {
+				wanted = append(wanted, commit.Record(i))
 			}
 		}
+
+		// A commit without wanted entries is recorded too, so that the reader can pass it without a session.
 		s := d.subscriber(sub)
-		s.reader.Progress.AddOwn(c.First, c.Last(), wanted)
-		s.observe(c.Last())
+		s.reader.Progress.AddOwn(commit.First, commit.Last(), wanted)
+		s.observe(commit.Last())
 		if len(wanted) > 0 {
 			d.dispatcher.wakeSubscriber(s)
 		}
 	}
 }
 
-// subscriber returns the district's reader for a subscription.
+// subscriber returns the district's reader for a subscription, and makes it on first use.
 func (d *District) subscriber(sub *Subscription) *subscriber {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s := d.subscribers[sub]
 	if s == nil {
 		s = &subscriber{
-			sub: sub, district: d.name, wakeup: concurrent.NewSignal(),
-			reader: cursor.NewReader(d.dispatcher.store, d.name, subscriptionPrefix+sub.Name, sub.wantsRecord),
+			sub:      sub,
+			district: d.name,
+			wakeup:   concurrent.NewSignal(),
+			reader:   cursor.NewReader(d.dispatcher.store, d.name, subscriptionPrefix+sub.Name, sub.wantsRecord),
 		}
 		d.subscribers[sub] = s
 	}
@@ -116,11 +121,14 @@ func (d *District) keepOnly(subs map[string]*Subscription) {
 	maps.DeleteFunc(d.subscribers, func(s *Subscription, _ *subscriber) bool { return subs[s.Name] != s })
 }
 
-// noteMetadata records the latest loss of a district. One that has left announces nothing here.
+// noteMetadata records when the district last lost work. A district that has moved to another database announces
+// nothing here.
 func (d *District) noteMetadata(meta *register.Metadata) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.metadataPosition, d.lastLoss = meta.Position, meta.LastLoss; meta.HasLeft {
+	d.metadataPosition = meta.Position
+	d.lastLoss = meta.LastLoss
+	if meta.HasLeft {
 		d.lastLoss = time.Time{}
 	}
 }

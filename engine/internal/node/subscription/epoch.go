@@ -43,83 +43,122 @@ func (s *subscriber) hasNewEpoch() bool {
 	return s.lastLoss > s.lossQueued
 }
 
-// announceEpochs hands new epochs to the handler, and reports whether the log may be read.
-func (p *session) announceEpochs(ctx context.Context) (isDone bool, err error) {
-	if !p.sub.WantsEpochs {
+// announceEpochs hands new epochs to the handler. It reports whether the log may be read, which is so unless an epoch
+// stays parked.
+func (s *session) announceEpochs(ctx context.Context) (announced bool, err error) {
+	if !s.sub.WantsEpochs {
 		return true, nil
 	}
-	if err := p.queueEpochs(ctx); err != nil {
+	if err := s.queueEpochs(ctx); err != nil {
 		return false, err
 	}
-	row, isParked := p.parkedRow(uuid.Nil)
+
+	row, isParked := s.parkedRow(uuid.Nil)
 	if isParked {
-		now, err := p.dispatcher.clock.Trusted(ctx)
+		isParked, err = s.tryParkedEpoch(ctx, row)
 		if err != nil {
 			return false, err
 		}
-		p.isRetryDue(now, true) // the end of the session notes all parked cases again
-		if p.handlers.Wait(); p.isDue(row, now) {
-			p.enqueue(ctx, queueItem{isRetry: true})
-			p.handlers.Wait()
-		}
-		if _, isParked = p.parkedRow(uuid.Nil); !isParked {
-			p.retryBy(now)
-		}
 	}
-	p.awaitsEpoch.Store(isParked)
+	s.awaitsEpoch.Store(isParked)
 	return !isParked, nil
+}
+
+// tryParkedEpoch retries the parked epoch if it is due, waits for the result, and reports whether an epoch is still
+// parked.
+func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool, err error) {
+	now, err := s.dispatcher.clock.Trusted(ctx)
+	if err != nil {
+		return false, err
+	}
+	s.clearDueRetry(now) // the end of the session schedules what stays parked again
+
+	// The entries that are queued already come before the epoch.
+	s.handlers.Wait()
+	if s.isDue(row, now) {
+		s.enqueue(ctx, queueItem{isRetry: true})
+		s.handlers.Wait()
+	}
+
+	_, isParked = s.parkedRow(uuid.Nil)
+	if !isParked {
+		s.retryBy(now) // the parked cases have waited for the epoch, and may be due
+	}
+	return isParked, nil
 }
 
 // queueEpochs parks the first new epoch, and then moves the cursor of epochs. Without that cursor, an epoch is new if
 // the subscription has read nothing that was written in it.
-func (p *session) queueEpochs(ctx context.Context) error {
-	state, err := p.dispatcher.registers.Get(ctx, p.district)
+func (s *session) queueEpochs(ctx context.Context) error {
+	// Every round of a session comes here, so the cached register decides whether to ask the store.
+	state, err := s.dispatcher.registers.Get(ctx, s.district)
 	if err != nil {
 		return err
 	}
-	if p.observeLoss(state.LossBefore(register.EndOfLog).At); !p.hasNewEpoch() {
+	s.observeLoss(state.LossBefore(register.EndOfLog).At)
+	if !s.hasNewEpoch() {
 		return nil
 	}
-	if state, err = p.dispatcher.registers.Refresh(ctx, p.district); err != nil {
+
+	state, err = s.dispatcher.registers.Refresh(ctx, s.district)
+	if err != nil {
 		return err
 	}
-	queued := cursor.New(p.dispatcher.store, p.district, epochCursorPrefix+p.sub.Name)
+	queued := cursor.New(s.dispatcher.store, s.district, epochCursorPrefix+s.sub.Name)
 	if err := queued.Load(ctx); err != nil {
 		return err
 	}
-	first := slices.IndexFunc(state.Epochs(), func(e register.Epoch) bool {
-		return e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value() && (queued.Value() > 0 || e.Position >= p.began)
+
+	hasCursor := queued.Value() > 0
+	firstNew := slices.IndexFunc(state.Epochs(), func(e register.Epoch) bool {
+		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
+		return isUnqueuedLoss && (hasCursor || e.Position >= s.began)
 	})
-	if _, isParked := p.parkedRow(uuid.Nil); first >= 0 && !isParked {
-		now, err := p.dispatcher.clock.Trusted(ctx)
-		if err != nil {
-			return err
-		}
-		err = p.putParked(ctx, Parked{Subscription: p.sub.Name, District: p.district, Seq: int64(first) + 1, Since: now, Next: now})
-		if err != nil {
+
+	// One parked epoch is enough, because its retry hands over all later ones too.
+	if _, isParked := s.parkedRow(uuid.Nil); firstNew >= 0 && !isParked {
+		if err := s.parkEpoch(ctx, int64(firstNew)+1); err != nil {
 			return err
 		}
 	}
-	last := state.LossBefore(register.EndOfLog).At.UnixMicro()
-	if err := queued.MoveTo(ctx, last); err != nil {
+
+	lastLoss := state.LossBefore(register.EndOfLog).At.UnixMicro()
+	if err := queued.MoveTo(ctx, lastLoss); err != nil {
 		return err
 	}
-	p.noteEpochCursor(last)
+	s.noteEpochCursor(lastLoss)
 	return nil
 }
 
-// retryEpochs hands over the parked epoch and all later ones, and reports whether none of them was parked again.
-func (p *session) retryEpochs(ctx context.Context, row Parked) (ok bool, err error) {
-	state, err := p.dispatcher.registers.Refresh(ctx, p.district)
+// parkEpoch parks the epoch with a number, counted from 1, so that it is due at once.
+func (s *session) parkEpoch(ctx context.Context, seq int64) error {
+	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
+	return s.putParked(ctx, Parked{Subscription: s.sub.Name, District: s.district, Seq: seq, Since: now, Next: now})
+}
+
+// retryEpochs hands over the parked epoch and all later ones that may have lost work. It unparks the epoch unless one
+// of them fails.
+func (s *session) retryEpochs(ctx context.Context, row Parked) error {
+	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
+	if err != nil {
+		return err
+	}
+
 	for i, e := range state.Epochs() {
-		if seq := int64(i) + 1; seq >= row.Seq && e.Cause.IsLoss() {
-			if ok, err := p.attempt(ctx, Delivery{Record: store.Record{Seq: seq}, Epoch: &e}, row); !ok {
-				return false, err
-			}
+		seq := int64(i) + 1
+		if seq < row.Seq || !e.Cause.IsLoss() {
+			continue
+		}
+		canGoOn, err := s.attempt(ctx, Delivery{Record: store.Record{Seq: seq}, Epoch: &e}, row)
+		if err != nil {
+			return err
+		}
+		if !canGoOn {
+			return nil
 		}
 	}
-	return true, nil
+	return s.unpark(ctx, row, 0)
 }

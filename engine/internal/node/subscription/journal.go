@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -34,101 +33,133 @@ type Journal struct {
 
 // WithHistory calls use with the history of the journal until its last entry. use must neither change nor keep
 // it, because the next entry of the case continues it. Its errors are those of history.Of and of use.
-func (j Journal) WithHistory(r *register.State, use func(*history.History) error) (err error) {
-	former := j.Versions[:len(j.Versions)-1]
-	m := j.Versions[len(j.Versions)-1]
-	until := j.Entries[len(j.Entries)-1].At
-	h := j.kept.Swap(nil)
-	if h != nil && h.Register == history.Register(r) && len(h.Versions) == len(j.Versions) && len(h.Entries) <= len(j.Entries) {
-		err = h.Continue(j.Entries[len(h.Entries):], until)
-	} else {
-		h, err = history.Of(r, m, j.Entries, until, former...)
-	}
+func (j Journal) WithHistory(state *register.State, use func(*history.History) error) error {
+	h, err := j.takeHistory(state)
 	if err != nil {
 		return err
 	}
-	if err = use(h); len(h.Entries) == len(j.Entries) && !h.Case.Ended() {
+
+	err = use(h)
+	if len(h.Entries) == len(j.Entries) && !h.Case.Ended() {
 		j.kept.Store(h)
 	}
 	return err
 }
 
-// JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
-// [directory.WithRegisterCache], the register is not read again if the cached one has all that the entry rests on.
-func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (j Journal, err error) {
-	last, err := record.DecodeEntry(d.Record)
-	if err != nil {
-		return j, err
-	}
-	dp.registers.NoteCurrent(ctx, []store.District{{Name: d.District, Register: last.Register}})
-	k := store.Key{District: d.District, Case: d.Case}
-	j, isCached := dp.journals.extend(k, &last)
-	if !isCached {
-		if j, err = dp.readJournalUpTo(ctx, k, &last); err != nil {
-			return j, err
-		}
-		dp.journals.put(k, j)
-	}
-	j.Entries = slices.Clip(j.Entries)
-	for i := 0; err == nil && i < len(j.Entries); i++ {
-		if e := &j.Entries[i]; e.Pins() != "" {
-			var p catalogue.Published
-			p, err = dp.machines.Pinned(ctx, e)
-			j.Versions = append(j.Versions, p.Machine)
+// takeHistory returns the history of the journal until its last entry, for the caller's use alone. It continues the
+// kept history if that has the same register and versions, and is not longer than the journal.
+func (j Journal) takeHistory(state *register.State) (*history.History, error) {
+	until := j.Entries[len(j.Entries)-1].At
+
+	if kept := j.kept.Swap(nil); kept != nil {
+		hasSameRules := kept.Register == history.Register(state) && len(kept.Versions) == len(j.Versions)
+		if hasSameRules && len(kept.Entries) <= len(j.Entries) {
+			err := kept.Continue(j.Entries[len(kept.Entries):], until)
+			return kept, err
 		}
 	}
-	return j, err
+
+	former := j.Versions[:len(j.Versions)-1]
+	current := j.Versions[len(j.Versions)-1]
+	return history.Of(state, current, j.Entries, until, former...)
 }
 
-// readJournalUpTo reads the entries before the last, and the number of their case.
-func (dp *Dispatcher) readJournalUpTo(ctx context.Context, k store.Key, last *casefile.Entry) (j Journal, err error) {
+// JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
+// [directory.WithRegisterCache], the register is not read again if the cached one has all that the entry rests on.
+func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
+	last, err := record.DecodeEntry(d.Record)
+	if err != nil {
+		return Journal{}, err
+	}
+	dp.registers.NoteCurrent(ctx, []store.District{{Name: d.District, Register: last.Register}})
+
+	key := store.Key{District: d.District, Case: d.Case}
+	journal, isCached := dp.journals.extend(key, &last)
+	if !isCached {
+		journal, err = dp.readJournalUpTo(ctx, key, &last)
+		if err != nil {
+			return Journal{}, err
+		}
+		dp.journals.put(key, journal)
+	}
+	journal.Entries = slices.Clip(journal.Entries) // an append by the caller must not write into the cache
+
+	for i := range journal.Entries {
+		entry := &journal.Entries[i]
+		if entry.Pins() == "" {
+			continue
+		}
+		version, err := dp.machines.Pinned(ctx, entry)
+		if err != nil {
+			return Journal{}, err
+		}
+		journal.Versions = append(journal.Versions, version.Machine)
+	}
+	return journal, nil
+}
+
+// readJournalUpTo reads the entries before last and the number of their case, and returns them with last. It does not
+// set Versions.
+func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *casefile.Entry) (Journal, error) {
+	var entries []casefile.Entry
 	if last.Seq > 1 {
-		_, err = txn.WalkJournal(ctx, dp.store, k, last.Seq-1, func(e *casefile.Entry) error {
-			j.Entries = append(j.Entries, *e)
+		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *casefile.Entry) error {
+			entries = append(entries, *e)
 			return nil
 		})
 		if err != nil {
-			return j, err
+			return Journal{}, err
 		}
 	}
-	if j.Entries = append(j.Entries, *last); j.Entries[0].Opening == nil {
-		return j, &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.T("the journal has no opening")}
+
+	entries = append(entries, *last)
+	if entries[0].Opening == nil {
+		why := i18n.T("the journal has no opening")
+		return Journal{}, &store.CorruptError{District: key.District, Case: key.Case, Why: why}
 	}
-	number, err := dp.cases.Number(ctx, k)
+
+	number, err := dp.cases.Number(ctx, key)
 	if err != nil {
-		return j, err
+		return Journal{}, err
 	}
-	j.Number = number.String()
-	j.kept = new(atomic.Pointer[history.History])
-	return j, nil
+	return Journal{Entries: entries, Number: number.String(), kept: new(atomic.Pointer[history.History])}, nil
 }
 
 // journalCache keeps the journals that were delivered last, so that neither the next entry of a case nor
-// another subscription has to read them again.
+// another subscription has to read them again. It has two generations: when young is full it becomes old, and the
+// former old one is dropped.
 type journalCache struct {
 	mu         sync.Mutex
 	young, old map[store.Key]Journal
 	size       int // the entries of young
 }
 
-// extend returns a cached journal up to an entry, if it has the entry or all before it.
-func (c *journalCache) extend(k store.Key, last *casefile.Entry) (j Journal, ok bool) {
+// extend returns a cached journal up to the entry last, if the cache has that entry or all before it.
+func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if j, ok = c.young[k]; !ok {
-		j, ok = c.old[k]
+
+	journal, ok := c.young[key]
+	if !ok {
+		journal, ok = c.old[key]
 	}
-	switch have := int64(len(j.Entries)); {
-	case !ok || last.Seq < 1 || have < last.Seq-1:
-		return Journal{}, false
-	case have == last.Seq-1:
-		j.Entries = append(j.Entries, *last)
-		c.putLocked(k, j)
-	case !j.Entries[last.Seq-1].At.Equal(last.At): // it is from a history that is lost
+	cached := int64(len(journal.Entries))
+	if !ok || last.Seq < 1 || cached < last.Seq-1 {
 		return Journal{}, false
 	}
-	j.Entries = j.Entries[:last.Seq]
-	return j, true
+
+	if cached == last.Seq-1 {
+		journal.Entries = append(journal.Entries, *last)
+		c.putLocked(key, journal)
+		return journal, true
+	}
+
+	// If the cached entry at that seq has another time, it is from a history that a restore has lost.
+	if !journal.Entries[last.Seq-1].At.Equal(last.At) {
+		return Journal{}, false
+	}
+	journal.Entries = journal.Entries[:last.Seq]
+	return journal, true
 }
 
 func (c *journalCache) put(k store.Key, j Journal) {
@@ -139,8 +170,11 @@ func (c *journalCache) put(k store.Key, j Journal) {
 
 func (c *journalCache) putLocked(k store.Key, j Journal) {
 	if c.size >= journalGeneration || c.young == nil {
-		c.young, c.old, c.size = map[store.Key]Journal{}, c.young, 0
+		c.old = c.young
+		c.young = map[store.Key]Journal{}
+		c.size = 0
 	}
+
 	c.size += len(j.Entries) - len(c.young[k].Entries)
 	c.young[k] = j
 	delete(c.old, k)
@@ -149,5 +183,6 @@ func (c *journalCache) putLocked(k store.Key, j Journal) {
 func (c *journalCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.young, c.old = nil, nil
+	c.young = nil
+	c.old = nil
 }

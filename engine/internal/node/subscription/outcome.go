@@ -25,16 +25,18 @@ type Reason struct {
 }
 
 // ReasonOf returns the text of an error, cut to 300 bytes. It returns the zero Reason for nil.
-func ReasonOf(err error) (r Reason) {
+func ReasonOf(err error) Reason {
 	if err == nil {
-		return r
+		return Reason{}
 	}
 	cut := func(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxErrorText)], "") }
-	r.Error = cut(err.Error())
-	if known, ok := errors.AsType[i18n.Error](err); ok && known.Error() == err.Error() { // a wrapper may have added words
-		r.ErrorVI = cut(known.Text().VI)
+	reason := Reason{Error: cut(err.Error())}
+
+	// A wrapper may have added words, which the translation would lack.
+	if translated, ok := errors.AsType[i18n.Error](err); ok && translated.Error() == err.Error() {
+		reason.ErrorVI = cut(translated.Text().VI)
 	}
-	return r
+	return reason
 }
 
 // Text returns the reason in both languages.
@@ -81,8 +83,9 @@ type DeadLetter struct {
 
 	// Seq is the earliest entry that was rejected, as in [Parked].
 	Seq int64 `json:",omitempty"`
-	// Number is the number of the case whose applicant was not reached, and Address is where an officer was not reached.
-	Number  string `json:",omitempty"`
+	// Number is the number of the case whose applicant was not reached.
+	Number string `json:",omitempty"`
+	// Address is where an officer was not reached.
 	Address string `json:",omitempty"`
 	Since   time.Time
 	Reason
@@ -114,23 +117,34 @@ func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 }
 
 // putDeadLetter stores the dead letter of a rejected entry, unless the case has one that begins no later.
-func (p *session) putDeadLetter(ctx context.Context, rec store.Record, failure error) error {
-	now, err := p.dispatcher.clock.Trusted(ctx)
+func (s *session) putDeadLetter(ctx context.Context, rec store.Record, failure error) error {
+	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
 		return err
 	}
-	letter := DeadLetter{Subscription: p.sub.Name, Case: rec.Case, Seq: rec.Seq, Since: now, Reason: ReasonOf(failure)}
-	old, found, err := kv.Get[DeadLetter](ctx, p.dispatcher.store, kv.DeadLetter, p.district, letter.Name())
-	if err != nil || found && old.Seq <= letter.Seq {
+	letter := DeadLetter{Subscription: s.sub.Name, Case: rec.Case, Seq: rec.Seq, Since: now, Reason: ReasonOf(failure)}
+
+	old, found, err := kv.Get[DeadLetter](ctx, s.dispatcher.store, kv.DeadLetter, s.district, letter.Name())
+	if err != nil {
 		return err
 	}
-	return kv.Write(ctx, p.dispatcher.store, p.district, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(p.sub.Name, true))
+	if found && old.Seq <= letter.Seq {
+		return nil
+	}
+
+	letterItem := kv.DeadLetter.JSON(letter.Name(), letter)
+	rejecterItem := kv.Rejecter.JSON(s.sub.Name, true)
+	return kv.Write(ctx, s.dispatcher.store, s.district, letterItem, rejecterItem)
 }
 
 // DropDeadLetter deletes a dead letter. It writes nothing if there is none.
 func DropDeadLetter(ctx context.Context, s store.Store, district string, letter DeadLetter) error {
-	if found, err := kv.DeadLetter.Has(ctx, s, district, letter.Name()); !found {
+	found, err := kv.DeadLetter.Has(ctx, s, district, letter.Name())
+	if err != nil {
 		return err
+	}
+	if !found {
+		return nil
 	}
 	return kv.DeadLetter.Delete(ctx, s, district, letter.Name())
 }

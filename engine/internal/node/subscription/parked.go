@@ -43,8 +43,8 @@ type Parked struct {
 	// Request is the latest request to retry that the last attempt knew.
 	Request string `json:",omitempty"`
 
-	items    []string // their names; several after a late write
-	isQueued bool
+	items    []string // the names of its items in the store; several after a late write
+	isQueued bool     // the session has selected it for a retry
 }
 
 // HasFailed reports whether the case waits because of a failure, its own or that of its destination.
@@ -61,38 +61,63 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 	type key struct{ district, subscription string }
 	requests := map[key]string{}
 	for _, item := range items {
-		name, id, _ := strings.Cut(item.Name, " ")
-		if id == "" {
-			requests[key{item.District, name}] = string(item.Value)
+		// An item under the bare name of a subscription is a request to retry. For the others, see parkedName.
+		subscription, rest, _ := strings.Cut(item.Name, " ")
+		if rest == "" {
+			requests[key{item.District, subscription}] = string(item.Value)
 			continue
 		}
-		id, _, _ = strings.Cut(id, " ")
-		row := Parked{Subscription: name, District: item.District, items: []string{item.Name}}
-		if row.Case, err = uuid.Parse(id); err == nil {
-			err = json.Unmarshal(item.Value, &row)
-		}
+
+		caseID, _, _ := strings.Cut(rest, " ")
+		row, err := decodeParkedItem(item, subscription, caseID)
 		if err != nil {
 			return nil, item.Unreadable(err)
 		}
-		if i := len(all) - 1; i >= 0 && all[i].District == row.District && all[i].Subscription == name && all[i].Case == row.Case {
-			before := all[i]
-			if before.Seq < row.Seq {
-				row = before
-			}
-			all, row.items = all[:i], append(before.items, item.Name)
-		}
-		all = append(all, row)
+		all = appendOrMergeParked(all, row)
 	}
+
 	for i := range all {
-		if row := &all[i]; row.Request != requests[key{row.District, row.Subscription}] {
+		row := &all[i]
+		if row.Request != requests[key{row.District, row.Subscription}] {
 			row.Next = row.Since
 		}
 	}
 	return all, nil
 }
 
-// erasures returns the items that erase those of a parked case, except one.
-func (p *Parked) erasures(except string) (all []store.Item) {
+// decodeParkedItem decodes one item about a parked case. subscription and caseID are parts of the item's name.
+func decodeParkedItem(item store.Item, subscription, caseID string) (Parked, error) {
+	id, err := uuid.Parse(caseID)
+	if err != nil {
+		return Parked{}, err
+	}
+	row := Parked{Subscription: subscription, District: item.District, Case: id, items: []string{item.Name}}
+	err = json.Unmarshal(item.Value, &row)
+	return row, err
+}
+
+// appendOrMergeParked appends row to a sorted list, or merges it with the last element if that is about the same case.
+// The merged row is the one with the earlier entry, and has the item names of both.
+func appendOrMergeParked(all []Parked, row Parked) []Parked {
+	if len(all) == 0 {
+		return append(all, row)
+	}
+	last := &all[len(all)-1]
+	isSameCase := last.District == row.District && last.Subscription == row.Subscription && last.Case == row.Case
+	if !isSameCase {
+		return append(all, row)
+	}
+
+	names := append(last.items, row.items...)
+	if row.Seq <= last.Seq {
+		*last = row
+	}
+	last.items = names
+	return all
+}
+
+// deletions returns the writes that delete the items of a parked case, except the item with the given name.
+func (p *Parked) deletions(except string) (all []store.Item) {
 	for _, name := range p.items {
 		if name != except {
 			all = append(all, kv.Parked.Deletion(name))
@@ -137,200 +162,267 @@ func (dp *Dispatcher) NoteParked(all []Parked) {
 	}
 }
 
-// loadParked reads the parked cases of a session.
-func (p *session) loadParked(ctx context.Context) error {
-	items, err := kv.Parked.Items(ctx, p.dispatcher.store, p.district)
+// loadParked reads the parked cases of the session's subscription, and the latest request to retry them.
+func (s *session) loadParked(ctx context.Context) error {
+	items, err := kv.Parked.Items(ctx, s.dispatcher.store, s.district)
 	if err != nil {
 		return err
 	}
 	all, err := DecodeParked(items)
-	p.parked = map[uuid.UUID]Parked{}
+	if err != nil {
+		return err
+	}
+
+	s.parked = map[uuid.UUID]Parked{}
 	for _, row := range all {
-		if row.Subscription == p.sub.Name {
-			p.parked[row.Case] = row
-			p.retryBy(row.Next)
+		if row.Subscription == s.sub.Name {
+			s.parked[row.Case] = row
+			s.retryBy(row.Next)
 		}
 	}
+
 	for _, item := range items {
-		if item.Name == p.sub.Name {
-			p.request = string(item.Value)
+		if item.Name == s.sub.Name {
+			s.request = string(item.Value)
 		}
 	}
-	return err
+	return nil
 }
 
 // enqueueRetries queues some of the parked cases that are due, so that new entries need not wait for
 // all of them. It reports whether more may be due.
-func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
-	if len(p.due) == 0 {
-		if err := p.findDue(ctx); err != nil {
+func (s *session) enqueueRetries(ctx context.Context) (more bool, err error) {
+	if len(s.due) == 0 {
+		if err := s.findDue(ctx); err != nil {
 			return false, err
 		}
 	}
-	some := p.due[:min(len(p.due), maxHandlers)]
-	for _, id := range some {
-		p.enqueue(ctx, queueItem{Record: store.Record{Case: id}, isRetry: true})
+
+	batch := s.due[:min(len(s.due), maxHandlers)]
+	for _, id := range batch {
+		s.enqueue(ctx, queueItem{Record: store.Record{Case: id}, isRetry: true})
 	}
-	p.due = p.due[len(some):]
-	return len(p.due) > 0, nil
+	s.due = s.due[len(batch):]
+	return len(s.due) > 0, nil
 }
 
 // errRetryRequested ends a session, so that the next one reads the cases that came with the request. See [Requeue].
 var errRetryRequested = errors.New("a retry was requested")
 
-// isDue reports whether a parked case is to be tried now.
-func (p *session) isDue(row Parked, now time.Time) bool {
-	return !row.Next.After(now) || row.Request != p.request
+// isDue reports whether a parked case is to be tried now: its time has come, or a retry was requested since its last
+// attempt.
+func (s *session) isDue(row Parked, now time.Time) bool {
+	return !row.Next.After(now) || row.Request != s.request
 }
 
 // parkedRow returns how a case is parked, and whether it is.
-func (p *session) parkedRow(id uuid.UUID) (Parked, bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	row, isParked := p.parked[id]
+func (s *session) parkedRow(id uuid.UUID) (Parked, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	row, isParked := s.parked[id]
 	return row, isParked
 }
 
-// findDue fills p.due.
-func (p *session) findDue(ctx context.Context) error {
-	now, err := p.dispatcher.clock.Trusted(ctx)
-	if err != nil || !p.isRetryDue(now, true) {
+// findDue fills s.due with the parked cases that are to be tried now. It returns errRetryRequested if a retry was
+// requested after the session began.
+func (s *session) findDue(ctx context.Context) error {
+	now, err := s.dispatcher.clock.Trusted(ctx)
+	if err != nil {
 		return err
 	}
-	request, err := kv.Parked.Bytes(ctx, p.dispatcher.store, p.district, p.sub.Name)
-	if err != nil || string(request) != p.request {
-		p.retryBy(now)
-		return cmp.Or(err, errRetryRequested)
+	if !s.clearDueRetry(now) {
+		return nil
 	}
+
+	// Both of these errors end the session. The retry stays due, so that another session follows.
+	request, err := kv.Parked.Bytes(ctx, s.dispatcher.store, s.district, s.sub.Name)
+	if err != nil {
+		s.retryBy(now)
+		return err
+	}
+	if string(request) != s.request {
+		s.retryBy(now)
+		return errRetryRequested
+	}
+
+	s.selectDue(now)
+	return nil
+}
+
+// selectDue adds the parked cases that are due to s.due, unless they are queued already, and schedules the others.
+func (s *session) selectDue(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
 	var due []Parked
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, row := range p.parked {
-		switch {
-		case row.isQueued:
-		case !p.isDue(row, now):
-			p.retryBy(row.Next)
-		default:
+	for _, row := range s.parked {
+		if row.isQueued {
+			continue
+		}
+		if s.isDue(row, now) {
 			due = append(due, row)
+		} else {
+			s.retryBy(row.Next)
 		}
 	}
-	slices.SortFunc(due, func(a, b Parked) int { // after a pause, the case that caused it must not always be the first
+
+	// Fewer attempts go first, so that after a pause the case that caused it is not always the first.
+	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
 	if len(due) > maxHandlers {
-		p.retryBy(now) // the session may end before it has come to all
+		s.retryBy(now) // the session may end before it has come to all
 	}
+
 	for _, row := range due {
 		row.isQueued = true
-		p.parked[row.Case], p.due = row, append(p.due, row.Case)
+		s.parked[row.Case] = row
+		s.due = append(s.due, row.Case)
 	}
-	return nil
 }
 
 // retry handles the entries of a parked case to the end of its journal, and then erases its item. It must
 // not stop where this session has read the log, because an earlier one may have passed more under that item.
-func (p *session) retry(ctx context.Context, row Parked) error {
+func (s *session) retry(ctx context.Context, row Parked) error {
 	if row.Case == uuid.Nil {
-		if ok, err := p.retryEpochs(ctx, row); !ok {
-			return err
-		}
-		return p.unpark(ctx, row, 0)
+		return s.retryEpochs(ctx, row)
 	}
+
 	var position int64
-	for rec, err := range p.dispatcher.store.Journal(ctx, p.district, row.Case, row.Seq-1) {
-		if errors.Is(err, store.ErrCorrupt) {
-			return p.park(ctx, row, err)
+	for rec, err := range s.dispatcher.store.Journal(ctx, s.district, row.Case, row.Seq-1) {
+		if errors.Is(err, store.ErrCorrupt) { // one damaged journal must not end the session of all cases
+			return s.park(ctx, row, err)
 		}
 		if err != nil {
 			return err
 		}
-		if position = rec.Position; !p.sub.wantsRecord(rec) {
+
+		position = rec.Position
+		if !s.sub.wantsRecord(rec) {
 			continue
 		}
-		if ok, err := p.attempt(ctx, Delivery{Record: rec}, row); !ok {
+		canGoOn, err := s.attempt(ctx, Delivery{Record: rec}, row)
+		if err != nil {
 			return err
 		}
+		if !canGoOn {
+			return nil
+		}
 	}
-	return p.unpark(ctx, row, position)
+	return s.unpark(ctx, row, position)
 }
 
 // unpark erases the items of a case that has been handled up to a position of the log.
-func (p *session) unpark(ctx context.Context, row Parked, position int64) error {
-	if err := kv.Write(ctx, p.dispatcher.store, p.district, row.erasures("")...); err != nil {
+func (s *session) unpark(ctx context.Context, row Parked, position int64) error {
+	if err := kv.Write(ctx, s.dispatcher.store, s.district, row.deletions("")...); err != nil {
 		return err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.parked, row.Case)
-	p.retried[row.Case] = position
-	p.observe(position)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.parked, row.Case)
+	s.retried[row.Case] = position
+	s.observe(position)
 	return nil
 }
 
-// attempt hands a record or an epoch to the handler, and reports whether the case can go on. If not, the case is
-// parked. row is how the case is parked so far, or zero.
-func (p *session) attempt(ctx context.Context, d Delivery, row Parked) (ok bool, err error) {
-	if row.Seq != d.Seq {
-		row = Parked{Subscription: p.sub.Name, District: p.district, Case: d.Case, Seq: d.Seq, items: row.items}
+// attempt hands a record or an epoch to the handler, and reports whether the case can go on. If the handler fails,
+// the case is parked. row is how the case is parked so far, or zero. An error means that the result of the attempt
+// was not stored.
+func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (canGoOn bool, err error) {
+	// Attempts are counted for each entry, so another entry starts afresh.
+	if row.Seq != delivery.Seq {
+		row = Parked{
+			Subscription: s.sub.Name,
+			District:     s.district,
+			Case:         delivery.Case,
+			Seq:          delivery.Seq,
+			items:        row.items,
+		}
 	}
-	p.handled.Store(true)
-	d.District, d.Attempt = p.district, row.Attempts+1
-	d.Abandon = func(failure error) { p.drain(ctx, row.Case, p.dequeue(row.Case, p.park(ctx, row, failure))) }
-	switch err = p.sub.Handle(ctx, d); {
-	case errors.Is(err, ErrRejected):
-		err = p.putDeadLetter(ctx, d.Record, err)
-	case err != nil:
-		return false, p.park(ctx, row, err)
-	case p.sub.ReadsPresent:
-		err = DropDeadLetter(ctx, p.dispatcher.store, p.district, DeadLetter{Subscription: p.sub.Name, Case: d.Case})
+
+	s.handled.Store(true)
+	delivery.District = s.district
+	delivery.Attempt = row.Attempts + 1
+	delivery.Abandon = func(failure error) {
+		// Handle never returns, so do here what its callers would have done.
+		err := s.park(ctx, row, failure)
+		hasMore := s.dequeue(row.Case, err)
+		s.drain(ctx, row.Case, hasMore)
 	}
-	return err == nil, err
+
+	failure := s.sub.Handle(ctx, delivery)
+	switch {
+	case errors.Is(failure, ErrRejected):
+		err = s.putDeadLetter(ctx, delivery.Record, failure)
+	case failure != nil:
+		return false, s.park(ctx, row, failure)
+	case s.sub.ReadsPresent: // the success makes up for whatever was rejected before
+		letter := DeadLetter{Subscription: s.sub.Name, Case: delivery.Case}
+		err = DropDeadLetter(ctx, s.dispatcher.store, s.district, letter)
+	}
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // park stores that an attempt has failed or was postponed, unless the end of the session may be the reason.
-func (p *session) park(ctx context.Context, row Parked, failure error) error {
-	now, err := p.dispatcher.clock.Trusted(ctx)
-	if err = cmp.Or(ctx.Err(), err); err != nil {
+func (s *session) park(ctx context.Context, row Parked, failure error) error {
+	now, err := s.dispatcher.clock.Trusted(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err != nil {
 		return err
 	}
+
 	if !row.HasFailed() {
 		row.Since = now
 	}
 	row.Next = now
-	row.Request = p.request
+	row.Request = s.request
 	row.isQueued = false
+
 	reason := ReasonOf(failure)
 	if postponed, ok := errors.AsType[*PostponedError](failure); ok {
-		row.Next, reason = postponed.Until, postponed.Reason
+		row.Next = postponed.Until
+		reason = postponed.Reason
 	}
+	row.Reason = cmp.Or(reason, row.Reason) // a postponement without a reason keeps the last failure
+
 	if WasTried(failure) {
 		row.Attempts++
-		row.Next = calendar.Later(row.Next, now.Add(backoff.Delay(firstBackOff, maxBackOff, row.Attempts)))
+		delay := backoff.Delay(firstBackOff, maxBackOff, row.Attempts)
+		row.Next = calendar.Later(row.Next, now.Add(delay))
 	}
-	row.Reason = cmp.Or(reason, row.Reason)
-	if err := p.putParked(ctx, row); err != nil {
+
+	if err := s.putParked(ctx, row); err != nil {
 		return err
 	}
-	p.retryBy(row.Next)
+	s.retryBy(row.Next)
 	return nil
 }
 
 // itemName returns the name of this session's item about a case.
-func (p *session) itemName(id uuid.UUID) string { return parkedName(p.sub.Name, id, p.id) }
+func (s *session) itemName(id uuid.UUID) string { return parkedName(s.sub.Name, id, s.id) }
 
 // putParked stores a parked case in an item of this session, and erases its other items.
-func (p *session) putParked(ctx context.Context, row Parked) error {
+func (s *session) putParked(ctx context.Context, row Parked) error {
 	value, err := json.Marshal(row)
 	if err != nil {
 		return err
 	}
-	name := p.itemName(row.Case)
-	if err := kv.Write(ctx, p.dispatcher.store, p.district, append(row.erasures(name), kv.Parked.Item(name, value))...); err != nil {
+
+	name := s.itemName(row.Case)
+	writes := append(row.deletions(name), kv.Parked.Item(name, value))
+	if err := kv.Write(ctx, s.dispatcher.store, s.district, writes...); err != nil {
 		return err
 	}
+
 	row.items = []string{name}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.parked[row.Case] = row
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.parked[row.Case] = row
 	return nil
 }

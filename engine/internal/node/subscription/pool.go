@@ -50,31 +50,37 @@ func (p *handlerPool) add(task func()) {
 	}
 }
 
-// reinforce starts workers if a task has waited too long, and looks again as long as any waits.
+// reinforce starts workers if a task has waited too long, and calls itself again later as long as any task waits.
 func (p *handlerPool) reinforce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.isWatched = len(p.queue) > 0; !p.isWatched {
+
+	p.isWatched = len(p.queue) > 0
+	if !p.isWatched {
 		return
 	}
-	next := maxQueueDelay - time.Since(p.queue[0].since)
-	if next <= 0 {
-		maps.DeleteFunc(p.workers, func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > concurrent.Timeout })
-		for range min(len(p.queue), maxHandlers-len(p.workers)) {
-			p.startWorker()
-		}
-		next = maxQueueDelay
+	if remaining := maxQueueDelay - time.Since(p.queue[0].since); remaining > 0 {
+		time.AfterFunc(remaining, p.reinforce)
+		return
 	}
-	time.AfterFunc(next, p.reinforce)
+
+	// Slow workers stop counting, so that handlers which hang cannot take up the whole pool.
+	isSlow := func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > concurrent.Timeout }
+	maps.DeleteFunc(p.workers, isSlow)
+	for range min(len(p.queue), maxHandlers-len(p.workers)) {
+		p.startWorker()
+	}
+	time.AfterFunc(maxQueueDelay, p.reinforce)
 }
 
-// startWorker needs p.mu.
+// startWorker starts a goroutine that runs tasks. The caller holds p.mu.
 func (p *handlerPool) startWorker() {
 	if p.workers == nil {
 		p.workers = map[*poolWorker]struct{}{}
 	}
-	w := &poolWorker{time.Now()}
+	w := &poolWorker{since: time.Now()}
 	p.workers[w] = struct{}{}
+
 	go func() {
 		for task := p.next(w); task != nil; task = p.next(w) {
 			task()
@@ -91,8 +97,9 @@ func (p *handlerPool) next(w *poolWorker) func() {
 		delete(p.workers, w)
 		return nil
 	}
+
 	task := p.queue[0].run
-	p.queue[0] = queuedTask{}
+	p.queue[0] = queuedTask{} // so that the array does not keep the task alive
 	p.queue = p.queue[1:]
 	w.since = time.Now()
 	return task
@@ -114,9 +121,12 @@ type pacer struct {
 func (p *pacer) delay() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	// If a waking is to come, the reader joins it. Otherwise it sets the next one.
 	now := time.Now()
 	if !p.latest.After(now) {
-		p.latest = now.Add(max(0, wakePause-now.Sub(p.latest)))
+		restOfPause := max(0, wakePause-now.Sub(p.latest))
+		p.latest = now.Add(restOfPause)
 	}
 	return p.latest.Sub(now)
 }

@@ -16,21 +16,35 @@ import (
 // maxBusyDistricts is in how many districts sessions are started, or cursors are moved, at a time.
 const maxBusyDistricts = 8
 
-// wakeSubscriber has a subscriber look for work, if the loop runs.
+// wakeSubscriber has a subscriber look for work. If it has no goroutine, one is started, provided that
+// [Dispatcher.Run] is in progress.
 func (dp *Dispatcher) wakeSubscriber(s *subscriber) {
-	if s.wakeup.Raise(); s.isRunning.Load() {
+	// The signal comes first, because a goroutine that is about to end looks at it after clearing isRunning.
+	s.wakeup.Raise()
+	if s.isRunning.Load() {
 		return
 	}
+
 	dp.startMu.RLock()
 	defer dp.startMu.RUnlock()
-	if start := dp.start; start != nil && !s.isRunning.Swap(true) {
-		start(s)
+	if dp.start == nil {
+		return
 	}
+	if wasRunning := s.isRunning.Swap(true); !wasRunning {
+		dp.start(s)
+	}
+}
+
+// districtSnapshot is a district with its subscribers, and the ends of its log and register as last observed.
+type districtSnapshot struct {
+	state       *District
+	ends        store.District
+	subscribers []*subscriber
 }
 
 // busySubscribers returns the subscribers that have work in the logs as they were last planned, in
 // order of district and name. It reads the cursors of new ones and the metadata of changed registers, with few calls
-// for all of them.
+// for all of them. If that fails for some districts, it returns the error beside the subscribers that it knows of.
 func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
@@ -39,60 +53,83 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 	if err != nil {
 		return nil, err
 	}
-	type look struct {
-		state *District
-		store.District
-		subscribers []*subscriber
+
+	snapshots, unread := dp.snapshotDistricts()
+	readErr := dp.readCursorsAndMetadata(ctx, unread)
+
+	var all []*subscriber
+	for _, district := range snapshots {
+		for _, s := range district.subscribers {
+			s.observeLoss(district.state.loss()) // first, so that no session passes the entries after an epoch
+			s.observe(district.ends.Log)
+		}
+		all = append(all, district.subscribers...)
 	}
-	var looks []look
-	unread := map[string]look{} // the districts with a new subscriber or a new record
+
+	for _, s := range all {
+		if s.reader.Progress.IsStarted() && s.hasWork(now) {
+			busy = append(busy, s)
+		}
+	}
+	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
+	return busy, readErr
+}
+
+// snapshotDistricts returns all districts with their subscribers. unread holds, by name, those for which the store
+// must be read: they have a new subscriber, or a new record in the register.
+func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[string]districtSnapshot) {
+	unread = map[string]districtSnapshot{}
 	for _, d := range dp.allDistricts() {
 		ends, isUnread := d.ends()
-		l := look{state: d, District: ends}
-		for _, sub := range dp.of(d.name) {
+		snapshot := districtSnapshot{state: d, ends: ends}
+		for _, sub := range dp.subscriptionsOf(d.name) {
 			s := d.subscriber(sub)
-			l.subscribers = append(l.subscribers, s)
+			snapshot.subscribers = append(snapshot.subscribers, s)
 			isUnread = isUnread || !s.reader.Progress.IsStarted()
 		}
-		if looks = append(looks, l); isUnread && l.Register > 0 && len(l.subscribers) > 0 {
-			unread[d.name] = l
+
+		all = append(all, snapshot)
+		isObserved := ends.Register > 0
+		if isUnread && isObserved && len(snapshot.subscribers) > 0 {
+			unread[d.name] = snapshot
 		}
 	}
-	if len(unread) > 0 {
-		_, err = directory.Gather(ctx, dp.directory, slices.Sorted(maps.Keys(unread)), func(ctx context.Context, names []string) (struct{}, error) {
-			cursors, err := dp.store.Cursors(ctx, names...)
-			if err != nil {
-				return struct{}{}, err
-			}
-			districts := make([]store.District, len(names))
-			for i, name := range names {
-				districts[i] = unread[name].District
-			}
-			metadata, _ := dp.districts.ListMetadata(ctx, districts) // a session reports a register that cannot be read
-			for _, meta := range metadata {
-				unread[meta.District].state.noteMetadata(meta)
-			}
-			for _, name := range names {
-				for _, s := range unread[name].subscribers {
-					if !s.reader.Progress.IsStarted() {
-						s.noteCursors(cursors[name])
-					}
+	return all, unread
+}
+
+// readCursorsAndMetadata gives districts the metadata of their registers, and their new subscribers the stored
+// cursors. Its errors are those of [directory.Gather].
+func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[string]districtSnapshot) error {
+	if len(unread) == 0 {
+		return nil
+	}
+
+	read := func(ctx context.Context, names []string) (struct{}, error) {
+		cursors, err := dp.store.Cursors(ctx, names...)
+		if err != nil {
+			return struct{}{}, err
+		}
+
+		districts := make([]store.District, len(names))
+		for i, name := range names {
+			districts[i] = unread[name].ends
+		}
+		metadata, _ := dp.districts.ListMetadata(ctx, districts) // a session reports a register that cannot be read
+		for _, meta := range metadata {
+			unread[meta.District].state.noteMetadata(meta)
+		}
+
+		for _, name := range names {
+			for _, s := range unread[name].subscribers {
+				if !s.reader.Progress.IsStarted() {
+					s.noteCursors(cursors[name])
 				}
 			}
-			return struct{}{}, nil
-		})
-	}
-	var all []*subscriber
-	for _, l := range looks {
-		for _, s := range l.subscribers {
-			s.observeLoss(l.state.loss()) // first, so that no session passes the entries after an epoch
-			s.observe(l.Log)
 		}
-		all = append(all, l.subscribers...)
+		return struct{}{}, nil
 	}
-	busy = slices.DeleteFunc(all, func(s *subscriber) bool { return !s.reader.Progress.IsStarted() || !s.hasWork(now) })
-	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
-	return busy, err
+	_, err := directory.Gather(ctx, dp.directory, slices.Sorted(maps.Keys(unread)), read)
+	return err
 }
 
 // Run starts the subscribers that have work, after each signal of planned and each commit of
@@ -100,36 +137,54 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	setStart := func(start func(*subscriber)) {
-		dp.startMu.Lock()
-		defer dp.startMu.Unlock()
-		dp.start = start
-	}
-	starts := make(concurrent.WorkSlots, maxBusyDistricts)
-	setStart(func(s *subscriber) { running.Go(func() { dp.runSubscriber(ctx, s, starts) }) })
-	defer setStart(nil)
+
+	startSlots := make(concurrent.WorkSlots, maxBusyDistricts)
+	dp.setStart(func(s *subscriber) {
+		running.Go(func() { dp.runSubscriber(ctx, s, startSlots) })
+	})
+	defer dp.setStart(nil) // before the wait, so that no commit adds a goroutine during it
+
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-planned:
 		}
-		busy, _ := dp.busySubscribers(ctx) // the loop logs a store that does not answer
+
+		busy, _ := dp.busySubscribers(ctx) // the scheduler's loop logs a store that does not answer
 		for _, s := range busy {
 			dp.wakeSubscriber(s)
 		}
 	}
 }
 
-// runSubscriber has a subscriber work until nothing has woken it.
-func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, starts concurrent.WorkSlots) {
-	for again := true; again; again = ctx.Err() == nil && len(s.wakeup) > 0 && !s.isRunning.Swap(true) {
-		_, err := dp.follow(ctx, s, sync.OnceFunc(starts.Take()), true)
-		dp.health.ReportFailure(ctx, &s.failures, s.district, err, "a subscription cannot read the log", "subscription", s.sub.Name)
-		if err != nil && ctx.Err() == nil {
-			concurrent.Sleep(ctx, dp.leases.PollInterval())
+func (dp *Dispatcher) setStart(start func(*subscriber)) {
+	dp.startMu.Lock()
+	defer dp.startMu.Unlock()
+	dp.start = start
+}
+
+// runSubscriber runs the sessions of a subscriber, until one ends and nothing has woken the subscriber meanwhile. A
+// session holds one of startSlots while it reads its backlog.
+func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlots concurrent.WorkSlots) {
+	for {
+		releaseSlot := sync.OnceFunc(startSlots.Take())
+		_, err := dp.follow(ctx, s, releaseSlot, true)
+		dp.health.ReportFailure(ctx, &s.failures, s.district, err,
+			"a subscription cannot read the log", "subscription", s.sub.Name)
+		if err != nil {
+			concurrent.Sleep(ctx, dp.leases.PollInterval()) // or every commit would start another failing session
 		}
+
+		// A wakeup that came while isRunning was set has started no goroutine, so this one must go on,
+		// unless a later wakeup has started another.
 		s.isRunning.Store(false)
+		if ctx.Err() != nil || len(s.wakeup) == 0 {
+			return
+		}
+		if wasRunning := s.isRunning.Swap(true); wasRunning {
+			return
+		}
 	}
 }
 
@@ -137,28 +192,34 @@ func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, starts c
 // whether it called any.
 func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 	for {
-		again, err := dp.followAll(ctx)
-		handled = handled || again
-		if err != nil || !again {
+		called, err := dp.followAll(ctx)
+		handled = handled || called
+		if err != nil {
 			return handled, err
+		}
+		if !called {
+			return handled, nil
 		}
 	}
 }
 
-// followAll does the work of all subscriptions once, and reports whether it called a handler.
+// followAll does the work of all subscriptions once, and reports whether it called a handler. A district that fails
+// stops no other, and all errors are returned together.
 func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 	if len(dp.All()) == 0 {
 		return false, nil
 	}
+
 	logs, logsErr := dp.districts.Logs(ctx)
-	for _, d := range logs {
-		dp.District(d.Name).extendTo(d)
+	for _, ends := range logs {
+		dp.District(ends.Name).extendTo(ends)
 	}
-	busy, err := dp.busySubscribers(ctx)
+	busy, busyErr := dp.busySubscribers(ctx)
+
 	called := make([]bool, len(busy))
 	errs := make([]error, len(busy))
 	concurrent.Each(len(busy), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
 		called[i], errs[i] = dp.follow(ctx, busy[i], func() {}, false)
 	})
-	return slices.Contains(called, true), errors.Join(append(errs, logsErr, err)...)
+	return slices.Contains(called, true), errors.Join(append(errs, logsErr, busyErr)...)
 }

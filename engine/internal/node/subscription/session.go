@@ -1,7 +1,6 @@
 package subscription
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -26,19 +25,21 @@ import (
 type session struct {
 	*subscriber
 	dispatcher *Dispatcher
-	id         string // random
+	id         string // random; it names the session's items about parked cases
 	lease      cursor.Lease
-	stop       context.CancelCauseFunc
+	stop       context.CancelCauseFunc // ends the session with an error
+
 	handlers   sync.WaitGroup // counts the queues that are in the pool
-	unbegun    sync.WaitGroup // counts those of them that wait there
-	added      int            // how many it has given to the pool
-	due        []uuid.UUID    // the parked cases whose retries are still to be queued, the earliest first
+	unstarted  sync.WaitGroup // counts those of them that still wait for a goroutine
+	tasksAdded int            // how many queues the session has given to the pool
 	handled    atomic.Bool    // a handler was called
-	began      int64          // the position of the log at which it began
-	request    string         // the latest request to retry when it began; see [Dispatcher.RequestRetry]
+
+	due     []uuid.UUID // the parked cases whose retries are still to be queued, the earliest first
+	began   int64       // the position of the log at which the session began
+	request string      // the latest request to retry when the session began; see [Dispatcher.RequestRetry]
 
 	mu      sync.Mutex
-	queues  map[uuid.UUID][]queueItem // of the cases that have work; the first of each is under way
+	queues  map[uuid.UUID][]queueItem // of the cases that have work; the first item of each is under way
 	queued  int64                     // the log is queued or done up to here
 	parked  map[uuid.UUID]Parked
 	retried map[uuid.UUID]int64 // the position up to which a retry has handled a case ahead of the log
@@ -50,148 +51,195 @@ type queueItem struct {
 	isRetry bool
 }
 
-// follow runs a session if the subscriber has work and no living node has its lease. It calls started
-// once it no longer has a backlog to read. With waitsForWork, the session waits a while for more work.
-func (dp *Dispatcher) follow(ctx context.Context, s *subscriber, started func(), waitsForWork bool) (handled bool, err error) {
-	defer started()
-	s.waiting.Add(1)
-	s.wakeup.Raise() // a session that waits for work makes room
-	s.working.Lock()
-	defer s.working.Unlock()
-	s.waiting.Add(-1)
-	s.wakeup.Clear()
+// follow runs a session if the subscriber has work and no living node has its lease. It reports whether a handler was
+// called. With stayOpen, the session waits a while for more work.
+//
+// It calls caughtUp, perhaps several times, once it no longer has a backlog to read.
+func (dp *Dispatcher) follow(
+	ctx context.Context, subscriber *subscriber, caughtUp func(), stayOpen bool,
+) (handled bool, err error) {
+	defer caughtUp()
+
+	// A session that stays open ends when it is woken and sees that somebody waits.
+	subscriber.waiting.Add(1)
+	subscriber.wakeup.Raise()
+	subscriber.working.Lock()
+	defer subscriber.working.Unlock()
+	subscriber.waiting.Add(-1)
+	subscriber.wakeup.Clear()
+
 	ctx, done := dp.epochs.UntilRolledBack(ctx)
 	defer done()
-	p := &session{
-		subscriber: s, dispatcher: dp, id: record.RandomID(),
-		queues: map[uuid.UUID][]queueItem{}, retried: map[uuid.UUID]int64{},
+	s := &session{
+		subscriber: subscriber,
+		dispatcher: dp,
+		id:         record.RandomID(),
+		queues:     map[uuid.UUID][]queueItem{},
+		retried:    map[uuid.UUID]int64{},
 	}
-	if ok, err := p.prepare(ctx, started); !ok {
+	canRun, err := s.prepare(ctx, caughtUp)
+	if err != nil {
 		return false, err
 	}
-	err = p.run(ctx, started, waitsForWork)
-	if errors.Is(err, store.ErrFenced) {
-		err = nil
+	if !canRun {
+		return false, nil
 	}
-	return p.handled.Load(), err
+
+	err = s.run(ctx, caughtUp, stayOpen)
+	if errors.Is(err, store.ErrFenced) { // another node has taken over, or deliveries were paused
+		return s.handled.Load(), nil
+	}
+	return s.handled.Load(), err
 }
 
 // prepare reads the cursor and the lease, and reports whether there is work and the lease can be taken.
-func (p *session) prepare(ctx context.Context, started func()) (ok bool, err error) {
-	now, err := p.dispatcher.clock.Now(ctx)
-	if clock.IsUntrusted(err) {
+func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
+	now, err := s.dispatcher.clock.Now(ctx)
+	if clock.IsUntrusted(err) { // the clock logs that itself
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	if isPaused, err := p.dispatcher.epochs.IsOutboundPaused(ctx, p.district); isPaused {
-		return false, err
-	}
-	cursors, err := p.dispatcher.store.Cursors(ctx, p.district)
+
+	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return false, err
 	}
-	if p.noteCursors(cursors[p.district]); !p.hasWork(now) {
+	if isPaused {
 		return false, nil
 	}
-	p.lease = p.dispatcher.leases.Among(cursors[p.district], p.district, p.sub.Name)
-	if p.lease.IsHeld() {
-		started()
+
+	// The stored cursors show whether another node has done the work already.
+	cursors, err := s.dispatcher.store.Cursors(ctx, s.district)
+	if err != nil {
+		return false, err
 	}
-	return p.lease.Await(ctx)
+	s.noteCursors(cursors[s.district])
+	if !s.hasWork(now) {
+		return false, nil
+	}
+
+	// Waiting for a held lease can take a whole period, and must not keep other sessions from starting.
+	s.lease = s.dispatcher.leases.Among(cursors[s.district], s.district, s.sub.Name)
+	if s.lease.IsHeld() {
+		caughtUp()
+	}
+	return s.lease.Await(ctx)
 }
 
 // run takes the lease, works, saves the cursor and releases the lease.
-func (p *session) run(outer context.Context, started func(), waitsForWork bool) error {
-	_, err := p.lease.Run(outer, cursor.Steps{
-		Load: p.load,
-		Work: func(ctx context.Context, stop context.CancelCauseFunc) {
-			p.stop = stop
-			if err := p.dispatch(ctx, started, waitsForWork); err != nil && !errors.Is(err, errRetryRequested) {
-				stop(err)
-			}
-			p.handlers.Wait()
-		},
-		Renew: p.renew,
-		Save: func(ctx context.Context) error {
-			return p.save(ctx, errors.Is(context.Cause(outer), epoch.ErrRolledBack))
-		},
-	})
-	for id, row := range p.parked { // a retry may have been interrupted
-		if id == uuid.Nil || !p.awaitsEpoch.Load() {
-			p.retryBy(row.Next)
+func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) error {
+	work := func(ctx context.Context, stop context.CancelCauseFunc) {
+		s.stop = stop
+		err := s.dispatch(ctx, caughtUp, stayOpen)
+		if err != nil && !errors.Is(err, errRetryRequested) {
+			stop(err)
+		}
+		s.handlers.Wait()
+	}
+	save := func(ctx context.Context) error {
+		isRolledBack := errors.Is(context.Cause(outer), epoch.ErrRolledBack)
+		return s.save(ctx, isRolledBack)
+	}
+	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
+
+	// A retry may have been interrupted, so schedule the parked cases again. While an epoch is parked, the
+	// cases wait for it.
+	for id, row := range s.parked {
+		isEpoch := id == uuid.Nil
+		if isEpoch || !s.awaitsEpoch.Load() {
+			s.retryBy(row.Next)
 		}
 	}
 	return err
 }
 
 // save stores the cursor at the end of a session, unless the store has gone back in time meanwhile.
-func (p *session) save(ctx context.Context, isRolledBack bool) (err error) {
-	canSave := p.reader.IsLoaded() && !isRolledBack
-	if canSave && p.noteReached() > p.reader.Value() {
-		err = p.renew(ctx)
+//
+// If the cursor is not stored, the subscriber's progress in memory is dropped too. What this session has passed
+// rests on items about parked cases, which the next holder of the lease may change.
+func (s *session) save(ctx context.Context, isRolledBack bool) error {
+	if !s.reader.IsLoaded() || isRolledBack {
+		s.reader.Progress.Rewind()
+		return nil
 	}
-	if !canSave || err != nil {
-		p.reader.Progress.Rewind() // what this session has passed rests on items that the next holder may change
-	}
-	return err
-}
 
-// load reads the cursor, and then the parked cases, which are written before it.
-func (p *session) load(ctx context.Context) error {
-	p.reader.Unload()
-	if err := p.reader.Load(ctx); err != nil {
+	reached := s.noteReached()
+	if reached <= s.reader.Value() {
+		return nil
+	}
+	if err := s.renew(ctx); err != nil {
+		s.reader.Progress.Rewind()
 		return err
 	}
-	state, err := p.dispatcher.registers.Refresh(ctx, p.district) // another node may have begun an epoch that pauses the district's messages
+	return nil
+}
+
+// load reads the cursor, and then the parked cases. A case is parked before the cursor passes its entry, so this
+// order misses none.
+func (s *session) load(ctx context.Context) error {
+	s.reader.Unload()
+	if err := s.reader.Load(ctx); err != nil {
+		return err
+	}
+
+	// Another node may have begun an epoch that pauses the district's messages.
+	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
-	start := p.reader.Value()
-	if start == 0 && !p.sub.ReadsPresent { // the past of a district that has joined is no news
+
+	// A district that has joined from another database brings its old entries, which are not new events.
+	start := s.reader.Value()
+	if start == 0 && !s.sub.ReadsPresent {
 		for _, e := range state.Epochs() {
 			if e.Cause == register.Joined {
 				start = e.Position
 			}
 		}
 	}
-	p.reader.ResumeAfter(start)
-	p.queued, p.began = start, start
-	return p.loadParked(ctx)
+
+	s.reader.ResumeAfter(start)
+	s.queued = start
+	s.began = start
+	return s.loadParked(ctx)
 }
 
 // renew renews the lease, and moves the stored cursor up to the first record that was not done before.
 // The renewal proves that no other node has worked meanwhile.
-func (p *session) renew(ctx context.Context) error {
-	reached := p.noteReached()
-	if err := p.lease.Acquire(ctx); err != nil {
+func (s *session) renew(ctx context.Context) error {
+	reached := s.noteReached()
+	if err := s.lease.Acquire(ctx); err != nil {
 		return err
 	}
-	if err := p.reader.MoveTo(ctx, reached); err != nil {
+
+	if err := s.reader.MoveTo(ctx, reached); err != nil {
 		return err
 	}
-	if !p.reader.IsLoaded() {
+	if !s.reader.IsLoaded() { // somebody else has moved the cursor
 		return store.ErrFenced
 	}
-	p.reader.Progress.SetSaved(reached)
+	s.reader.Progress.SetSaved(reached)
 	return nil
 }
 
-// noteReached returns the position up to which every record is handled or parked.
-func (p *session) noteReached() int64 {
-	p.mu.Lock()
-	reached := p.queued
-	for _, queue := range p.queues {
-		for _, t := range queue {
-			if !t.isRetry {
-				reached = min(reached, t.Position-1)
+// noteReached returns the position up to which every record is handled or parked, and records it in the reader's
+// progress.
+func (s *session) noteReached() int64 {
+	s.mu.Lock()
+	reached := s.queued
+	for _, queue := range s.queues {
+		for _, item := range queue {
+			if !item.isRetry {
+				reached = min(reached, item.Position-1)
 			}
 		}
 	}
-	maps.DeleteFunc(p.retried, func(_ uuid.UUID, position int64) bool { return position <= reached })
-	p.mu.Unlock()
-	p.reader.Progress.AdvanceTo(reached)
+	maps.DeleteFunc(s.retried, func(_ uuid.UUID, position int64) bool { return position <= reached })
+	s.mu.Unlock()
+
+	s.reader.Progress.AdvanceTo(reached)
 	return reached
 }
 
@@ -199,141 +247,222 @@ func (p *session) noteReached() int64 {
 // Those of one batch are handed over in any order, so most gaps close by themselves.
 const gapDelay = time.Millisecond
 
-// dispatch queues the records of the log and the retries that are due, until there are no more. With
-// waitsForWork it goes on until it has been idle for a while, so that a busy log needs no new leases.
-func (p *session) dispatch(ctx context.Context, started func(), waitsForWork bool) error {
-	idle := time.NewTicker(p.dispatcher.leases.RenewalInterval())
+// dispatch is the main loop of a session. Each round queues the new records of the log, and then some of the
+// retries that are due. It calls caughtUp after each round, when no backlog is left to read.
+//
+// Without stayOpen, dispatch returns as soon as everything is queued. With stayOpen it waits for more, until the
+// session has been idle for a whole tick or somebody else wants the subscriber. A busy log therefore needs no new
+// lease for each record. It also returns when ctx ends, and does not wait for the handlers of what it has queued.
+func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) error {
+	idle := time.NewTicker(s.dispatcher.leases.RenewalInterval())
 	defer idle.Stop()
-	for notedAt, readAtTick := p.reader.Position(), int64(-1); ctx.Err() == nil; {
-		end := p.observe(0)
-		if isDone, err := p.announceEpochs(ctx); !isDone {
+
+	readAtLastCleanup := s.reader.Position()
+	readAtLastTick := int64(-1) // there has been no tick yet
+
+	for ctx.Err() == nil {
+		logEnd := s.knownLogEnd()
+
+		// After a restore, the handler must learn what was lost before it gets the entries that
+		// took its place. If that fails, a later session tries again.
+		announced, err := s.announceEpochs(ctx)
+		if err != nil {
 			return err
 		}
-		if waitsForWork && p.reader.Progress.HasGap(p.reader.Position(), end) {
-			concurrent.Sleep(ctx, gapDelay)
-		}
-		for rec, err := range p.reader.Unread(ctx, end) {
-			if err != nil || ctx.Err() != nil {
-				return err
-			}
-			p.enqueue(ctx, queueItem{Record: rec})
-		}
-		p.mu.Lock()
-		p.queued = p.reader.Position()
-		p.mu.Unlock()
-		if p.reader.Position()-notedAt >= cursor.PageSize { // frees the commits that progress keeps
-			notedAt = p.reader.Position()
-			p.noteReached()
-		}
-		more, err := p.enqueueRetries(ctx)
-		if started(); err != nil {
-			return err
-		}
-		if more {
-			continue
-		}
-		if !waitsForWork || p.waiting.Load() > 0 {
+		if !announced {
 			return nil
 		}
+
+		// This node's own commits arrive in memory, but not always in order. Waiting for a gap between
+		// them to close is cheaper than reading the missing records from the store.
+		if stayOpen && s.reader.Progress.HasGap(s.reader.Position(), logEnd) {
+			concurrent.Sleep(ctx, gapDelay)
+		}
+
+		complete, err := s.enqueueUnread(ctx, logEnd)
+		if err != nil {
+			return err
+		}
+		if !complete {
+			return nil
+		}
+
+		// The node keeps its own commits in memory until the session reports that it has passed them.
+		if s.reader.Position()-readAtLastCleanup >= cursor.PageSize {
+			readAtLastCleanup = s.reader.Position()
+			s.noteReached()
+		}
+
+		// Retries are queued a few at a time, so that they cannot delay new records for long.
+		moreRetries, err := s.enqueueRetries(ctx)
+		caughtUp()
+		if err != nil {
+			return err
+		}
+		if moreRetries {
+			continue
+		}
+
+		isWantedElsewhere := s.waiting.Load() > 0
+		if !stayOpen || isWantedElsewhere {
+			return nil
+		}
+
 		select {
 		case <-ctx.Done():
-		case <-p.wakeup:
-			if delay := p.sub.pacer.delay(); delay > 0 {
-				concurrent.Sleep(ctx, delay)
-				p.wakeup.Clear()
-			}
+		case <-s.wakeup:
+			s.awaitBurst(ctx)
 		case <-idle.C:
-			if p.reader.Position() == readAtTick && p.isIdle() {
+			if s.reader.Position() == readAtLastTick && s.isIdle() {
 				return nil
 			}
-			readAtTick = p.reader.Position()
+			readAtLastTick = s.reader.Position()
 		}
 	}
 	return nil
 }
 
-func (p *session) isIdle() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.queues) == 0
+// enqueueUnread queues the wanted records of the log, at least up to position end. It reports false if ctx
+// ended first.
+func (s *session) enqueueUnread(ctx context.Context, end int64) (complete bool, err error) {
+	for rec, err := range s.reader.Unread(ctx, end) {
+		if err != nil {
+			return false, err
+		}
+		if ctx.Err() != nil {
+			// The reader's position already counts rec, which is not queued. Leave s.queued behind, or the
+			// stored cursor would skip that record.
+			return false, nil
+		}
+		s.enqueue(ctx, queueItem{Record: rec})
+	}
+
+	// The records that the subscription does not want are done, too.
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queued = s.reader.Position()
+	return true, nil
 }
 
-// maxUnbegun is how many cases of a session may wait in the pool, so that a backlog fills neither the memory
+// awaitBurst delays a session that is woken often, so that it handles a stream of records in bursts.
+func (s *session) awaitBurst(ctx context.Context) {
+	delay := s.sub.pacer.delay()
+	if delay <= 0 {
+		return
+	}
+
+	concurrent.Sleep(ctx, delay)
+	s.wakeup.Clear() // the next round reads whatever arrived during the delay
+}
+
+// isIdle reports whether nothing is queued or under way.
+func (s *session) isIdle() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.queues) == 0
+}
+
+// maxUnstarted is how many cases of a session may wait in the pool, so that a backlog fills neither the memory
 // nor the queue that all districts share.
-const maxUnbegun = 2 * maxHandlers
+const maxUnstarted = 2 * maxHandlers
 
 // enqueue adds an item to the queue of its case. It waits while too many cases wait in the pool. On a
 // virtual clock it waits until the item is done, so that a scenario runs the same way every time.
-func (p *session) enqueue(ctx context.Context, t queueItem) {
-	id := t.Case
-	p.mu.Lock()
-	isUnderWay := len(p.queues[id]) > 0
-	p.queues[id] = append(p.queues[id], t)
-	p.queued = max(p.queued, t.Position)
-	p.mu.Unlock()
-	if isUnderWay {
+func (s *session) enqueue(ctx context.Context, item queueItem) {
+	id := item.Case
+	s.mu.Lock()
+	isUnderWay := len(s.queues[id]) > 0
+	s.queues[id] = append(s.queues[id], item)
+	s.queued = max(s.queued, item.Position)
+	s.mu.Unlock()
+	if isUnderWay { // the task that drains this queue will come to the item
 		return
 	}
-	if p.added++; p.added%maxUnbegun == 0 {
-		p.unbegun.Wait()
+
+	s.tasksAdded++
+	if s.tasksAdded%maxUnstarted == 0 {
+		s.unstarted.Wait()
 	}
-	p.handlers.Add(1)
-	p.unbegun.Add(1)
-	p.sub.pool.add(func() {
-		p.unbegun.Done()
-		p.drain(ctx, id, true)
+
+	s.handlers.Add(1)
+	s.unstarted.Add(1)
+	s.sub.pool.add(func() {
+		s.unstarted.Done()
+		s.drain(ctx, id, true)
 	})
-	if p.dispatcher.clock.IsVirtual() {
-		p.handlers.Wait()
+	if s.dispatcher.clock.IsVirtual() {
+		s.handlers.Wait()
 	}
 }
 
 // drain works through the queue of a case while it has more, and then counts it as done. If the session ends
-// meanwhile, the rest stays queued and holds back the cursor. If an attempt is abandoned, the call never
-// returns, and another goes on in its place.
-func (p *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
+// meanwhile, the rest stays queued and holds back the cursor.
+//
+// If an attempt is abandoned, this call never returns, and Delivery.Abandon calls drain in its place. That is why
+// Done is not deferred: an abandoned handler may end its goroutine, which would count the queue twice.
+func (s *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
 	for hasMore && ctx.Err() == nil {
-		p.mu.Lock()
-		t := p.queues[id][0]
-		p.mu.Unlock()
-		hasMore = p.dequeue(id, p.take(ctx, t))
+		s.mu.Lock()
+		item := s.queues[id][0]
+		s.mu.Unlock()
+
+		err := s.handleItem(ctx, item)
+		hasMore = s.dequeue(id, err)
 	}
-	p.handlers.Done()
+	s.handlers.Done()
 }
 
-// dequeue removes the first queued item of a case, and reports whether there is more to do. An error of that item
-// ends the session instead.
-func (p *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
+// dequeue removes the first queued item of a case, and reports whether there is more to do. If handling that item
+// failed with err, it ends the session instead, and the item stays queued.
+func (s *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 	if err != nil {
-		p.stop(err)
+		s.stop(err)
 		return false
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.queues[id] = p.queues[id][1:]; len(p.queues[id]) == 0 {
-		delete(p.queues, id)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queues[id] = s.queues[id][1:]
+	if len(s.queues[id]) == 0 {
+		delete(s.queues, id)
 		return false
 	}
 	return true
 }
 
-// take handles one queued item. A handler's failure parks the case; an error means that not even this was possible.
-func (p *session) take(ctx context.Context, t queueItem) error {
-	if isPaused, err := p.dispatcher.epochs.IsOutboundPaused(ctx, p.district); isPaused { // an epoch has begun during the session
-		return cmp.Or(err, store.ErrFenced)
+// handleItem handles one queued item. A handler's failure parks the case, and is not returned. An error means that
+// the session cannot go on.
+func (s *session) handleItem(ctx context.Context, item queueItem) error {
+	// An epoch that pauses deliveries may have begun during the session.
+	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
+	if err != nil {
+		return err
 	}
-	p.mu.Lock()
-	row, isParked := p.parked[t.Case]
-	isHandled := t.Position <= p.retried[t.Case]
-	p.mu.Unlock()
-	switch {
-	case isParked && (t.isRetry || p.sub.ReadsPresent):
-		return p.retry(ctx, row)
-	case isParked && !slices.Contains(row.items, p.itemName(t.Case)):
-		return p.putParked(ctx, row)
-	case isParked || isHandled || t.isRetry: // a retry reads the entry from the journal
+	if isPaused {
+		return store.ErrFenced
+	}
+
+	s.mu.Lock()
+	row, isParked := s.parked[item.Case]
+	isHandledByRetry := item.Position <= s.retried[item.Case]
+	s.mu.Unlock()
+
+	if isParked {
+		if item.isRetry || s.sub.ReadsPresent {
+			return s.retry(ctx, row)
+		}
+		// The entry is passed over, because a later retry reads it from the journal. That is safe only
+		// under an item of this session; see [Parked].
+		if !slices.Contains(row.items, s.itemName(item.Case)) {
+			return s.putParked(ctx, row)
+		}
 		return nil
 	}
-	_, err := p.attempt(ctx, Delivery{Record: t.Record}, Parked{})
+
+	// An earlier retry has done this work: it read the entry from the journal, or unparked the case.
+	if isHandledByRetry || item.isRetry {
+		return nil
+	}
+	_, err = s.attempt(ctx, Delivery{Record: item.Record}, Parked{})
 	return err
 }

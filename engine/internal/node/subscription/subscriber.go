@@ -25,16 +25,16 @@ type subscriber struct {
 	reader  *cursor.Reader
 
 	wakeup    concurrent.Signal
-	isRunning atomic.Bool // the loop has a goroutine for it
+	isRunning atomic.Bool // [Dispatcher.Run] has a goroutine for it
 	failures  health.FailureLog
 	// awaitsEpoch is set while a parked epoch holds up the log.
 	awaitsEpoch atomic.Bool
 
-	mu      sync.Mutex
-	logEnd  int64
-	nextTry time.Time // the earliest of its parked cases, or zero
-	// lastLoss is when the latest epoch that it must announce began, and lossQueued is its cursor of epochs.
-	lastLoss, lossQueued int64
+	mu         sync.Mutex
+	logEnd     int64     // the furthest position that the log is known to have reached
+	nextTry    time.Time // when the earliest of its parked cases is due, or zero
+	lastLoss   int64     // when the latest epoch that it must announce began, in Unix microseconds
+	lossQueued int64     // its cursor of epochs; see epochCursorPrefix
 }
 
 // wantsRecord is Wants for a record. An unreadable record counts, so that its case is parked.
@@ -43,14 +43,23 @@ func (s *Subscription) wantsRecord(rec store.Record) bool {
 		return true
 	}
 	e, err := record.DecodeEntry(rec)
-	return err != nil || s.Wants(&e)
+	if err != nil {
+		return true
+	}
+	return s.Wants(&e)
 }
 
-// observe records that the log has reached a position, and returns the furthest that is known.
-func (s *subscriber) observe(position int64) int64 {
+// observe records that the log has reached a position.
+func (s *subscriber) observe(position int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.logEnd = max(s.logEnd, position)
+}
+
+// knownLogEnd returns the furthest position that was observed.
+func (s *subscriber) knownLogEnd() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	return s.logEnd
 }
 
@@ -68,19 +77,34 @@ func (s *subscriber) retryBy(at time.Time) {
 	s.nextTry = calendar.Sooner(s.nextTry, at)
 }
 
-// isRetryDue reports whether a parked case is to be tried now. With clear it then discards when the
-// others are, so the caller must call retryBy for each.
-func (s *subscriber) isRetryDue(now time.Time, clear bool) bool {
+// isRetryDue reports whether a parked case is to be tried now.
+func (s *subscriber) isRetryDue(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	isDue := !s.nextTry.IsZero() && !s.nextTry.After(now)
-	if isDue && clear {
-		s.nextTry = time.Time{}
-	}
-	return isDue
+	return s.isRetryDueLocked(now)
 }
 
+// clearDueRetry is isRetryDue, but clears the time of the next try if it has come. That one time stands for all the
+// parked cases, so the caller must then call retryBy for each case that stays parked.
+func (s *subscriber) clearDueRetry(now time.Time) (wasDue bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.isRetryDueLocked(now) {
+		return false
+	}
+	s.nextTry = time.Time{}
+	return true
+}
+
+func (s *subscriber) isRetryDueLocked(now time.Time) bool {
+	return !s.nextTry.IsZero() && !s.nextTry.After(now)
+}
+
+// hasWork reports whether a session would have something to do. It does not read the store.
 func (s *subscriber) hasWork(now time.Time) bool {
-	hasEntries := s.reader.Progress.IsBehind(s.observe(0)) || s.reader.Progress.NeedsSave()
-	return hasEntries && !s.awaitsEpoch.Load() || s.isRetryDue(now, false) || s.hasNewEpoch()
+	isBehind := s.reader.Progress.IsBehind(s.knownLogEnd()) || s.reader.Progress.NeedsSave()
+	if isBehind && !s.awaitsEpoch.Load() {
+		return true
+	}
+	return s.isRetryDue(now) || s.hasNewEpoch()
 }

@@ -36,7 +36,8 @@ type Subscription struct {
 	// Wants selects the entries to handle. Nil selects all.
 	Wants func(*casefile.Entry) bool
 	// Handle is called concurrently for different cases. It must return soon after ctx ends. An error that matches
-	// [ErrRejected] makes the entry a dead letter. Any other error parks the case, and a [PostponedError] says until when.
+	// [ErrRejected] makes the entry a dead letter. Any other error parks the case, and a [PostponedError] says until
+	// when.
 	Handle func(context.Context, Delivery) error
 	// WantsEpochs says that Handle also gets each epoch that may have lost work, before any entry written in it.
 	WantsEpochs bool
