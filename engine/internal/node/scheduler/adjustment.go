@@ -13,20 +13,26 @@ import (
 
 // Adjustment is what a change of the register did to a case.
 type Adjustment struct {
-	District     string // whose log has the case
-	Case, Number string
+	District     string          // whose log has the case
+	Case, Number string          // the case's id, and the number by which people know it
 	From, To     casefile.Holder // equal if the holder stayed
-	Dues         []MovedDue
+	// Dues are the running time limits that now fall due at another instant.
+	Dues []MovedDue
 	// Lifted are the time limits that the case had missed, and meets under the corrected calendar.
-	Lifted         []MovedDue
+	Lifted []MovedDue
+	// IsConfidential reports that the case's procedure version is confidential.
 	IsConfidential bool
-	// Only a preview sets the rest. Leave is the new leave of the officer whom the case waits for,
-	// and Blocked a move that nobody can make during it. IsVacant means that its unit loses the last
-	// officer who may make one of its moves. Due is the case's next due then, or zero.
-	Leave    *organisation.Leave
-	Blocked  *procedure.Move
+
+	// Only a preview sets the rest.
+
+	// Leave is the new leave of the officer whom the case waits for, or nil.
+	Leave *organisation.Leave
+	// Blocked is a move that nobody can make during that leave, or nil.
+	Blocked *procedure.Move
+	// IsVacant means that the case's unit loses the last officer who may make one of its moves.
 	IsVacant bool
-	Due      time.Time
+	// Due is when the case is next due after the change, or zero.
+	Due time.Time
 }
 
 // MovedDue is a time limit that was counted again with another result.
@@ -37,21 +43,35 @@ type MovedDue struct {
 }
 
 // Adjustments returns what the register did to a case in those of its entries that are not before
-// since. from held the case before the first entry.
-func Adjustments(m *procedure.Machine, row *store.Row, from casefile.Holder, entries []casefile.Entry, since time.Time) (moved []Adjustment) {
+// since. holder held the case before the first entry.
+func Adjustments(
+	m *procedure.Machine, row *store.Row, holder casefile.Holder, entries []casefile.Entry, since time.Time,
+) (adjustments []Adjustment) {
 	for i := range entries {
-		e := &entries[i]
-		if (e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed) && !e.At.Before(since) {
-			a := Adjustment{District: row.District, Case: row.Case.String(), Number: row.Number.String(), From: from, To: e.Holder, Dues: movedDues(m, e)}
-			a.Lifted = liftedDues(m, e, entries[i+1:])
-			a.IsConfidential = m.Confidential
-			if a.From != a.To || len(a.Dues)+len(a.Lifted) > 0 {
-				moved = append(moved, a)
-			}
+		entry := &entries[i]
+		previous := holder
+		holder = entry.Holder
+
+		isByRegister := entry.Kind == casefile.Reorganised || entry.Kind == casefile.Recomputed
+		if !isByRegister || entry.At.Before(since) {
+			continue
 		}
-		from = e.Holder
+
+		a := Adjustment{
+			District:       row.District,
+			Case:           row.Case.String(),
+			Number:         row.Number.String(),
+			From:           previous,
+			To:             holder,
+			Dues:           movedDues(m, entry),
+			Lifted:         liftedDues(m, entry, entries[i+1:]),
+			IsConfidential: m.Confidential,
+		}
+		if a.From != a.To || len(a.Dues) > 0 || len(a.Lifted) > 0 {
+			adjustments = append(adjustments, a)
+		}
 	}
-	return moved
+	return adjustments
 }
 
 // movedDues returns the dues of running timers that an entry moved from one instant to another.
@@ -68,24 +88,36 @@ func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 // liftedDues returns the dues that an entry moved so far that the following entries lift their expiry, and do not
 // record it again.
 func liftedDues(m *procedure.Machine, e *casefile.Entry, following []casefile.Entry) (dues []MovedDue) {
-	for _, t := range e.TimerChanges {
-		isLifted := false
-		for i := range following {
-			x := &following[i]
-			isOfRun := x.Deadline.Timer == t.Timer && (t.Kind != casefile.TimerRecount || x.Deadline.Run == t.Run)
-			if !isOfRun || x.Deadline.Class != casefile.Overdue || !x.At.Equal(e.At) {
-				continue
-			}
-			if t.Kind == casefile.TimerRecompute && isRecounted(e, &x.Deadline) {
-				continue // the entry is about an earlier run
-			}
-			isLifted = x.Kind == casefile.Lifted
-		}
-		if isLifted {
-			dues = append(dues, movedDue(m, &t))
+	for _, change := range e.TimerChanges {
+		if isExpiryLifted(e, &change, following) {
+			dues = append(dues, movedDue(m, &change))
 		}
 	}
 	return dues
+}
+
+// isExpiryLifted reports whether the expiry of the timer that e changes ends up lifted. Of the following entries at
+// the instant of e, the last one about that expiry decides.
+func isExpiryLifted(e *casefile.Entry, change *casefile.TimerChange, following []casefile.Entry) (isLifted bool) {
+	for i := range following {
+		later := &following[i]
+		deadline := &later.Deadline
+		isAboutExpiry := deadline.Timer == change.Timer && deadline.Class == casefile.Overdue
+		if !isAboutExpiry || !later.At.Equal(e.At) {
+			continue
+		}
+
+		// A timer may have run several times. A recount is of one finished run, and a recomputation is of the
+		// current run.
+		if change.Kind == casefile.TimerRecount && deadline.Run != change.Run {
+			continue
+		}
+		if change.Kind == casefile.TimerRecompute && isRecounted(e, deadline) {
+			continue
+		}
+		isLifted = later.Kind == casefile.Lifted
+	}
+	return isLifted
 }
 
 // isRecounted reports whether an entry recounts the finished run of a deadline.
@@ -95,10 +127,10 @@ func isRecounted(e *casefile.Entry, d *casefile.DeadlineEvent) bool {
 	})
 }
 
-func movedDue(m *procedure.Machine, t *casefile.TimerChange) MovedDue {
-	due := MovedDue{Clock: t.Timer, From: t.OldDue, To: t.Due}
-	if k := m.Clock(t.Timer); k != nil {
-		due.Title = k.Title
+func movedDue(m *procedure.Machine, change *casefile.TimerChange) MovedDue {
+	due := MovedDue{Clock: change.Timer, From: change.OldDue, To: change.Due}
+	if clock := m.Clock(change.Timer); clock != nil {
+		due.Title = clock.Title
 	}
 	return due
 }

@@ -16,49 +16,76 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openChild opens a child that m requests, at the instant of the request. If the child's
+// openChild opens a child that msg requests, at the instant of the request. If the child's
 // district ran no version that applied then, the child is opened at the first instant at
 // which it does; until then the parent waits, because a missing child is no answer. A
 // child whose opening is refused is reported to the parent as cancelled.
-func (co *Courier) openChild(ctx context.Context, m *Message, req *casefile.ChildRequest) error {
-	child, err := record.RelativeKey(m.From, req.District, req.ID)
+func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return err
 	}
-	if _, err = co.cases.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
+	exists, err := co.caseExists(ctx, child)
+	if err != nil {
 		return err
 	}
-	at, err := co.acceptedFrom(ctx, m, req)
+	if exists { // the message has been delivered before
+		return nil
+	}
+
+	at, err := co.acceptedFrom(ctx, msg, req)
 	if err != nil {
-		return co.handleUnopenedChild(ctx, m, req, child, err)
+		return co.handleUnopenedChild(ctx, msg, req, child, err)
 	}
 	if at.IsZero() {
-		return co.deferChild(ctx, m, req)
+		return co.deferChild(ctx, msg, req)
 	}
-	if err := co.createChild(ctx, m.From, child, req, at); err != nil {
-		return co.handleUnopenedChild(ctx, m, req, child, err)
+
+	if err := co.createChild(ctx, msg.From, child, req, at); err != nil {
+		return co.handleUnopenedChild(ctx, msg, req, child, err)
 	}
 	return nil
 }
 
-// handleUnopenedChild handles the error err of opening a child. If the child can never be opened, it tells the parent
-// that the child is cancelled.
-func (co *Courier) handleUnopenedChild(ctx context.Context, m *Message, req *casefile.ChildRequest, child store.Key, err error) error {
+// caseExists reports whether a case has been opened.
+func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) {
+	if _, err := co.cases.CaseRow(ctx, key); err != nil {
+		return false, ignoreNotFound(err)
+	}
+	return true, nil
+}
+
+// handleUnopenedChild handles a failure to open a child. If the child can never be opened, it tells the parent that
+// the child is cancelled. It returns any other failure, so that the opening is tried again.
+func (co *Courier) handleUnopenedChild(
+	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
+) error {
 	// The child may exist all the same: the result was lost, or another process opened it.
-	if _, err := co.cases.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
+	exists, err := co.caseExists(ctx, child)
+	if err != nil {
 		return err
 	}
-	if _, refused := errors.AsType[*casefile.Refusal](err); !refused && !errors.Is(err, store.ErrNotFound) {
-		return err
+	if exists {
+		return nil
 	}
+
+	_, isRefused := errors.AsType[*casefile.Refusal](failure)
+	isPermanent := isRefused || errors.Is(failure, store.ErrNotFound)
+	if !isPermanent {
+		return failure
+	}
+
 	co.log.WarnContext(ctx, "cannot open a child case",
-		"district", m.From.District, "case", m.From.Case.String(), "child", req.Name, "reason", err)
-	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: m.Entry.At}
-	return co.cases.Send(ctx, m.From, &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, m.Entry.At, nil)
+		"district", msg.From.District, "case", msg.From.Case.String(), "child", req.Name, "reason", failure)
+	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
+	cmd := &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
+	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
 
 // createChild executes the opening of a child. A refusal is returned as the error.
-func (co *Courier) createChild(ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time) error {
+func (co *Courier) createChild(
+	ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time,
+) error {
 	parent, err := co.cases.ReadCase(ctx, parentKey)
 	if err != nil {
 		return err
@@ -67,105 +94,147 @@ func (co *Courier) createChild(ctx context.Context, parentKey, key store.Key, re
 	if err != nil {
 		return err
 	}
-	cmd := &casefile.Command{Event: casefile.EventOpen, Actor: casefile.Parent, Unit: req.Unit, Documents: req.Documents}
-	for i := range req.Data {
-		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
-	}
-	child := &casefile.Case{
-		ID: req.ID, District: req.District, Applicant: parent.Case.Applicant, Predecessor: casefile.Predecessor{Excluded: req.Excluded},
-		Parent: casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
-	}
-	if child.Askers, err = co.registers.AskersOf(ctx, parentKey.District, req, at); err != nil {
+	askers, err := co.registers.AskersOf(ctx, parentKey.District, req, at)
+	if err != nil {
 		return err
 	}
-	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	state, err := co.registers.Recent(ctx, parentKey.District)
 	if err != nil {
 		return err
 	}
+
+	// A child's number is its parent's and an index. A restore may have lost a child with the same index,
+	// so the number gets a mark if the parent is older than that loss.
+	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	number := parent.Number.Part(nth)
 	if number.Count > 0 {
 		number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
 	}
+
+	child := &casefile.Case{
+		ID:          req.ID,
+		District:    req.District,
+		Applicant:   parent.Case.Applicant,
+		Predecessor: casefile.Predecessor{Excluded: req.Excluded},
+		Parent:      casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
+		Askers:      askers,
+	}
 	opening := txn.Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
-	if isOpinion(req.Procedure) {
+	if isOpinion(req.Procedure) { // its procedure is derived from the parent's version
 		opening.Version = parent.Case.Version
 	}
-	res, err := co.cases.Execute(ctx, opening, cmd, private)
-	if err == nil && res.Refusal != nil {
-		return res.Refusal
+
+	cmd := &casefile.Command{
+		Event:     casefile.EventOpen,
+		Actor:     casefile.Parent,
+		Unit:      req.Unit,
+		Documents: req.Documents,
 	}
-	return err
+	for i := range req.Data {
+		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
+	}
+
+	result, err := co.cases.Execute(ctx, opening, cmd, private)
+	if err != nil {
+		return err
+	}
+	if result.Refusal != nil {
+		return result.Refusal
+	}
+	return nil
 }
 
 // notifyChild tells a child that its parent has ended or was reopened. It does nothing if the child was
 // never opened or has ended itself.
-func (co *Courier) notifyChild(ctx context.Context, m *Message, notice *casefile.ChildNotice) error {
-	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: m.sender()}
-	if notice.Reopens {
-		cmd.Event = casefile.EventParentReopened
-	}
-	child, err := record.RelativeKey(m.From, notice.District, notice.ID)
+func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
+	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
-	if !notice.Reopens { // a child that has ended takes no corrections
-		if _, err := co.sendCorrections(ctx, m.From, child, m.Entry.Seq, m.Entry.At); err != nil {
+
+	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: msg.sender()}
+	if notice.Reopens {
+		cmd.Event = casefile.EventParentReopened
+	} else {
+		// The notice may end the child, and a child that has ended takes no corrections.
+		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)
 		}
 	}
-	return ignoreNotFound(co.cases.Send(ctx, child, cmd, m.Entry.At, nil))
+	return ignoreNotFound(co.cases.Send(ctx, child, cmd, msg.Entry.At, nil))
 }
 
-// notifyParent tells the parent of m's case how the case ended, that it was reopened, or how it reacted to the
+// notifyParent tells the parent of msg's case how the case ended, that it was reopened, or how it reacted to the
 // parent's end. It reports whether there is such a parent to tell.
-func (co *Courier) notifyParent(ctx context.Context, m *Message) (acted bool, err error) {
-	loaded, err := co.cases.ReadCase(ctx, m.From)
-	if err != nil || loaded.Case.Parent.Case == "" {
-		return false, err
-	}
-	c, e := loaded.Case, &m.Entry
-	parent, err := record.RelativeKey(m.From, c.Parent.District, c.Parent.Case)
+func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
+	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
-	cmd := &casefile.Command{Actor: casefile.Engine, Sender: m.sender()}
+	child := loaded.Case
+	if child.Parent.Case == "" {
+		return false, nil
+	}
+	parent, err := record.RelativeKey(msg.From, child.Parent.District, child.Parent.Case)
+	if err != nil {
+		return false, err
+	}
+
+	entry := &msg.Entry
+	cmd := &casefile.Command{Actor: casefile.Engine, Sender: msg.sender()}
 	var private []store.PrivateValue
 	switch {
-	case e.Kind == casefile.Reopened:
+	case entry.Kind == casefile.Reopened:
 		cmd.Event = casefile.EventChildReopened
-	case e.Kind == casefile.Moved && e.Seq != c.EndingSeq(): // it has been undone already
+	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq(): // that ending has been undone already
 		return false, nil
-	case e.Outcome != "":
+	case entry.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
-		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.EffectiveAt(), Data: c.Data, IsSilent: e.IsSilence}
-		if e.Kind == casefile.Moved && e.Actor == casefile.Parent {
-			cmd.End.Event = e.Event
-		}
-		if private, err = co.store.Private(ctx, m.From.District, m.From.Case); err != nil {
+		cmd.End = childEndOf(child, entry)
+		private, err = co.store.Private(ctx, msg.From.District, msg.From.Case)
+		if err != nil {
 			return false, err
 		}
-	default:
+	default: // the child was told of its parent's end, and stays open
 		cmd.Event = casefile.EventChildNotified
-		cmd.Reply = &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
+		cmd.Reply = &casefile.NoticeReply{Case: child.ID, Event: entry.Child.Event}
 	}
-	return true, co.to(ctx, m, parent.District, func(ctx context.Context) error { return co.cases.Send(ctx, parent, cmd, e.At, private) })
+
+	send := func(ctx context.Context) error { return co.cases.Send(ctx, parent, cmd, entry.At, private) }
+	return true, co.inDistrict(ctx, msg, parent.District, send)
 }
 
-// passOn gives the values that m corrects to the relatives that have the wrong ones, and reports
+// childEndOf returns what a parent is told of a child that the entry ending has ended.
+func childEndOf(child *casefile.Case, ending *casefile.Entry) *casefile.ChildEnd {
+	end := &casefile.ChildEnd{
+		Case:     child.ID,
+		State:    child.State,
+		Outcome:  child.Outcome,
+		At:       ending.EffectiveAt(),
+		Data:     child.Data,
+		IsSilent: ending.IsSilence,
+	}
+	if ending.Kind == casefile.Moved && ending.Actor == casefile.Parent {
+		end.Event = ending.Event
+	}
+	return end
+}
+
+// passOnCorrection gives the values that msg corrects to the relatives that have the wrong ones, and reports
 // whether there are any. A child that was never opened is skipped.
-func (co *Courier) passOn(ctx context.Context, m *Message) (acted bool, err error) {
-	loaded, err := co.cases.ReadCase(ctx, m.From)
+func (co *Courier) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
+	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
-	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.Entry) {
-		to, err := record.RelativeKey(m.From, p.To.District, p.To.Case)
+
+	for _, passed := range casefile.PassOn(loaded.Machine, loaded.Case, &msg.Entry) {
+		relative, err := record.RelativeKey(msg.From, passed.To.District, passed.To.Case)
 		if err != nil {
 			return acted, err
 		}
-		err = co.to(ctx, m, to.District, func(ctx context.Context) error {
-			_, err := co.sendCorrections(ctx, m.From, to, m.Entry.Seq, m.Entry.At)
+		err = co.inDistrict(ctx, msg, relative.District, func(ctx context.Context) error {
+			_, err := co.sendCorrections(ctx, msg.From, relative, msg.Entry.Seq, msg.Entry.At)
 			return err
 		})
 		if err != nil {
@@ -176,24 +245,28 @@ func (co *Courier) passOn(ctx context.Context, m *Message) (acted bool, err erro
 	return acted, nil
 }
 
-// PassExclusion closes the descendants of a case to the officer whom its entry e excludes, and reports whether it has
-// children. In another district the same id is somebody else's. A child that is requested later takes the exclusion
-// from its request. A child that fails holds up no other. Repeating it changes nothing.
+// PassExclusion closes the descendants of a case to the officer whom its entry e excludes. It reports whether the case
+// has children in its own district. Those in other districts are left alone, because the same officer id is somebody
+// else's there.
+//
+// A child that is requested later takes the exclusion from its request. A child that fails holds up no other.
+// Repeating the call changes nothing.
 func (co *Courier) PassExclusion(ctx context.Context, from store.Key, e *casefile.Entry) (acted bool, err error) {
-	own, err := co.cases.ReadCase(ctx, from)
+	loaded, err := co.cases.ReadCase(ctx, from)
 	if err != nil {
 		return false, err
 	}
+
 	var errs []error
-	for _, ch := range own.Case.Children {
-		to, err := record.RelativeKey(from, ch.District, ch.ID)
+	for _, ref := range loaded.Case.Children {
+		child, err := record.RelativeKey(from, ref.District, ref.ID)
 		if err != nil {
 			errs = append(errs, ignoreNotFound(err))
 			continue
 		}
-		if to.District == from.District {
+		if child.District == from.District {
 			acted = true
-			errs = append(errs, co.excludeFromChild(ctx, to, e))
+			errs = append(errs, co.excludeFromChild(ctx, child, e))
 		}
 	}
 	return acted, errors.Join(errs...)
@@ -208,20 +281,21 @@ func (co *Courier) excludeFromChild(ctx context.Context, child store.Key, e *cas
 	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
 }
 
-// catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
-// It reports whether there are any.
-func (co *Courier) catchUp(ctx context.Context, m *Message) (acted bool, err error) {
-	own, err := co.cases.ReadCase(ctx, m.From)
+// fetchMissedCorrections gives the case that msg reopens the corrections of its relatives, which it did not take while
+// it had ended. It reports whether there are any.
+func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
+	reopened, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
-	for _, ref := range own.Case.Relatives() {
-		from, err := record.RelativeKey(m.From, ref.District, ref.Case)
+
+	for _, ref := range reopened.Case.Relatives() {
+		relative, err := record.RelativeKey(msg.From, ref.District, ref.Case)
 		if err != nil {
 			return acted, err
 		}
-		err = co.to(ctx, m, from.District, func(ctx context.Context) error {
-			sent, err := co.sendCorrections(ctx, from, m.From, math.MaxInt64, m.Entry.At)
+		err = co.inDistrict(ctx, msg, relative.District, func(ctx context.Context) error {
+			sent, err := co.sendCorrections(ctx, relative, msg.From, math.MaxInt64, msg.Entry.At)
 			acted = acted || sent
 			return err
 		})
@@ -237,7 +311,9 @@ func (co *Courier) catchUp(ctx context.Context, m *Message) (acted bool, err err
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.
-func (co *Courier) sendCorrections(ctx context.Context, from, to store.Key, last int64, notBefore time.Time) (sent bool, err error) {
+func (co *Courier) sendCorrections(
+	ctx context.Context, from, to store.Key, last int64, notBefore time.Time,
+) (sent bool, err error) {
 	sender, err := co.cases.ReadCase(ctx, from)
 	if err != nil {
 		return false, ignoreNotFound(err)
@@ -245,11 +321,16 @@ func (co *Courier) sendCorrections(ctx context.Context, from, to store.Key, last
 	if _, err := co.cases.CaseRow(ctx, to); err != nil {
 		return false, ignoreNotFound(err)
 	}
+
 	corrections, err := co.corrections(ctx, from, last)
-	if err != nil || len(corrections) == 0 {
+	if err != nil {
 		return false, err
 	}
-	own, err := co.corrections(ctx, to, math.MaxInt64)
+	if len(corrections) == 0 {
+		return false, nil
+	}
+
+	recipientCorrections, err := co.corrections(ctx, to, math.MaxInt64)
 	if err != nil {
 		return false, err
 	}
@@ -257,17 +338,26 @@ func (co *Courier) sendCorrections(ctx context.Context, from, to store.Key, last
 	if err != nil {
 		return false, err
 	}
-	for _, e := range corrections {
-		for _, p := range casefile.PassOn(sender.Machine, sender.Case, &e) {
-			if p.To.Case != to.Case.String() {
+
+	for _, correction := range corrections {
+		for _, passed := range casefile.PassOn(sender.Machine, sender.Case, &correction) {
+			if passed.To.Case != to.Case.String() {
 				continue
 			}
-			if p.To != sender.Case.Parent { // a parent cannot correct what a child has returned
-				p.Data = slices.DeleteFunc(p.Data, func(d casefile.Datum) bool { return isCorrectedAfter(own, d.Name, e.At) })
-				p.Documents = slices.DeleteFunc(p.Documents, func(d casefile.Document) bool { return isCorrectedAfter(own, d.Name, e.At) })
+
+			// A child keeps what it has corrected itself since. A parent has nothing to keep, because it
+			// cannot correct what a child has returned.
+			if passed.To != sender.Case.Parent {
+				passed.Data = slices.DeleteFunc(passed.Data, func(d casefile.Datum) bool {
+					return isCorrectedAfter(recipientCorrections, d.Name, correction.At)
+				})
+				passed.Documents = slices.DeleteFunc(passed.Documents, func(d casefile.Document) bool {
+					return isCorrectedAfter(recipientCorrections, d.Name, correction.At)
+				})
 			}
-			cmd := &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &p}
-			if err := co.cases.Send(ctx, to, cmd, calendar.Later(e.At, notBefore), private); err != nil {
+
+			cmd := &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &passed}
+			if err := co.cases.Send(ctx, to, cmd, calendar.Later(correction.At, notBefore), private); err != nil {
 				return sent, err
 			}
 			sent = true
@@ -290,9 +380,13 @@ func (co *Courier) corrections(ctx context.Context, k store.Key, last int64) (fo
 // isCorrectedAfter reports whether a case has itself corrected a value or a document after an instant.
 func isCorrectedAfter(corrections []casefile.Entry, name string, at time.Time) bool {
 	return slices.ContainsFunc(corrections, func(e casefile.Entry) bool {
-		return e.Child.ID == "" && e.At.After(at) &&
-			(slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Name == name }) ||
-				slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name }))
+		isFromRelative := e.Child.ID != ""
+		if isFromRelative || !e.At.After(at) {
+			return false
+		}
+		hasValue := slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Name == name })
+		hasDocument := slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name })
+		return hasValue || hasDocument
 	})
 }
 

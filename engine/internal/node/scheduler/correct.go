@@ -26,48 +26,74 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 	w := s.workers.get(district)
 	w.working.Lock()
 	defer w.working.Unlock()
-	moved, err := s.correct(ctx, w, now)
-	if state := s.registers.Cached(district); state != nil && err == nil {
+
+	adjustments, err := s.correct(ctx, w, now)
+	if err != nil {
+		return adjustments, err
+	}
+	if state := s.registers.Cached(district); state != nil {
 		s.districts.SaveMetadata(ctx, state)
 	}
-	return moved, err
+	return adjustments, nil
 }
 
-// correct runs the correction reader of a district. One pass over the cases handles
-// all new records of the register. It also stores the register's metadata.
-func (s *Scheduler) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Adjustment, err error) {
+// correct runs the correction reader of a district. One pass over the cases handles all new records of the register.
+// It also stores the register's metadata. After an error the cursor stays, so that the next call repeats the pass.
+func (s *Scheduler) correct(
+	ctx context.Context, w *districtWorker, now time.Time,
+) (adjustments []Adjustment, err error) {
 	state, err := s.registers.Refresh(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}
-	now = directory.AfterLastRecord(state, now)
-	r := w.correction
-	r.Unload() // a process that loads a district file moves this cursor without the lease
-	if err := r.Load(ctx); err != nil || !state.ChangedAt.Before(now) {
+	reader := w.correction
+	reader.Unload() // a process that loads a district file moves this cursor without the lease
+	if err := reader.Load(ctx); err != nil {
 		return nil, err
 	}
-	if r.Value() < state.Changed {
-		if moved, err = s.correctCases(ctx, w, state, now); err == nil {
-			err = s.courier.openDeferredChildren(ctx, w.district)
-		}
-		if state.Timeline.Latest().ContinuedBy() != "" { // another district may have consented to the successor
-			for _, other := range s.workers.all() {
-				other.expectChildren(now)
-			}
+
+	// A record counts only after its instant. A pass before then would move the cursor without applying it.
+	now = directory.AfterLastRecord(state, now)
+	if !state.ChangedAt.Before(now) {
+		return nil, nil
+	}
+
+	// The records after state.Changed concern no case.
+	if reader.Value() < state.Changed {
+		adjustments, err = s.applyRegisterChanges(ctx, w, state, now)
+		if err != nil {
+			return adjustments, err
 		}
 	}
-	if err != nil {
-		return moved, err
-	}
-	if r.Value() < state.Position {
+
+	if reader.Value() < state.Position {
 		s.districts.SaveMetadata(ctx, state)
-		err = r.MoveTo(ctx, state.Position)
+		if err := reader.MoveTo(ctx, state.Position); err != nil {
+			return adjustments, err
+		}
 	}
-	if err != nil {
-		return moved, err
+	reader.Progress.AdvanceTo(state.Position)
+	return adjustments, nil
+}
+
+// applyRegisterChanges corrects the cases of a district whose register has changed, and then opens the deferred
+// children that the district can take now.
+func (s *Scheduler) applyRegisterChanges(
+	ctx context.Context, w *districtWorker, state *register.State, now time.Time,
+) ([]Adjustment, error) {
+	adjustments, err := s.correctCases(ctx, w, state, now)
+	if err == nil {
+		err = s.courier.openDeferredChildren(ctx, w.district)
 	}
-	r.Progress.AdvanceTo(state.Position)
-	return moved, nil
+
+	// Another district may have consented to the requests of this one's successor, and can then open the
+	// children that it has deferred.
+	if state.Timeline.Latest().ContinuedBy() != "" {
+		for _, other := range s.workers.all() {
+			other.expectChildren(now)
+		}
+	}
+	return adjustments, err
 }
 
 // CorrectedUpTo returns the position of a district's register that has reached all its cases.
@@ -77,19 +103,26 @@ func CorrectedUpTo(ctx context.Context, s store.Cursors, district string) (int64
 
 // CasesToCorrect yields pages of the cases that the register's records after a position may concern: first the open
 // cases, then those of [Scheduler.CasesToRecount]. The sequence ends at the first error.
-func (s *Scheduler) CasesToCorrect(ctx context.Context, state *register.State, after int64) iter.Seq2[[]store.Row, error] {
+func (s *Scheduler) CasesToCorrect(
+	ctx context.Context, state *register.State, after int64,
+) iter.Seq2[[]store.Row, error] {
 	return func(yield func([]store.Row, error) bool) {
-		q := store.Query{District: state.District, Status: store.Open, Limit: CasePage}
+		query := store.Query{District: state.District, Status: store.Open, Limit: CasePage}
 		for {
-			rows, err := s.store.List(ctx, q)
-			if !yield(rows, err) || err != nil {
+			rows, err := s.store.List(ctx, query)
+			if err != nil {
+				yield(rows, err)
+				return
+			}
+			if !yield(rows, nil) {
 				return
 			}
 			if len(rows) < CasePage {
 				break
 			}
-			q.After = rows[len(rows)-1].Case
+			query.After = rows[len(rows)-1].Case
 		}
+
 		s.CasesToRecount(ctx, state, after)(yield)
 	}
 }
@@ -114,21 +147,29 @@ func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 // CasesToRecount yields pages of the ended cases that the calendar records after a position may recount. Those are
 // the cases that have an entry on or after the first corrected day, so a closure that is announced in advance reads
 // none. The sequence ends at the first error.
-func (s *Scheduler) CasesToRecount(ctx context.Context, state *register.State, after int64) iter.Seq2[[]store.Row, error] {
+func (s *Scheduler) CasesToRecount(
+	ctx context.Context, state *register.State, after int64,
+) iter.Seq2[[]store.Row, error] {
 	return func(yield func([]store.Row, error) bool) {
 		since := state.FirstCorrectedDay(after)
 		if since.IsZero() {
 			return
 		}
-		keys, err := s.endedSince(ctx, state.District, since)
+		candidates, err := s.endedSince(ctx, state.District, since)
 		if err != nil {
 			yield(nil, err)
 			return
 		}
-		for page := range slices.Chunk(keys, CasePage) {
+
+		// The candidates include every case without a current summary, so their rows decide.
+		isUnaffected := func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) }
+		for page := range slices.Chunk(candidates, CasePage) {
 			rows, err := s.store.Rows(ctx, page)
-			rows = slices.DeleteFunc(rows, func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) })
-			if !yield(rows, err) || err != nil {
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if !yield(slices.DeleteFunc(rows, isUnaffected), nil) {
 				return
 			}
 		}
@@ -142,13 +183,20 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 	if err != nil {
 		return nil, err
 	}
-	q := store.SummaryQuery{District: district, Status: store.Ended, Changed: store.TimeRange{From: since}, Order: store.ByChange}
-	for row, err := range store.AllSummaries(ctx, s.store, q) {
+
+	query := store.SummaryQuery{
+		District: district,
+		Status:   store.Ended,
+		Changed:  store.TimeRange{From: since},
+		Order:    store.ByChange,
+	}
+	for row, err := range store.AllSummaries(ctx, s.store, query) {
 		if err != nil {
 			return nil, err
 		}
 		ids = append(ids, row.Case)
 	}
+
 	slices.SortFunc(ids, record.CompareIDs)
 	var keys []store.Key
 	for _, id := range slices.Compact(ids) {
@@ -157,40 +205,52 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 	return keys, nil
 }
 
-// correctCases brings the cases of a district up to date.
-func (s *Scheduler) correctCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Adjustment, err error) {
-	var errs concurrent.Errors
+// correctCases brings the cases of a district up to date with its register. A case that fails is named in the error,
+// and does not hold back the others.
+func (s *Scheduler) correctCases(
+	ctx context.Context, w *districtWorker, state *register.State, now time.Time,
+) (all []Adjustment, err error) {
+	var caseErrs concurrent.Errors
 	for rows, err := range s.CasesToCorrect(ctx, state, w.correction.Value()) {
 		if err != nil {
-			return all, errors.Join(errs.Join(), err)
+			return all, errors.Join(caseErrs.Join(), err)
 		}
-		if w.fence != 0 {
-			if err := s.lease(ctx, w); err != nil {
-				return all, errors.Join(errs.Join(), err)
-			}
+		if err := s.keepLease(ctx, w); err != nil {
+			return all, errors.Join(caseErrs.Join(), err)
 		}
-		moved := make([][]Adjustment, len(rows))
+
+		byRow := make([][]Adjustment, len(rows))
 		concurrent.Each(len(rows), s.clock.Parallelism(maxParallelCases), func(i int) {
-			var err error
-			if moved[i], err = s.correctCase(ctx, &rows[i], state, now, w.fence); err != nil {
-				errs.Add(fmt.Errorf("case %s: %w", rows[i].Case, err))
+			adjustments, err := s.correctCase(ctx, &rows[i], state, now, w.fence)
+			if err != nil {
+				caseErrs.Add(fmt.Errorf("case %s: %w", rows[i].Case, err))
 			}
+			byRow[i] = adjustments
 		})
-		all = append(all, slices.Concat(moved...)...)
+		all = append(all, slices.Concat(byRow...)...)
+
 		if err := ctx.Err(); err != nil {
-			return all, errors.Join(errs.Join(), err)
+			return all, errors.Join(caseErrs.Join(), err)
 		}
 	}
-	return all, errs.Join()
+	return all, caseErrs.Join()
 }
 
 // correctCase brings a case up to date if the register has changed for it.
-func (s *Scheduler) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Adjustment, error) {
-	c, m, err := s.cases.Read(ctx, row)
-	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {
+func (s *Scheduler) correctCase(
+	ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64,
+) ([]Adjustment, error) {
+	c, machine, err := s.cases.Read(ctx, row)
+	if err != nil {
 		return nil, err
 	}
-	from := c.Holder
-	res, err := s.cases.Execute(ctx, txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
-	return Adjustments(m, row, from, res.Entries, time.Time{}), err
+	if !casefile.IsBehindRegister(state, state.Timeline, c, now) {
+		return nil, nil
+	}
+
+	// A request without a command writes only what is due, which includes the changes of the register.
+	holder := c.Holder
+	req := txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}
+	result, err := s.cases.Execute(ctx, req, nil, nil)
+	return Adjustments(machine, row, holder, result.Entries, time.Time{}), err
 }

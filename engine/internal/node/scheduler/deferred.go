@@ -20,71 +20,122 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// acceptedFrom returns the first instant, not before the request m, at which the child's district runs
+// acceptedFrom returns the first instant, not before the request msg, at which the child's district runs
 // a version of the child's procedure that applies. It returns zero if there is none yet. An opinion
 // is never adopted, so the parent's own district accepts it at once, and another when it has consented.
-func (co *Courier) acceptedFrom(ctx context.Context, m *Message, req *casefile.ChildRequest) (time.Time, error) {
-	from := m.Entry.At
-	if isOpinion(req.Procedure) && !req.InOtherDistrict {
-		return from, nil
-	}
+func (co *Courier) acceptedFrom(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
+	requestedAt := msg.Entry.At
 	if isOpinion(req.Procedure) {
-		return co.registers.ConsentedFrom(ctx, m.From.District, req, from)
+		if !req.InOtherDistrict {
+			return requestedAt, nil
+		}
+		return co.registers.ConsentedFrom(ctx, msg.From.District, req, requestedAt)
 	}
-	state, err := co.registers.Get(ctx, req.District)
-	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
+
+	isAccepted, err := co.isAcceptedByCachedRegister(ctx, req, requestedAt)
+	if err != nil {
 		return time.Time{}, err
 	}
-	if err == nil && !state.HasLeft() {
-		if begins, err := co.appliesFrom(ctx, state, req.Procedure, directory.AfterLastRecord(state, from)); err != nil || !begins.IsZero() && !begins.After(from) {
-			return from, err
-		}
+	if isAccepted {
+		return requestedAt, nil
 	}
-	state, err = co.registers.Refresh(ctx, req.District) // perhaps it was recorded since the register was read
-	if errors.Is(err, directory.ErrNoDistrict) || err == nil && state.HasLeft() {
+
+	// The district or the version may have been recorded since the register was cached.
+	state, err := co.registers.Refresh(ctx, req.District)
+	if errors.Is(err, directory.ErrNoDistrict) {
 		return time.Time{}, nil
 	}
 	if err != nil {
 		return time.Time{}, err
 	}
-	for at := directory.AfterLastRecord(state, from); ; {
+	if state.HasLeft() {
+		return time.Time{}, nil
+	}
+	return co.firstAcceptance(ctx, state, req, directory.AfterLastRecord(state, requestedAt))
+}
+
+// isAcceptedByCachedRegister reports whether the child's district runs a version that applies at an instant, as far as
+// its cached register shows.
+func (co *Courier) isAcceptedByCachedRegister(
+	ctx context.Context, req *casefile.ChildRequest, at time.Time,
+) (bool, error) {
+	state, err := co.registers.Get(ctx, req.District)
+	if errors.Is(err, directory.ErrNoDistrict) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	if state.HasLeft() {
+		return false, nil
+	}
+
+	begins, err := co.appliesFrom(ctx, state, req.Procedure, directory.AfterLastRecord(state, at))
+	if err != nil {
+		return false, err
+	}
+	return !begins.IsZero() && !begins.After(at), nil
+}
+
+// firstAcceptance goes through the changes of a register from the instant at, and returns the first instant at which
+// the district runs a version of the child's procedure that applies. It returns zero if there is none yet.
+func (co *Courier) firstAcceptance(
+	ctx context.Context, state *register.State, req *casefile.ChildRequest, at time.Time,
+) (time.Time, error) {
+	for {
 		begins, err := co.appliesFrom(ctx, state, req.Procedure, at)
-		next := state.Timeline.NextChange(at)
-		switch {
-		case err != nil || !begins.IsZero() && !begins.After(at):
-			return at, err
-		case !begins.IsZero() && (next.IsZero() || !begins.After(next)):
-			return co.ifReached(ctx, req.District, begins)
-		case next.IsZero():
-			return next, nil
+		if err != nil {
+			return time.Time{}, err
 		}
-		at = next.Add(calendar.Tick)
+		runsVersion := !begins.IsZero()
+		if runsVersion && !begins.After(at) {
+			return at, nil
+		}
+
+		// A version that applies only later counts if no change of the register can replace it before then.
+		nextChange := state.Timeline.NextChange(at)
+		if runsVersion && (nextChange.IsZero() || !begins.After(nextChange)) {
+			return co.ifReached(ctx, req.District, begins)
+		}
+		if nextChange.IsZero() {
+			return time.Time{}, nil
+		}
+		at = nextChange.Add(calendar.Tick) // a record counts only after its instant
 	}
 }
 
 // appliesFrom returns when the version that a district runs at an instant begins to apply, or zero
 // if it runs none.
-func (co *Courier) appliesFrom(ctx context.Context, state *register.State, procedure string, at time.Time) (time.Time, error) {
+func (co *Courier) appliesFrom(
+	ctx context.Context, state *register.State, procedure string, at time.Time,
+) (time.Time, error) {
 	version := state.Timeline.At(at).Version(procedure)
 	if version == 0 {
 		return time.Time{}, nil
 	}
-	p, err := co.machines.Find(ctx, procedure, version)
-	if err != nil || p.Legal.From == 0 {
-		return time.Unix(0, 0), err
+
+	machine, err := co.machines.Find(ctx, procedure, version)
+	if err != nil {
+		return time.Time{}, err
 	}
-	return state.LatestCalendar().Midnight(p.Legal.From), nil
+	if machine.Legal.From == 0 {
+		return time.Unix(0, 0), nil // it has always applied, and the zero time would mean that there is no version
+	}
+	return state.LatestCalendar().Midnight(machine.Legal.From), nil
 }
 
 // ifReached returns an instant if it has come. Otherwise it returns zero, and has the deferred
 // children of a district tried again then.
 func (co *Courier) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
 	now, err := co.clock.Now(ctx)
-	if err != nil || !at.After(now) {
-		return at, err
+	if err != nil {
+		return time.Time{}, err
 	}
-	co.workers.get(district).expectChildren(at)
-	return time.Time{}, nil
+	if at.After(now) {
+		co.workers.get(district).expectChildren(at)
+		return time.Time{}, nil
+	}
+	return at, nil
 }
 
 // deferredChild is the value of an item of [kv.Child]: the entry that requested the child.
@@ -95,18 +146,23 @@ type deferredChild struct {
 }
 
 // deferChild remembers a child that cannot be opened yet.
-func (co *Courier) deferChild(ctx context.Context, m *Message, req *casefile.ChildRequest) error {
-	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferredChild{m.From.District, m.From.Case, m.Entry.Seq})
+func (co *Courier) deferChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
+	err := kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
 	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no items
 		return nil
 	}
 	if err != nil {
 		return err
 	}
+
 	// The procedure may have been recorded meanwhile, by someone who did not see the item.
-	at, err := co.acceptedFrom(ctx, m, req)
-	if err != nil || at.IsZero() {
+	at, err := co.acceptedFrom(ctx, msg, req)
+	if err != nil {
 		return err
+	}
+	if at.IsZero() {
+		return nil
 	}
 	return co.openDeferredChildren(ctx, req.District)
 }
@@ -127,66 +183,98 @@ func (co *Courier) openDeferredChildren(ctx context.Context, district string) er
 	return errors.Join(errs...)
 }
 
+// openDeferredChild opens the child of an item of [kv.Child] and removes the item, unless the child must wait longer.
+// The item goes last, so that the next call completes one that was interrupted.
 func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error {
-	d, err := kv.Decode[deferredChild](item)
+	msg, err := co.readDeferredRequest(ctx, item)
 	if err != nil {
 		return err
 	}
-	m := Message{From: store.Key{District: d.District, Case: d.Case}}
-	for rec, err := range co.store.Journal(ctx, d.District, d.Case, d.Seq-1) {
-		if err != nil {
-			return err
-		}
-		if m.Entry, err = record.DecodeEntry(rec); err != nil {
-			return err
-		}
-		break
+	requests := msg.Entry.ChildRequests
+	i := slices.IndexFunc(requests, func(req casefile.ChildRequest) bool { return req.ID == item.Name })
+	if i < 0 { // the parent's journal has no such request, so there is nothing to open
+		return kv.Child.Delete(ctx, co.store, item.District, item.Name)
 	}
-	if i := slices.IndexFunc(m.Entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
-		req := &m.Entry.ChildRequests[i]
-		at, err := co.acceptedFrom(ctx, &m, req)
-		if err != nil || at.IsZero() {
-			return err
-		}
-		if err := co.openChild(ctx, &m, req); err != nil {
-			return err
-		}
-		if err := co.redeliver(ctx, &m, req, at); err != nil {
-			return err
-		}
+	req := &requests[i]
+
+	at, err := co.acceptedFrom(ctx, msg, req)
+	if err != nil {
+		return err
+	}
+	if at.IsZero() {
+		return nil
+	}
+
+	if err := co.openChild(ctx, msg, req); err != nil {
+		return err
+	}
+	if err := co.redeliver(ctx, msg, req, at); err != nil {
+		return err
 	}
 	return kv.Child.Delete(ctx, co.store, item.District, item.Name)
 }
 
-// redeliver gives a deferred child, which was opened at an instant, what its parent has told its children since the
-// request m. The child must exist already, so that later messages reach it by themselves. Exclusions come first,
-// because the officer can read the child until then.
-func (co *Courier) redeliver(ctx context.Context, m *Message, req *casefile.ChildRequest, at time.Time) error {
-	child, err := record.RelativeKey(m.From, req.District, req.ID)
+// readDeferredRequest returns the message that an item of [kv.Child] names. Its Entry is zero if the parent's journal
+// is not that long.
+func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*Message, error) {
+	deferred, err := kv.Decode[deferredChild](item)
+	if err != nil {
+		return nil, err
+	}
+
+	msg := &Message{From: store.Key{District: deferred.District, Case: deferred.Case}}
+	for rec, err := range co.store.Journal(ctx, deferred.District, deferred.Case, deferred.Seq-1) {
+		if err != nil {
+			return nil, err
+		}
+		msg.Entry, err = record.DecodeEntry(rec)
+		if err != nil {
+			return nil, err
+		}
+		break
+	}
+	return msg, nil
+}
+
+// redeliver gives a deferred child what its parent has told its children since the request msg. The child must exist
+// already, so that later messages reach it by themselves.
+func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.ChildRequest, openedAt time.Time) error {
+	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return err
 	}
-	journal, _, _, err := co.cases.ReadJournal(ctx, m.From)
+	journal, _, _, err := co.cases.ReadJournal(ctx, msg.From)
 	if err != nil {
 		return err
 	}
-	later := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Seq <= m.Entry.Seq })
-	for i := range later {
-		e := &later[i]
-		if e.At = calendar.Later(e.At, at); e.Kind == casefile.Excluded {
-			if _, err := co.PassExclusion(ctx, m.From, e); err != nil {
-				return err
-			}
+
+	// No message can reach the child before its opening.
+	missed := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
+	for i := range missed {
+		missed[i].At = calendar.Later(missed[i].At, openedAt)
+	}
+
+	// Exclusions come first, because the officer can read the child until then.
+	for i := range missed {
+		if missed[i].Kind != casefile.Excluded {
+			continue
+		}
+		if _, err := co.PassExclusion(ctx, msg.From, &missed[i]); err != nil {
+			return err
 		}
 	}
-	for _, e := range later {
-		if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == req.ID }); i >= 0 {
-			if err := co.notifyChild(ctx, &Message{From: m.From, Entry: e}, &e.Notices[i]); err != nil {
-				return err
-			}
+
+	for _, entry := range missed {
+		i := slices.IndexFunc(entry.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == req.ID })
+		if i < 0 {
+			continue
+		}
+		if err := co.notifyChild(ctx, &Message{From: msg.From, Entry: entry}, &entry.Notices[i]); err != nil {
+			return err
 		}
 	}
-	_, err = co.sendCorrections(ctx, m.From, child, math.MaxInt64, at)
+
+	_, err = co.sendCorrections(ctx, msg.From, child, math.MaxInt64, openedAt)
 	return err
 }
 
@@ -194,16 +282,19 @@ func (co *Courier) redeliver(ctx context.Context, m *Message, req *casefile.Chil
 // that. This node may not know what another has deferred, so it also looks from time to time.
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
 	w.mu.Lock()
-	isDue := w.childrenAreDue(now)
+	isDue := w.childrenAreDueLocked(now)
 	if isDue {
 		w.childrenDue = time.Time{}
 	}
 	w.mu.Unlock()
-	if !isDue && now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval {
+
+	wasTriedLately := now.Sub(w.childrenTriedAt).Abs() < summary.RenewalInterval
+	if !isDue && wasTriedLately {
 		return nil
 	}
+
 	if err := s.courier.openDeferredChildren(ctx, w.district); err != nil {
-		w.expectChildren(now)
+		w.expectChildren(now) // so that the next round tries again
 		return err
 	}
 	w.childrenTriedAt = now

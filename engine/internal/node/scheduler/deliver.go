@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -19,11 +18,11 @@ import (
 // After a restart the entries in between are delivered again, with no effect.
 const cursorSaveInterval = time.Second
 
-// A message to another district may hold up the work of its own for abroadTimeout. It is then tried
-// again after abroadPause.
+// A message to another district may hold up the work of its own for otherDistrictTimeout. It is then tried
+// again after otherDistrictPause.
 const (
-	abroadTimeout = 2 * time.Second
-	abroadPause   = 10 * time.Second
+	otherDistrictTimeout = 2 * time.Second
+	otherDistrictPause   = 10 * time.Second
 )
 
 // deliverAll delivers the messages of a district up to the end of its log, without a lease.
@@ -35,102 +34,148 @@ func (s *Scheduler) deliverAll(ctx context.Context, district string) error {
 	return err
 }
 
-// deliver runs the delivery reader of a district, and reports whether a message arrived.
+// deliver delivers the messages of a district's log, at least up to position end, and reports whether one arrived.
+// A message that fails is named in the error, and a later call tries it again.
 func (s *Scheduler) deliver(ctx context.Context, w *districtWorker, end int64) (arrived bool, err error) {
-	r := w.delivery
-	var errs concurrent.Errors
-	err = r.CatchUp(ctx, end, func(page []store.Record) error {
-		arrived = s.deliverPage(ctx, w, page, &errs) || arrived
+	reader := w.delivery
+	var messageErrs concurrent.Errors
+	err = reader.CatchUp(ctx, end, func(page []store.Record) error {
+		pageArrived := s.deliverPage(ctx, w, page, &messageErrs)
+		arrived = arrived || pageArrived
 		return nil
 	})
-	if r.IsLoaded() && (w.fence == 0 || time.Since(r.SavedAt()) >= cursorSaveInterval) {
-		err = errors.Join(err, r.Save(ctx))
+
+	isSaveDue := w.fence == 0 || time.Since(reader.SavedAt()) >= cursorSaveInterval
+	if reader.IsLoaded() && isSaveDue {
+		err = errors.Join(err, reader.Save(ctx))
 	}
-	return arrived, errors.Join(errs.Join(), err)
+	return arrived, errors.Join(messageErrs.Join(), err)
 }
 
-// deliverPage delivers the messages of one case in order, and those of different cases in
-// parallel. It reports whether a message arrived.
-//
-// A message that follows a failed one of its case waits for it, because it may mean nothing to a
-// relative that lacks the first. One that is urgent is tried at once, and again in its turn.
-func (s *Scheduler) deliverPage(ctx context.Context, w *districtWorker, page []store.Record, errs *concurrent.Errors) bool {
-	r := w.delivery
+// deliveryAttempt is a record of the log that may be a message, and what became of it.
+type deliveryAttempt struct {
+	store.Record
+	isBlocked bool // an earlier message of the same case has failed
+	arrived   bool // it had a recipient, and need not be delivered again
+	err       error
+}
+
+// deliverPage delivers the messages of one case in order, and those of different cases in parallel. It reports whether
+// a message arrived. Failures are added to errs, and marked in the delivery reader for another try.
+func (s *Scheduler) deliverPage(
+	ctx context.Context, worker *districtWorker, page []store.Record, errs *concurrent.Errors,
+) (arrived bool) {
+	attempts := make([]deliveryAttempt, len(page))
 	var cases []uuid.UUID
-	byCase := map[uuid.UUID][]int{} // indexes into page
+	byCase := map[uuid.UUID][]*deliveryAttempt{}
 	for i, rec := range page {
+		attempts[i].Record = rec
 		if byCase[rec.Case] == nil {
 			cases = append(cases, rec.Case)
 		}
-		byCase[rec.Case] = append(byCase[rec.Case], i)
+		byCase[rec.Case] = append(byCase[rec.Case], &attempts[i])
 	}
-	var arrived atomic.Bool
-	failures := make([]error, len(page))
-	waits := make([]bool, len(page))
-	firstFailures := r.FirstFailures()
-	concurrent.Each(len(cases), s.clock.Parallelism(maxParallelCases), func(c int) {
-		failedAt, hasFailed := firstFailures[cases[c]]
-		for _, i := range byCase[cases[c]] {
-			m := Message{From: store.Key{District: w.district, Case: cases[c]}}
-			acted := false
-			waits[i] = hasFailed && failedAt < page[i].Position
-			if m.Entry, failures[i] = record.DecodeEntry(page[i]); failures[i] == nil && (!waits[i] || m.isUrgent()) {
-				acted, failures[i] = s.courier.Deliver(ctx, &m)
-			}
-			if failures[i] != nil && !waits[i] {
-				failedAt, hasFailed = page[i].Position, true
-			}
-			if acted && failures[i] == nil && !waits[i] { // or every pass would call for another
-				arrived.Store(true)
-			}
-		}
+
+	firstFailures := worker.delivery.FirstFailures()
+	concurrent.Each(len(cases), s.clock.Parallelism(maxParallelCases), func(i int) {
+		id := cases[i]
+		s.deliverInOrder(ctx, store.Key{District: worker.district, Case: id}, byCase[id], firstFailures)
 	})
-	for i, err := range failures {
-		if err != nil || waits[i] {
-			r.Fail(page[i].Position, page[i].Case)
+
+	for _, attempt := range attempts {
+		arrived = arrived || attempt.arrived
+		if attempt.err == nil && !attempt.isBlocked {
+			continue
 		}
-		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			r.DelayRetries(abroadPause)
+
+		worker.delivery.Fail(attempt.Position, attempt.Case)
+		if errors.Is(attempt.err, context.DeadlineExceeded) && ctx.Err() == nil { // another district is slow
+			worker.delivery.DelayRetries(otherDistrictPause)
+		}
+		if attempt.err != nil {
+			errs.Add(fmt.Errorf("position %d: %worker", attempt.Position, attempt.err))
+		}
+	}
+	return arrived
+}
+
+// deliverInOrder delivers the messages of one case, and fills in their attempts. firstFailures has, by case, the
+// position of the first message that failed before.
+//
+// A message that follows a failed one of its case waits for it, because it may mean nothing to a
+// relative that lacks the first. One that is urgent is tried at once, and again in its turn.
+func (s *Scheduler) deliverInOrder(
+	ctx context.Context, from store.Key, attempts []*deliveryAttempt, firstFailures map[uuid.UUID]int64,
+) {
+	failedAt, hasFailed := firstFailures[from.Case]
+	for _, attempt := range attempts {
+		attempt.isBlocked = hasFailed && failedAt < attempt.Position
+		acted, err := s.deliverRecord(ctx, from, attempt.Record, attempt.isBlocked)
+		attempt.err = err
+
+		// A blocked message is tried again in each pass. If it counted as arrived, every pass would call for another.
+		if attempt.isBlocked {
+			continue
 		}
 		if err != nil {
-			errs.Add(fmt.Errorf("position %d: %w", page[i].Position, err))
+			failedAt = attempt.Position
+			hasFailed = true
+			continue
 		}
+		attempt.arrived = acted
 	}
-	return arrived.Load()
+}
+
+// deliverRecord decodes and delivers one message, and reports whether it had a recipient.
+func (s *Scheduler) deliverRecord(
+	ctx context.Context, from store.Key, rec store.Record, onlyIfUrgent bool,
+) (acted bool, err error) {
+	entry, err := record.DecodeEntry(rec)
+	if err != nil {
+		return false, err
+	}
+
+	msg := Message{From: from, Entry: entry}
+	if onlyIfUrgent && !msg.isUrgent() {
+		return false, nil
+	}
+	return s.courier.Deliver(ctx, &msg)
 }
 
 // FireDescendants fires the timers of the open descendants of a case up to now, and delivers their
 // messages. A command that moves a virtual clock forward needs that, because nobody else
 // does it before the command is decided. A missing case is no error.
-func (s *Scheduler) FireDescendants(ctx context.Context, k store.Key, now time.Time) error {
-	row, err := s.cases.CaseRow(ctx, k)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
+func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time.Time) error {
+	row, err := s.cases.CaseRow(ctx, key)
+	if err != nil {
+		return ignoreNotFound(err)
 	}
+	parent, _, err := s.cases.Read(ctx, &row)
 	if err != nil {
 		return err
 	}
-	c, _, err := s.cases.Read(ctx, &row)
-	if err != nil {
-		return err
-	}
-	for _, ref := range c.Children {
+
+	for _, ref := range parent.Children {
 		if !ref.Open() {
 			continue
 		}
-		child, err := record.RelativeKey(k, ref.District, ref.ID)
+		child, err := record.RelativeKey(key, ref.District, ref.ID)
 		if err != nil {
 			return err
 		}
-		if _, err := s.cases.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) { // requested, but not opened yet
-			if err := s.deliverAll(ctx, k.District); err != nil {
+
+		// A child that is requested but not opened yet is opened by a message of its parent.
+		if _, err := s.cases.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) {
+			if err := s.deliverAll(ctx, key.District); err != nil {
 				return err
 			}
 		}
+
+		// The child's own children come first, because their messages may change its timers.
 		if err := s.FireDescendants(ctx, child, now); err != nil {
 			return err
 		}
-		if _, err := s.cases.FireTimers(ctx, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
+		if _, err := s.cases.FireTimers(ctx, child, now); ignoreNotFound(err) != nil {
 			return err
 		}
 		if err := s.deliverAll(ctx, child.District); err != nil {

@@ -23,8 +23,8 @@ type Job struct {
 	// starts over with its first job. again is ignored if err is not nil.
 	//
 	// Run counts and logs the error, and RunOnce returns it. A job should not return an error of
-	// [clock.Clock.Now], which the work on cases reports already. A quarter of an hour of errors raises an alert, and any
-	// call that returns nil ends it. A call that takes half an hour raises one too.
+	// [clock.Clock.Now], which the work on cases reports already. A quarter of an hour of errors raises an alert, and
+	// any call that returns nil ends it. A call that takes half an hour raises one too.
 	Do func(ctx context.Context) (again bool, err error)
 
 	// BeforeCases makes RunOnce call the job before it works on cases and calls handlers. By default the
@@ -55,31 +55,46 @@ func (s *Scheduler) allJobs() []Job {
 // repeat calls a job at once and then in every poll interval. It returns when ctx has ended and all
 // calls have returned.
 func (s *Scheduler) repeat(ctx context.Context, job Job, poll time.Duration) {
-	ticker := time.NewTicker(min(poll, cmp.Or(job.MaxInterval, poll)))
+	interval := min(poll, cmp.Or(job.MaxInterval, poll))
+	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
+
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	var failures health.FailureLog
 	unfinished := fmt.Errorf("the job %q has not returned", job.Name)
 	slots := make(chan struct{}, max(job.MaxCalls, 1))
+
 	for ctx.Err() == nil {
 		slots <- struct{}{}
 		calls.Go(func() {
 			defer func() { <-slots }()
 			end := s.health.AwaitCall(unfinished)
 			defer end()
-			var err error
-			for again := true; again && err == nil && ctx.Err() == nil; {
-				again, err = job.Do(ctx)
-				again = again && !job.OncePerPoll
-			}
+
+			err := job.doUntilDone(ctx)
 			s.health.ReportFailure(ctx, &failures, "", err, "a background job failed", "job", job.Name)
 		})
+
 		select {
 		case <-ctx.Done():
 		case <-ticker.C:
 		}
 	}
+}
+
+// doUntilDone does the work of one poll interval: it calls Do until that fails or asks for no further call.
+func (job Job) doUntilDone(ctx context.Context) error {
+	for ctx.Err() == nil {
+		again, err := job.Do(ctx)
+		if err != nil {
+			return err
+		}
+		if !again || job.OncePerPoll {
+			return nil
+		}
+	}
+	return nil
 }
 
 // RunOnce does the work of [Scheduler.Run] until nothing is left, without taking the leases of districts. It
@@ -98,13 +113,17 @@ func (s *Scheduler) RunOnce(ctx context.Context, summaryLag time.Duration) []err
 	}
 	cases := Job{Do: func(ctx context.Context) (bool, error) { return false, s.runCases(ctx, summaryLag) }}
 	steps := slices.Concat(before, []Job{cases}, after)
+
 	errs := make([]error, len(steps))
 	for i := 0; i < len(steps); {
 		again, err := steps[i].Do(ctx)
-		errs[i] = cmp.Or(err, errs[i])
-		if again && err == nil && ctx.Err() == nil {
+		switch {
+		case err != nil:
+			errs[i] = err
+			i++
+		case again && ctx.Err() == nil: // the new work may be that of an earlier step
 			i = 0
-		} else {
+		default:
 			i++
 		}
 	}

@@ -32,65 +32,91 @@ const (
 // returns once its work has stopped and its leases are released.
 func (s *Scheduler) runLoop(ctx context.Context, poll time.Duration) {
 	defer s.releaseLeases(context.WithoutCancel(ctx))
-	l := loop{
+	state := loop{
 		Scheduler: s,
 		slots:     make(chan struct{}, s.clock.Parallelism(maxSlowDistricts)),
 		workSlots: make(concurrent.WorkSlots, s.clock.Parallelism(maxBusyDistricts)),
 		worked:    concurrent.NewSignal(),
 	}
-	defer l.running.Wait()
+	defer state.running.Wait()
+
 	planned := concurrent.NewSignal()
-	l.running.Go(func() { s.subscriptions.Run(ctx, planned) })
+	state.running.Go(func() { s.subscriptions.Run(ctx, planned) })
+
 	var pollAt time.Time
-	for isFollowUp := false; ctx.Err() == nil; {
+	isFollowUp := false
+	for ctx.Err() == nil {
+		// A follow-up leaves some districts out, so it must not put off the next full round.
 		if !isFollowUp {
 			pollAt = time.Now().Add(roundPause + poll)
 		}
-		// The round may miss a timer that is committed meanwhile. It wakes the loop again, unless the
+
+		// The round may miss a timer that is committed meanwhile. That commit wakes the loop again, unless the
 		// next poll comes first.
-		if now, err := s.clock.Now(ctx); err == nil && !s.clock.IsVirtual() {
+		if now, ok := s.realNow(ctx); ok {
 			s.wakeAt.Store(now.Add(time.Until(pollAt)).UnixMicro())
 		} else {
 			s.wakeAt.Store(math.MaxInt64)
 		}
-		next := l.round(ctx, isFollowUp)
-		if planned.Raise(); !concurrent.Sleep(ctx, roundPause) {
+
+		nextTimer := state.round(ctx, isFollowUp)
+		planned.Raise()
+
+		if !concurrent.Sleep(ctx, roundPause) {
 			return
 		}
-		isFollowUp = l.wait(ctx, next, time.Until(pollAt))
+		isFollowUp = state.wait(ctx, nextTimer, time.Until(pollAt))
 	}
+}
+
+// realNow returns the node's time, and whether that time passes while the loop sleeps. It reports false if the clock
+// is virtual or cannot be read.
+func (s *Scheduler) realNow(ctx context.Context) (now time.Time, ok bool) {
+	now, err := s.clock.Now(ctx)
+	if err != nil {
+		return time.Time{}, false
+	}
+	return now, !s.clock.IsVirtual()
 }
 
 // loop is the state of [Scheduler.runLoop].
 type loop struct {
 	*Scheduler
 	running   sync.WaitGroup
-	slots     chan struct{}
-	workSlots concurrent.WorkSlots
-	queued    atomic.Int64      // districts that wait for a work slot
-	worked    concurrent.Signal // signals that work has ended, so that its district's next timer is not known
+	slots     chan struct{}        // limits the districts at work to maxSlowDistricts
+	workSlots concurrent.WorkSlots // limits those that have not been slow to maxBusyDistricts
+	queued    atomic.Int64         // districts that wait for a work slot
+	worked    concurrent.Signal    // signals that work has ended, so that its district's next timer is not known
 	failures  health.FailureLog
 }
 
 // round starts work in every district that has some, and waits for none. It returns when the next
-// timer of the others falls due, or zero if none is set. A round that only follows up on ended work
-// leaves out the districts in which that achieved nothing; they are tried again in the next.
+// timer of the others falls due, or zero if none is set.
+//
+// A follow-up is a round that is made only because some work has ended. It leaves out the districts that were tried
+// since the last full round, or one whose work fails would be tried without pause.
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
-	todo, next, err := l.plan(ctx, summaryPause)
+	todo, nextTimer, err := l.plan(ctx, summaryPause)
 	if !clock.IsUntrusted(err) { // the clock logs that it is untrusted
 		l.health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
 	}
+
 	for _, w := range todo {
 		if !isFollowUp {
-			w.isSpent.Store(false)
+			w.wasTried.Store(false)
 		}
-		if !w.isSpent.Load() && !w.isBusy.Swap(true) {
-			w.isSpent.Store(true)
-			l.queued.Add(1)
-			l.running.Go(func() { l.workIn(ctx, w) })
+		if w.wasTried.Load() {
+			continue
 		}
+		if wasBusy := w.isBusy.Swap(true); wasBusy {
+			continue
+		}
+
+		w.wasTried.Store(true)
+		l.queued.Add(1)
+		l.running.Go(func() { l.workIn(ctx, w) })
 	}
-	return next
+	return nextTimer
 }
 
 // workIn works in a district once it has a work slot, and then has the loop plan again.
@@ -98,10 +124,18 @@ func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 	l.slots <- struct{}{}
 	releaseSlot := l.workSlots.Take()
 	l.queued.Add(-1)
-	again := ctx.Err() == nil && l.workUnderLease(ctx, w)
+
+	again := false
+	if ctx.Err() == nil {
+		again = l.workUnderLease(ctx, w)
+	}
+
 	releaseSlot()
 	<-l.slots
 	w.isBusy.Store(false)
+
+	// New work calls for a full round. Otherwise a follow-up will do, and a district that still waits for its
+	// slot will ask for that when it is done.
 	if again {
 		l.wakeup.Raise()
 	} else if l.queued.Load() == 0 {
@@ -113,33 +147,54 @@ func (l *loop) workIn(ctx context.Context, w *districtWorker) {
 // the errors of the last pass, which include every failure that lasts.
 func (s *Scheduler) runCases(ctx context.Context, summaryLag time.Duration) error {
 	for {
-		again, err := s.runDistricts(ctx, summaryLag)
+		again, err := s.runDistrictsThenHandlers(ctx, summaryLag)
 		if !again {
-			handled, handlerErr := s.subscriptions.RunOnce(ctx)
-			again = handled && handlerErr == nil
-			err = errors.Join(err, handlerErr)
+			return err
 		}
-		if !again || err != nil && ctx.Err() != nil {
+		if err == nil {
+			continue
+		}
+
+		// A failure does not stop the work that still makes progress, unless ctx has ended.
+		if ctx.Err() != nil {
 			return err
 		}
 	}
+}
+
+// runDistrictsThenHandlers works once in every district that has work. If that causes no more, it calls the handlers of
+// subscriptions. again reports whether either may have caused more work.
+func (s *Scheduler) runDistrictsThenHandlers(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
+	again, err = s.runDistricts(ctx, summaryLag)
+	if again {
+		return true, err
+	}
+
+	handled, handlerErr := s.subscriptions.RunOnce(ctx)
+	err = errors.Join(err, handlerErr)
+	if handlerErr != nil {
+		return false, err
+	}
+	return handled, err
 }
 
 // runDistricts works once in every district that has work, without leases. again reports whether
 // that may have caused more work. An error in one district stops no other; all errors are
 // returned together. Summaries may be left as old as summaryLag.
 func (s *Scheduler) runDistricts(ctx context.Context, summaryLag time.Duration) (again bool, err error) {
+	// If the only failure is that some districts do not answer, the plan of the others is valid.
 	todo, _, planErr := s.plan(ctx, summaryLag)
 	if _, err := directory.Missing(planErr); err != nil {
 		return false, err
 	}
+
 	progressed := make([]bool, len(todo))
 	errs := make([]error, len(todo))
 	concurrent.Each(len(todo), s.clock.Parallelism(maxBusyDistricts), func(i int) {
 		w := todo[i]
 		w.working.Lock()
 		defer w.working.Unlock()
-		w.fence = 0
+		w.fence = 0 // a change without a fencing token needs no lease
 		progressed[i], errs[i] = s.work(ctx, w, summaryLag)
 	})
 	return slices.Contains(progressed, true), errors.Join(append(errs, planErr)...)
@@ -156,85 +211,106 @@ func (s *Scheduler) NextTimer(ctx context.Context) (time.Time, error) {
 // plan returns the districts that have work, sorted, and the next instant at which a timer falls
 // due in any other. As a rule it makes a few store calls, however many districts there are. With a
 // *directory.MissingError it returns the plan of the districts that answer.
-func (s *Scheduler) plan(ctx context.Context, summaryLag time.Duration) (todo []*districtWorker, next time.Time, err error) {
+func (s *Scheduler) plan(
+	ctx context.Context, summaryLag time.Duration,
+) (todo []*districtWorker, nextTimer time.Time, err error) {
 	now, err := s.clock.Now(ctx)
 	if err != nil {
-		return nil, next, err
+		return nil, time.Time{}, err
 	}
 	names, err := s.directory.Names(ctx)
 	if err != nil {
-		return nil, next, err
+		return nil, time.Time{}, err
 	}
-	parts, err := directory.Gather(ctx, s.directory, names, func(ctx context.Context, names []string) ([]districtBacklog, error) {
-		return s.lookAt(ctx, names, now)
-	})
-	timers := map[string]time.Time{}
-	for _, o := range slices.Concat(parts...) {
-		isDue := !o.timer.IsZero() && !o.timer.After(now)
+
+	read := func(ctx context.Context, names []string) ([]districtBacklog, error) {
+		return s.readBacklogs(ctx, names, now)
+	}
+	parts, readErr := directory.Gather(ctx, s.directory, names, read)
+
+	dueTimers := map[string]time.Time{}
+	for _, backlog := range slices.Concat(parts...) {
+		isDue := !backlog.timer.IsZero() && !backlog.timer.After(now)
 		if isDue {
-			timers[o.Name] = o.timer
+			dueTimers[backlog.Name] = backlog.timer
 		}
-		s.health.RecordRead(o.Name, nil)
-		if o.worker.observe(o.District, now, summaryLag) || isDue {
-			todo = append(todo, o.worker)
+		s.health.RecordRead(backlog.Name, nil)
+
+		hasOtherWork := backlog.worker.observe(backlog.District, now, summaryLag)
+		if isDue || hasOtherWork {
+			todo = append(todo, backlog.worker)
 		} else {
-			next = calendar.Sooner(next, o.timer)
+			nextTimer = calendar.Sooner(nextTimer, backlog.timer)
 		}
 	}
 	slices.SortFunc(todo, func(a, b *districtWorker) int { return strings.Compare(a.district, b.district) })
-	if missing, failure := directory.Missing(err); failure == nil {
-		s.health.RecordRound(missing, timers)
-		for _, name := range missing {
-			s.health.RecordRead(name, err)
-		}
-	} else {
+
+	s.recordRound(names, dueTimers, readErr)
+	return todo, nextTimer, readErr
+}
+
+// recordRound tells the health monitor which of the named districts did not answer, and which have timers that are
+// due. readErr is the error of [directory.Gather].
+func (s *Scheduler) recordRound(names []string, dueTimers map[string]time.Time, readErr error) {
+	missing, err := directory.Missing(readErr)
+	if err != nil { // no district has answered
 		s.health.RecordRound(names, nil)
+		return
 	}
-	return todo, next, err
+
+	s.health.RecordRound(missing, dueTimers)
+	for _, name := range missing {
+		s.health.RecordRead(name, readErr)
+	}
 }
 
 // districtBacklog is what planning reads of a district.
 type districtBacklog struct {
 	store.District
 	worker *districtWorker
-	timer  time.Time // the earliest sweep bound, or zero
+	timer  time.Time // no timer falls due before this instant, or zero if none is set; see [store.Timers]
 }
 
-// lookAt reads the backlogs of districts.
-func (s *Scheduler) lookAt(ctx context.Context, names []string, now time.Time) ([]districtBacklog, error) {
+// readBacklogs reads where the logs and registers of districts end, and when their next timers fall due.
+func (s *Scheduler) readBacklogs(ctx context.Context, names []string, now time.Time) ([]districtBacklog, error) {
 	districts, err := s.store.Districts(ctx, names...)
 	if err != nil {
 		return nil, err
 	}
-	all := make([]districtBacklog, len(districts))
+
+	backlogs := make([]districtBacklog, len(districts))
 	sweeps := make([]store.Sweep, len(districts))
-	for i, d := range districts {
-		all[i] = districtBacklog{District: d, worker: s.workers.get(d.Name)}
-		sweeps[i] = store.Sweep{District: d.Name, After: s.sweepStart(all[i].worker, now)}
+	for i, district := range districts {
+		w := s.workers.get(district.Name)
+		backlogs[i] = districtBacklog{District: district, worker: w}
+		sweeps[i] = store.Sweep{District: district.Name, After: s.sweepStart(w, now)}
 	}
-	if err := s.startWorkers(ctx, all); err != nil {
+	if err := s.startWorkers(ctx, backlogs); err != nil {
 		return nil, err
 	}
+
 	timers, err := s.store.NextSweeps(ctx, sweeps)
 	if err != nil {
 		return nil, err
 	}
-	for i := range all {
-		all[i].timer = timers[i]
+	for i := range backlogs {
+		backlogs[i].timer = timers[i]
 	}
-	return all, nil
+	return backlogs, nil
 }
 
-// workUnderLease works in a district if it can get the lease.
+// workUnderLease works in a district if it can get the lease, and reports a failure to the health monitor. again is
+// that of [Scheduler.work].
 func (s *Scheduler) workUnderLease(ctx context.Context, w *districtWorker) (again bool) {
 	w.working.Lock()
 	defer w.working.Unlock()
+
 	again, err := s.leaseAndWork(ctx, w)
 	if errors.Is(err, store.ErrFenced) { // another node holds the lease now
 		w.fence = 0
-	} else {
-		s.health.ReportFailure(ctx, &w.failures, w.district, err, "background work failed")
+		return again
 	}
+	s.health.ReportFailure(ctx, &w.failures, w.district, err, "background work failed")
 	return again
 }
 
@@ -246,22 +322,28 @@ func (s *Scheduler) leaseAndWork(ctx context.Context, w *districtWorker) (again 
 	return s.work(ctx, w, summaryPause)
 }
 
-// work makes one pass over a district: it corrects open cases, fires timers, delivers
-// messages and writes summaries. again reports whether that may have caused more work, in
-// this district or another.
+// work makes one pass over a district: it corrects open cases, opens deferred children, fires timers, delivers
+// messages and writes summaries. A step that fails stops no other. again reports whether the pass may have caused more
+// work, in this district or another.
 func (s *Scheduler) work(ctx context.Context, w *districtWorker, summaryLag time.Duration) (again bool, err error) {
 	now, err := s.clock.Now(ctx)
-	if err != nil || s.registers.HasLeft(ctx, w.district) {
+	if err != nil {
 		return false, err
 	}
+	if s.registers.HasLeft(ctx, w.district) { // it has moved to another database
+		return false, nil
+	}
+
 	_, correctErr := s.correct(ctx, w, now)
 	childErr := s.retryChildren(ctx, w, now)
 	fired, sweepErr := s.sweep(ctx, w, now)
-	arrived, deliverErr := s.deliver(ctx, w, w.end())
+	arrived, deliverErr := s.deliver(ctx, w, w.knownLogEnd())
 	again = fired || arrived
-	var summaryErr error
+
 	// A caller that allows no lag repeats until nothing is left, so it summarises only then.
-	if w.summariesAreStale(now, summaryLag) && (!again || summaryLag > 0) {
+	var summaryErr error
+	leavesSummariesToNextPass := again && summaryLag <= 0
+	if w.summariesAreStale(now, summaryLag) && !leavesSummariesToNextPass {
 		summaryErr = s.summarise(ctx, w, now)
 	}
 	return again, errors.Join(correctErr, childErr, sweepErr, deliverErr, summaryErr)
@@ -269,17 +351,18 @@ func (s *Scheduler) work(ctx context.Context, w *districtWorker, summaryLag time
 
 // wait sleeps until the next timer, a wakeup, the end of some work or the end of ctx, and no longer
 // than limit. It reports whether the end of some work was the reason.
-func (l *loop) wait(ctx context.Context, next time.Time, limit time.Duration) (isFollowUp bool) {
+func (l *loop) wait(ctx context.Context, nextTimer time.Time, limit time.Duration) (isFollowUp bool) {
 	// Sleeping does not bring a timer of a virtual clock any nearer.
-	if now, err := l.clock.Now(ctx); err == nil && !l.clock.IsVirtual() {
-		if !next.IsZero() {
-			limit = min(limit, next.Sub(now))
+	if now, ok := l.realNow(ctx); ok {
+		if !nextTimer.IsZero() {
+			limit = min(limit, nextTimer.Sub(now))
 		}
 		l.wakeAt.Store(now.Add(limit).UnixMicro())
 	}
 	if limit <= 0 {
 		return false
 	}
+
 	select {
 	case <-ctx.Done():
 	case <-l.wakeup:
@@ -293,8 +376,8 @@ func (l *loop) wait(ctx context.Context, next time.Time, limit time.Duration) (i
 // wakeLoop wakes the loop if a commit holds a message, or sets a timer that falls due
 // before the loop would wake by itself.
 func (s *Scheduler) wakeLoop(timer time.Time, hasMessage bool) {
-	if !hasMessage && (timer.IsZero() || timer.UnixMicro() >= s.wakeAt.Load()) {
-		return
+	isDueSooner := !timer.IsZero() && timer.UnixMicro() < s.wakeAt.Load()
+	if hasMessage || isDueSooner {
+		s.wakeup.Raise()
 	}
-	s.wakeup.Raise()
 }

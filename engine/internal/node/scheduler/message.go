@@ -37,20 +37,33 @@ func (m *Message) isUrgent() bool {
 
 // IsMessage reports whether an entry of a case affects other cases.
 func IsMessage(e *casefile.Entry, hasParent bool) bool {
-	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
-		e.Kind == casefile.Reopened || e.Kind == casefile.Excluded || hasParent && concernsParent(e)
+	if len(e.ChildRequests) > 0 || len(e.Notices) > 0 {
+		return true
+	}
+
+	switch e.Kind {
+	case casefile.Erased, casefile.Corrected, casefile.Reopened, casefile.Excluded:
+		return true
+	default:
+		return hasParent && concernsParent(e)
+	}
 }
 
 // concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
 func concernsParent(e *casefile.Entry) bool {
-	return e.Outcome != "" || e.Kind == casefile.Reopened || e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
+	endsCase := e.Outcome != ""
+	repliesToParentEnd := e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
+	return endsCase || e.Kind == casefile.Reopened || repliesToParentEnd
 }
 
 // mayBeMessage is IsMessage for a record of the log, which does not show whether its case
 // has a parent. An unreadable record counts, so that delivery reports it.
 func mayBeMessage(rec store.Record) bool {
 	e, err := record.DecodeEntry(rec)
-	return err != nil || IsMessage(&e, true)
+	if err != nil {
+		return true
+	}
+	return IsMessage(&e, true)
 }
 
 // Courier carries out messages between cases. It is safe for concurrent use.
@@ -80,61 +93,84 @@ func newCourier(config Config, workers *districtWorkers) *Courier {
 	}
 }
 
-// Deliver carries out one message, and reports whether it had a recipient.
-func (co *Courier) Deliver(ctx context.Context, m *Message) (acted bool, err error) {
-	e := &m.Entry
-	if e.Kind == casefile.Erased {
-		return true, co.cases.Erase(ctx, m.From, e)
+// Deliver carries out one message, and reports whether it had a recipient. After an error, some of the recipients may
+// have got the message, and it is safe to deliver it again.
+func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
+	entry := &msg.Entry
+	switch entry.Kind {
+	case casefile.Erased:
+		return true, co.cases.Erase(ctx, msg.From, entry)
+	case casefile.Corrected:
+		return co.passOnCorrection(ctx, msg)
+	case casefile.Excluded:
+		return co.PassExclusion(ctx, msg.From, entry)
 	}
-	if e.Kind == casefile.Corrected {
-		return co.passOn(ctx, m)
+
+	// Any other entry may have several kinds of recipient.
+	acted, err = co.deliverToChildren(ctx, msg)
+	if err != nil {
+		return acted, err
 	}
-	if e.Kind == casefile.Excluded {
-		return co.PassExclusion(ctx, m.From, e)
-	}
-	for i := range e.ChildRequests {
-		req := &e.ChildRequests[i]
-		if err := co.to(ctx, m, req.District, func(ctx context.Context) error { return co.openChild(ctx, m, req) }); err != nil {
-			return acted, err
-		}
-		acted = true
-	}
-	for i := range e.Notices {
-		notice := &e.Notices[i]
-		if err := co.to(ctx, m, notice.District, func(ctx context.Context) error { return co.notifyChild(ctx, m, notice) }); err != nil {
-			return acted, err
-		}
-		acted = true
-	}
-	if e.Kind == casefile.Reopened {
-		corrected, err := co.catchUp(ctx, m)
-		if acted = acted || corrected; err != nil {
+
+	if entry.Kind == casefile.Reopened {
+		corrected, err := co.fetchMissedCorrections(ctx, msg)
+		acted = acted || corrected
+		if err != nil {
 			return acted, err
 		}
 	}
-	if !concernsParent(e) {
+
+	if !concernsParent(entry) {
 		return acted, nil
 	}
-	notified, err := co.notifyParent(ctx, m)
+	notified, err := co.notifyParent(ctx, msg)
 	return acted || notified, err
 }
 
-// to does the part of a message that concerns a district. If that is not the sender's, it must
-// answer, and soon.
-func (co *Courier) to(ctx context.Context, m *Message, district string, part func(context.Context) error) error {
-	if district == m.From.District {
+// deliverToChildren opens the children that a message requests, and then delivers its notices to children. It reports
+// whether it has dealt with any.
+func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted bool, err error) {
+	for i := range msg.Entry.ChildRequests {
+		req := &msg.Entry.ChildRequests[i]
+		open := func(ctx context.Context) error { return co.openChild(ctx, msg, req) }
+		if err := co.inDistrict(ctx, msg, req.District, open); err != nil {
+			return acted, err
+		}
+		acted = true
+	}
+
+	for i := range msg.Entry.Notices {
+		notice := &msg.Entry.Notices[i]
+		notify := func(ctx context.Context) error { return co.notifyChild(ctx, msg, notice) }
+		if err := co.inDistrict(ctx, msg, notice.District, notify); err != nil {
+			return acted, err
+		}
+		acted = true
+	}
+	return acted, nil
+}
+
+// inDistrict does the part of a message that concerns a district. A district other than the sender's must answer, and
+// soon, so that it cannot hold up the sender's work.
+func (co *Courier) inDistrict(
+	ctx context.Context, msg *Message, district string, part func(context.Context) error,
+) error {
+	if district == msg.From.District {
 		return part(ctx)
 	}
+
+	// Instant delivery serves a query, which needs a *directory.MissingError to name the district that is down.
 	if co.instantDelivery {
 		if err := co.districts.Reach(ctx, district); err != nil {
 			return err
 		}
 	}
-	if !co.clock.IsVirtual() {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, abroadTimeout)
-		defer cancel()
+
+	if co.clock.IsVirtual() {
+		return part(ctx)
 	}
+	ctx, cancel := context.WithTimeout(ctx, otherDistrictTimeout)
+	defer cancel()
 	return part(ctx)
 }
 

@@ -15,27 +15,37 @@ import (
 // Its errors are those of [directory.Gather].
 func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []cursor.Log, err error) {
 	if len(names) == 0 {
-		if names, err = s.directory.Names(ctx); err != nil {
-			return nil, err
-		}
-	}
-	parts, err := directory.Gather(ctx, s.directory, names, func(ctx context.Context, names []string) (logs []cursor.Log, err error) {
-		cursors, err := s.store.Cursors(ctx, names...)
+		names, err = s.directory.Names(ctx)
 		if err != nil {
 			return nil, err
 		}
-		districts, err := s.store.Districts(ctx, names...)
-		for _, d := range districts {
-			own := cursors[d.Name]
-			logs = append(logs, cursor.Log{
-				District: d.Name, End: d.Log, Delivered: own[cursor.Delivery], Summarised: own[cursor.Summary],
-				Renewed: summary.RenewedUpTo(own),
-			})
-		}
-		return logs, err
-	})
+	}
+
+	parts, err := directory.Gather(ctx, s.directory, names, s.readProgress)
 	logs = slices.Concat(parts...)
 	slices.SortFunc(logs, func(a, b cursor.Log) int { return strings.Compare(a.District, b.District) })
+	return logs, err
+}
+
+// readProgress reads where the logs of districts end, and how far their readers have come.
+func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cursor.Log, err error) {
+	// The cursors are read first, so that none is past the end of its log.
+	cursors, err := s.store.Cursors(ctx, names...)
+	if err != nil {
+		return nil, err
+	}
+
+	districts, err := s.store.Districts(ctx, names...)
+	for _, district := range districts {
+		own := cursors[district.Name]
+		logs = append(logs, cursor.Log{
+			District:   district.Name,
+			End:        district.Log,
+			Delivered:  own[cursor.Delivery],
+			Summarised: own[cursor.Summary],
+			Renewed:    summary.RenewedUpTo(own),
+		})
+	}
 	return logs, err
 }
 
@@ -48,17 +58,19 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	if !s.health.IsRunning() || s.clock.IsVirtual() {
 		return nil, nil
 	}
-	logs, err := s.Progress(ctx)
-	for _, l := range logs {
-		reached := min(l.Delivered, l.Summarised)
-		metadata := s.registers.LastMetadata(l.District)
-		hasLeft := metadata != nil && metadata.HasLeft
-		if reached >= l.End || hasLeft {
-			s.health.EndReadersLag(l.District)
+
+	logs, progressErr := s.Progress(ctx)
+	for _, log := range logs {
+		reached := min(log.Delivered, log.Summarised)
+		metadata := s.registers.LastMetadata(log.District)
+		hasLeft := metadata != nil && metadata.HasLeft // then no work is done here any more
+		if reached >= log.End || hasLeft {
+			s.health.EndReadersLag(log.District)
 		} else {
-			s.health.AwaitReaders(l.District, reached, l.End)
+			s.health.AwaitReaders(log.District, reached, log.End)
 		}
 	}
-	_, err = directory.Missing(err)
+
+	_, err := directory.Missing(progressErr)
 	return s.health.Lags(), err
 }

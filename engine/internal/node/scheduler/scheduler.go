@@ -38,18 +38,30 @@ const maxParallelCases = 256
 
 // Config says what a [Scheduler] works with.
 type Config struct {
-	Store         store.Store
-	Machines      *catalogue.Machines
-	Directory     *directory.Directory
-	Districts     *directory.Districts
-	Registers     *directory.Registers
-	Health        *health.Monitor
-	Clock         *clock.Clock
-	Epochs        *epoch.Keeper
-	Cases         *txn.Cases
-	Summaries     *summary.Summariser
+	// Store holds the cases, and the leases and cursors of districts.
+	Store store.Store
+	// Machines says from when the procedure version of a child case applies.
+	Machines *catalogue.Machines
+	// Directory lists the districts, and knows which of them do not answer.
+	Directory *directory.Directory
+	// Districts stores the metadata of registers, and checks that another district answers.
+	Districts *directory.Districts
+	// Registers supplies the organisation and calendar of each district.
+	Registers *directory.Registers
+	// Health is told of each round, and of work that fails or lags.
+	Health *health.Monitor
+	// Clock is the time by which timers fall due.
+	Clock *clock.Clock
+	// Epochs stops the loop when the store has gone back in time.
+	Epochs *epoch.Keeper
+	// Cases reads cases, and makes every change to them.
+	Cases *txn.Cases
+	// Summaries builds the summaries that the scheduler stores.
+	Summaries *summary.Summariser
+	// Subscriptions is run by the scheduler, and told of commits and of the ends of logs.
 	Subscriptions *subscription.Dispatcher
-	Log           *slog.Logger
+	// Log gets a warning for each child case that cannot be opened.
+	Log *slog.Logger
 	// InstantDelivery is the same as in [txn.Config].
 	InstantDelivery bool
 	// LeasePeriod is how long a district's lease lasts.
@@ -97,8 +109,12 @@ func New(config Config) *Scheduler {
 		leasePeriod:   config.LeasePeriod,
 		wakeup:        config.Wakeup,
 		id:            uuid.New(),
-		workers:       districtWorkers{store: config.Store, subscriptions: config.Subscriptions, byName: map[string]*districtWorker{}},
 		sweepSlots:    make(concurrent.WorkSlots, config.Clock.Parallelism(maxFiring)),
+		workers: districtWorkers{
+			store:         config.Store,
+			subscriptions: config.Subscriptions,
+			byName:        map[string]*districtWorker{},
+		},
 	}
 	s.courier = newCourier(config, &s.workers)
 	return s
@@ -117,33 +133,39 @@ func (s *Scheduler) ClearCache() { s.workers.clear() }
 func (s *Scheduler) Run(ctx context.Context, poll time.Duration) {
 	end := s.health.BeginRun()
 	defer end()
+
 	var running sync.WaitGroup
 	defer running.Wait()
 	running.Go(func() { s.epochs.Watch(ctx, poll) })
 	for _, job := range s.allJobs() {
 		running.Go(func() { s.repeat(ctx, job, poll) })
 	}
+
 	for ctx.Err() == nil {
-		working, stop := s.epochs.UntilRolledBack(ctx)
-		s.runLoop(working, poll)
+		untilRollback, stop := s.epochs.UntilRolledBack(ctx)
+		s.runLoop(untilRollback, poll)
 		stop()
-		s.workers.clear() // the loop may have made some while it stopped
+		s.workers.clear() // the loop may have made new workers while it stopped
 	}
 }
 
 // NoteCommit hands a commit of this node to the readers of its district, so that they need not read it back. It wakes
 // the loop if the commit gives it work.
-func (s *Scheduler) NoteCommit(c *txn.Committed) {
+func (s *Scheduler) NoteCommit(commit *txn.Committed) {
+	hasParent := commit.After.Parent.Case != ""
 	var messages []store.Record
-	for i := range c.Entries {
-		if IsMessage(&c.Entries[i], c.After.Parent.Case != "") {
-			messages = append(messages, c.Record(i))
+	for i := range commit.Entries {
+		if IsMessage(&commit.Entries[i], hasParent) {
+			messages = append(messages, commit.Record(i))
 		}
 	}
 
-	w := s.workers.get(c.District)
-	w.delivery.Progress.AddOwn(c.First, c.Last(), messages)
-	w.summary.Progress.AddOwn(c.First, c.Last(), []store.Record{{Case: c.Case, Position: c.Last()}})
-	w.subscribers.Feed(c)
-	s.wakeLoop(c.Wake, len(messages) > 0)
+	// The summary reader needs to know only which case has changed.
+	changed := []store.Record{{Case: commit.Case, Position: commit.Last()}}
+
+	w := s.workers.get(commit.District)
+	w.delivery.Progress.AddOwn(commit.First, commit.Last(), messages)
+	w.summary.Progress.AddOwn(commit.First, commit.Last(), changed)
+	w.subscribers.Feed(commit)
+	s.wakeLoop(commit.Wake, len(messages) > 0)
 }

@@ -21,96 +21,163 @@ import (
 // changes of a case are summarised once.
 const summaryPause = 20 * time.Second
 
-// summarise runs the summary reader of a district, and then renews outdated summaries.
-func (s *Scheduler) summarise(ctx context.Context, w *districtWorker, now time.Time) error {
-	state, err := s.registers.Refresh(ctx, w.district)
+// summarise writes the summaries of the cases that have new entries, and then renews outdated summaries. If all of
+// that succeeds, it stores the time of the renewal and extends the Merkle tree over the log. A case that fails is named
+// in the error, and does not hold back the others.
+func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now time.Time) error {
+	state, err := s.registers.Refresh(ctx, worker.district)
 	if err != nil {
 		return err
 	}
-	r := w.summary
-	var errs concurrent.Errors
-	err = r.CatchUp(ctx, w.end(), func(page []store.Record) error {
-		positions := map[uuid.UUID]int64{} // of each case's first record
-		for _, rec := range slices.Backward(page) {
-			positions[rec.Case] = rec.Position
-		}
-		rows, failed := s.summaries.Build(ctx, state, slices.SortedFunc(maps.Keys(positions), record.CompareIDs), now, &errs)
-		for _, id := range failed {
-			r.Fail(positions[id], id)
-		}
-		to := max(r.Value(), r.Reached())
-		return r.Moved(to, s.store.Summarise(ctx, w.district, r.Name(), r.Value(), to, rows))
-	})
-	if err != nil || !r.IsLoaded() {
-		return errors.Join(errs.Join(), err)
+
+	var caseErrs concurrent.Errors
+	if err := s.summariseNewEntries(ctx, worker, state, now, &caseErrs); err != nil {
+		return errors.Join(caseErrs.Join(), err)
 	}
-	if err = s.renewSummaries(ctx, state, now, &errs); err == nil {
-		err = s.renewOpenCases(ctx, w, state, now, &errs)
+	if !worker.summary.IsLoaded() { // another node has moved the cursor
+		return caseErrs.Join()
+	}
+
+	err = s.renewSummaries(ctx, state, now, &caseErrs)
+	if err == nil {
+		err = s.renewOpenCases(ctx, worker, state, now, &caseErrs)
 	}
 	if err != nil {
-		w.setRenewed(time.Time{}) // so that the next round tries again
-		return errors.Join(errs.Join(), err)
+		worker.setRenewed(time.Time{}) // so that the next round tries again
+		return errors.Join(caseErrs.Join(), err)
 	}
-	w.setRenewed(now)
-	if err := errs.Join(); err != nil || ctx.Err() != nil {
+	worker.setRenewed(now)
+
+	// A stored renewal says that every summary is up to date, so an incomplete one is not stored.
+	if err := caseErrs.Join(); err != nil {
 		return err
 	}
-	return errors.Join(w.saveRenewal(ctx, state.Position, now), w.tree.Extend(ctx, w.end()))
+	if ctx.Err() != nil {
+		return nil
+	}
+
+	saveErr := worker.saveRenewal(ctx, state.Position, now)
+	treeErr := worker.tree.Extend(ctx, worker.knownLogEnd())
+	return errors.Join(saveErr, treeErr)
 }
 
-// renewSummaries rebuilds the summaries that are of an older edition or due for renewal.
-func (s *Scheduler) renewSummaries(ctx context.Context, state *register.State, now time.Time, errs *concurrent.Errors) error {
+// summariseNewEntries runs the summary reader of a district. The failures of single cases are added to errs.
+func (s *Scheduler) summariseNewEntries(
+	ctx context.Context, w *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
+) error {
+	reader := w.summary
+	return reader.CatchUp(ctx, w.knownLogEnd(), func(page []store.Record) error {
+		firstPositions := map[uuid.UUID]int64{}
+		for _, rec := range slices.Backward(page) {
+			firstPositions[rec.Case] = rec.Position
+		}
+
+		ids := slices.SortedFunc(maps.Keys(firstPositions), record.CompareIDs)
+		rows, failed := s.summaries.Build(ctx, state, ids, now, errs)
+		for _, id := range failed {
+			reader.Fail(firstPositions[id], id)
+		}
+
+		// The rows and the cursor are written atomically. The cursor stops before the first case that failed.
+		from := reader.Value()
+		to := max(from, reader.Reached())
+		err := s.store.Summarise(ctx, w.district, reader.Name(), from, to, rows)
+		return reader.Moved(to, err)
+	})
+}
+
+// renewSummaries rebuilds the summaries that are due for renewal, or of an older edition: made by an older program, or
+// before a correction of the calendar. The failures of single cases are added to errs.
+func (s *Scheduler) renewSummaries(
+	ctx context.Context, state *register.State, now time.Time, errs *concurrent.Errors,
+) error {
 	for ctx.Err() == nil {
 		ids, err := s.store.Outdated(ctx, state.District, record.SummaryEdition(state), now, cursor.PageSize)
 		if err != nil {
 			return err
 		}
+
+		// Failed cases stay outdated, so a page of nothing else would be read for ever.
 		slices.SortFunc(ids, record.CompareIDs)
-		rows, _ := s.summaries.Build(ctx, state, ids, now, errs) // failed cases stay outdated
+		rows, _ := s.summaries.Build(ctx, state, ids, now, errs)
 		if len(rows) == 0 {
-			break
+			return nil
 		}
-		if err := s.store.Summarise(ctx, state.District, cursor.Summary, 0, 0, rows); err != nil || len(ids) < cursor.PageSize {
+
+		if err := s.replaceSummaries(ctx, state.District, rows); err != nil {
 			return err
+		}
+		if len(ids) < cursor.PageSize {
+			return nil
 		}
 	}
 	return nil
 }
 
+// replaceSummaries writes summaries without moving the summary cursor.
+func (s *Scheduler) replaceSummaries(ctx context.Context, district string, rows []store.Summary) error {
+	return s.store.Summarise(ctx, district, cursor.Summary, 0, 0, rows)
+}
+
 // renewOpenCases rebuilds the summaries of all open cases if the register has changed since the last
 // renewal, because a finding may depend on who serves now. It writes only those that differ.
-func (s *Scheduler) renewOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors) error {
-	if err := w.renewalEdition.Load(ctx); err != nil || w.renewalEdition.Value() >= summary.EditionUpTo(state.Changed) {
+func (s *Scheduler) renewOpenCases(
+	ctx context.Context, worker *districtWorker, state *register.State, now time.Time, errs *concurrent.Errors,
+) error {
+	if err := worker.renewalEdition.Load(ctx); err != nil {
 		return err
 	}
-	q := store.SummaryQuery{District: w.district, Status: store.Open, Limit: cursor.PageSize}
-	for isComplete := true; ; {
-		page, err := s.store.Summaries(ctx, q)
+	edition := summary.EditionUpTo(state.Changed)
+	if worker.renewalEdition.Value() >= edition {
+		return nil
+	}
+
+	query := store.SummaryQuery{District: worker.district, Status: store.Open, Limit: cursor.PageSize}
+	isComplete := true
+	for {
+		page, err := s.store.Summaries(ctx, query)
 		if err != nil {
 			return err
 		}
-		stored := map[uuid.UUID]store.Summary{}
-		for _, row := range page {
-			stored[row.Case] = row
-		}
-		rows, failed := s.summaries.Build(ctx, state, slices.SortedFunc(maps.Keys(stored), record.CompareIDs), now, errs)
+
+		changed, failed := s.changedSummaries(ctx, state, page, now, errs)
 		isComplete = isComplete && len(failed) == 0
-		rows = slices.DeleteFunc(rows, func(fresh store.Summary) bool {
-			old := stored[fresh.Case]
-			return old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom && !fresh.RefreshAt.Before(old.RefreshAt)
-		})
-		if len(rows) > 0 {
-			err = s.store.Summarise(ctx, w.district, cursor.Summary, 0, 0, rows)
+		if len(changed) > 0 {
+			if err := s.replaceSummaries(ctx, worker.district, changed); err != nil {
+				return err
+			}
 		}
-		switch {
-		case err == nil && len(page) == cursor.PageSize:
-			q.After = new(page[len(page)-1].PageKey(q.Order))
-		case err == nil && isComplete:
-			return w.renewalEdition.MoveTo(ctx, summary.EditionUpTo(state.Changed))
-		default:
-			return err
+
+		if len(page) != cursor.PageSize {
+			break
 		}
+		query.After = new(page[len(page)-1].PageKey(query.Order))
 	}
+
+	if !isComplete { // the edition stays, so that the next renewal tries the failed cases again
+		return nil
+	}
+	return worker.renewalEdition.MoveTo(ctx, edition)
+}
+
+// changedSummaries rebuilds a page of stored summaries. It returns those that have other findings now, wait for
+// somebody else's answer or must be renewed sooner. It also returns the cases that failed.
+func (s *Scheduler) changedSummaries(
+	ctx context.Context, state *register.State, page []store.Summary, now time.Time, errs *concurrent.Errors,
+) (changed []store.Summary, failed []uuid.UUID) {
+	stored := map[uuid.UUID]store.Summary{}
+	for _, row := range page {
+		stored[row.Case] = row
+	}
+
+	ids := slices.SortedFunc(maps.Keys(stored), record.CompareIDs)
+	rebuilt, failed := s.summaries.Build(ctx, state, ids, now, errs)
+	changed = slices.DeleteFunc(rebuilt, func(fresh store.Summary) bool {
+		old := stored[fresh.Case]
+		isSame := old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom
+		return isSame && !fresh.RefreshAt.Before(old.RefreshAt)
+	})
+	return changed, failed
 }
 
 // saveRenewal stores when (in microseconds since 1970) and under which edition all
@@ -118,13 +185,16 @@ func (s *Scheduler) renewOpenCases(ctx context.Context, w *districtWorker, state
 // then the next process renews sooner than it must.
 func (w *districtWorker) saveRenewal(ctx context.Context, registerEnd int64, now time.Time) error {
 	save := func(c *cursor.Cursor, to, minStep int64) error {
-		if err := c.Load(ctx); err != nil || to-c.Value() < minStep {
+		if err := c.Load(ctx); err != nil {
 			return err
+		}
+		if to-c.Value() < minStep {
+			return nil
 		}
 		return c.MoveTo(ctx, to)
 	}
-	return errors.Join(
-		save(w.renewalTime, now.UnixMicro(), summary.RenewalInterval.Microseconds()),
-		save(w.renewalEdition, summary.EditionUpTo(registerEnd), 1),
-	)
+
+	timeErr := save(w.renewalTime, now.UnixMicro(), summary.RenewalInterval.Microseconds())
+	editionErr := save(w.renewalEdition, summary.EditionUpTo(registerEnd), 1)
+	return errors.Join(timeErr, editionErr)
 }

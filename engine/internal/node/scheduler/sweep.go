@@ -32,7 +32,9 @@ const (
 func (s *Scheduler) sweepStart(w *districtWorker, now time.Time) store.PageKey {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if s.clock.IsVirtual() || w.sweptAt.IsZero() || now.Sub(w.fullySweptAt) >= sweepOverlap {
+
+	needsFullSweep := w.sweptAt.IsZero() || now.Sub(w.fullySweptAt) >= sweepOverlap
+	if s.clock.IsVirtual() || needsFullSweep {
 		return store.PageKey{}
 	}
 	return store.PageKey{At: w.sweptAt.Add(-sweepOverlap)}
@@ -52,44 +54,89 @@ func (w *districtWorker) recordSweep(from store.PageKey, now time.Time) {
 // reports whether it changed any. A case that fails is named in the error and does not
 // hold back the others.
 func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time) (fired bool, err error) {
-	var (
-		firing          sync.WaitGroup
-		changed, fenced atomic.Bool
-		errs            concurrent.Errors
-	)
-	slots := make(chan struct{}, s.clock.Parallelism(maxFiring)) // these do not pass on, as work slots do
-	fireTimers := func(row *store.Row, fence int64, releaseSlot func()) {
-		defer func() { releaseSlot(); <-slots }()
-		res, err := s.cases.Execute(ctx, txn.Request{Key: record.KeyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
-		if len(res.Entries) > 0 {
-			changed.Store(true)
-		}
-		if err != nil && !(errors.Is(err, store.ErrFenced) && fenced.Swap(true)) { // a lost lease is reported once
-			errs.Add(fmt.Errorf("case %s: %w", row.Case, err))
-		}
+	pass := &sweepPass{
+		scheduler: s,
+		worker:    w,
+		now:       now,
+		slots:     make(chan struct{}, s.clock.Parallelism(maxFiring)),
 	}
 	from := s.sweepStart(w, now)
-	after, more := from, true
-	for more && ctx.Err() == nil && !fenced.Load() {
-		if w.fence != 0 {
-			if err = s.lease(ctx, w); err != nil {
-				break
-			}
-		}
-		var due []store.Row
-		if due, after, more, err = s.store.Due(ctx, w.district, after, now, CasePage); err != nil {
-			break
-		}
-		fence := w.fence // the next page may renew the lease while the timers of these cases fire
-		for i := range due {
-			slots <- struct{}{}
-			releaseSlot := s.sweepSlots.Take()
-			firing.Go(func() { fireTimers(&due[i], fence, releaseSlot) })
-		}
+	isComplete, startErr := pass.startDueCases(ctx, from)
+	pass.firing.Wait()
+
+	// The next sweep may skip this part only if no timer was left in it.
+	fired = pass.changed.Load()
+	if err := errors.Join(pass.errs.Join(), startErr); err != nil {
+		return fired, err
 	}
-	firing.Wait()
-	if err = errors.Join(errs.Join(), err); err == nil && !more {
+	if isComplete {
 		w.recordSweep(from, now)
 	}
-	return changed.Load(), err
+	return fired, nil
+}
+
+// sweepPass is the state of one call of [Scheduler.sweep].
+type sweepPass struct {
+	scheduler *Scheduler
+	worker    *districtWorker
+	now       time.Time
+	// slots limits the goroutines of this pass. The scheduler's sweepSlots cannot, because one of those passes to
+	// the next case after a timeout.
+	slots chan struct{}
+
+	firing  sync.WaitGroup
+	changed atomic.Bool // a case has got new entries
+	fenced  atomic.Bool // a commit has found that the lease is lost
+	errs    concurrent.Errors
+}
+
+// startDueCases starts a goroutine for each case that is due, after a key. It reports whether it came to the last one,
+// which it does not if ctx ends or the lease is lost.
+func (p *sweepPass) startDueCases(ctx context.Context, after store.PageKey) (isComplete bool, err error) {
+	for ctx.Err() == nil && !p.fenced.Load() {
+		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {
+			return false, err
+		}
+		due, next, more, err := p.scheduler.store.Due(ctx, p.worker.district, after, p.now, CasePage)
+		if err != nil {
+			return false, err
+		}
+
+		fence := p.worker.fence // the next page may renew the lease while the timers of these cases fire
+		for i := range due {
+			p.slots <- struct{}{}
+			releaseSlot := p.scheduler.sweepSlots.Take()
+			p.firing.Go(func() {
+				defer func() { <-p.slots }()
+				defer releaseSlot()
+				p.fireTimers(ctx, &due[i], fence)
+			})
+		}
+
+		if !more {
+			return true, nil
+		}
+		after = next
+	}
+	return false, nil
+}
+
+// fireTimers fires the timers of one case, and records the result in the pass.
+func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64) {
+	req := txn.Request{Key: record.KeyOf(row), Row: row, At: p.now, Fence: fence}
+	result, err := p.scheduler.cases.Execute(ctx, req, nil, nil)
+	if len(result.Entries) > 0 {
+		p.changed.Store(true)
+	}
+	if err == nil {
+		return
+	}
+
+	// A lost lease fails every case that is under way, and is reported once.
+	if errors.Is(err, store.ErrFenced) {
+		if wasReported := p.fenced.Swap(true); wasReported {
+			return
+		}
+	}
+	p.errs.Add(fmt.Errorf("case %s: %w", row.Case, err))
 }
