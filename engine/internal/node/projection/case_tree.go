@@ -21,46 +21,65 @@ type caseTree struct {
 // member is a case of a case tree.
 type member struct {
 	key       store.Key
-	seq       int64
-	wake      time.Time
+	seq       int64     // of its last entry
+	wake      time.Time // when its next timer falls due, or zero
 	isOpen    bool
 	isLate    bool // it has finished work that was late, which a corrected calendar may recount
 	hasParent bool
-	delivered int64 // the last entry that was checked for messages
+	delivered int64 // the seq of the last entry that was checked for messages
 }
 
 // run projects the case tree of a case. It fires the earliest timer of any member,
 // delivers the resulting messages, and repeats.
-func (t *caseTree) run(ctx context.Context, k store.Key) error {
-	if err := t.add(ctx, k); err != nil {
+func (t *caseTree) run(ctx context.Context, key store.Key) error {
+	if err := t.add(ctx, key); err != nil {
 		return err
 	}
+
 	for {
 		if err := t.deliver(ctx); err != nil {
 			return err
 		}
-		next := -1
-		for i := range t.members {
-			if w := t.members[i].wake; !w.IsZero() && !w.After(t.until) && (next < 0 || w.Before(t.members[next].wake)) {
-				next = i
-			}
-		}
-		if len(t.members) == 1 || next < 0 { // no order to keep, or no timer left
-			if changed, err := t.fireAll(ctx); err != nil || !changed {
+
+		// Relatives go on one timer at a time, because the message of one may change the timers of another.
+		if next := t.nextDue(); next != nil && len(t.members) > 1 {
+			if _, err := t.fire(ctx, next, next.wake); err != nil {
 				return err
 			}
-		} else if _, err := t.fire(ctx, next, t.members[next].wake); err != nil {
+			continue
+		}
+
+		// There is no order to keep, or no timer left.
+		changed, err := t.fireAll(ctx)
+		if err != nil {
 			return err
+		}
+		if !changed {
+			return nil
 		}
 	}
 }
 
+// nextDue returns the member with the earliest timer, or nil if no timer is due by the projector's instant.
+func (t *caseTree) nextDue() *member {
+	var next *member
+	for i := range t.members {
+		m := &t.members[i]
+		isDue := !m.wake.IsZero() && !m.wake.After(t.until)
+		if isDue && (next == nil || m.wake.Before(next.wake)) {
+			next = m
+		}
+	}
+	return next
+}
+
 // add adds a case and all its relatives. A child that is not opened yet is added by deliver.
-func (t *caseTree) add(ctx context.Context, k store.Key) error {
-	if slices.ContainsFunc(t.members, func(m member) bool { return m.key == k }) {
+func (t *caseTree) add(ctx context.Context, key store.Key) error {
+	if slices.ContainsFunc(t.members, func(m member) bool { return m.key == key }) {
 		return nil
 	}
-	row, err := t.cases.CaseRow(ctx, k)
+
+	row, err := t.cases.CaseRow(ctx, key)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -71,17 +90,26 @@ func (t *caseTree) add(ctx context.Context, k store.Key) error {
 	if err != nil {
 		return err
 	}
-	m := member{key: k, seq: row.Seq, wake: row.Wake, isOpen: !c.Ended(), isLate: c.HasLateWork(), hasParent: c.Parent.Case != ""}
-	if !m.hasParent && len(c.Children) == 0 {
-		m.delivered = row.Seq // it has no recipient for a message
+
+	added := member{
+		key:       key,
+		seq:       row.Seq,
+		wake:      row.Wake,
+		isOpen:    !c.Ended(),
+		isLate:    c.HasLateWork(),
+		hasParent: c.Parent.Case != "",
 	}
-	t.members = append(t.members, m)
+	if !added.hasParent && len(c.Children) == 0 {
+		added.delivered = row.Seq // it has no recipient for a message
+	}
+	t.members = append(t.members, added)
+
 	for _, ref := range c.Relatives() {
-		relative, err := record.RelativeKey(k, ref.District, ref.Case)
+		relative, err := record.RelativeKey(key, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}
-		if relative.District != k.District {
+		if relative.District != key.District { // one that is down must not fail or hold up the whole query
 			if err := t.districts.Reach(ctx, relative.District); err != nil {
 				return err
 			}
@@ -97,56 +125,70 @@ func (t *caseTree) add(ctx context.Context, k store.Key) error {
 func (t *caseTree) deliver(ctx context.Context) error {
 	for {
 		messages, err := t.newMessages(ctx)
-		if err != nil || len(messages) == 0 {
+		if err != nil {
 			return err
 		}
+		if len(messages) == 0 {
+			return nil
+		}
+
 		slices.SortStableFunc(messages, func(a, b scheduler.Message) int { return a.Entry.At.Compare(b.Entry.At) })
 		for i := range messages {
-			msg := &messages[i]
-			if _, err := t.courier.Deliver(ctx, msg); err != nil {
+			if _, err := t.courier.Deliver(ctx, &messages[i]); err != nil {
 				return err
 			}
-			for _, req := range msg.Entry.ChildRequests {
-				child, err := record.RelativeKey(msg.From, req.District, req.ID)
-				if err != nil {
-					return err
-				}
-				if err := t.add(ctx, child); err != nil {
-					return err
-				}
+			if err := t.addRequestedChildren(ctx, &messages[i]); err != nil {
+				return err
 			}
 		}
+
 		if err := t.refresh(ctx); err != nil {
 			return err
 		}
 	}
 }
 
+// addRequestedChildren adds the children that the delivery of a message has opened.
+func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Message) error {
+	for _, req := range msg.Entry.ChildRequests {
+		child, err := record.RelativeKey(msg.From, req.District, req.ID)
+		if err != nil {
+			return err
+		}
+		if err := t.add(ctx, child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // newMessages returns the undelivered messages that members have written since the last call.
 func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
 	for i := range t.members {
-		m := &t.members[i]
-		if m.delivered == m.seq {
+		sender := &t.members[i]
+		if sender.delivered == sender.seq {
 			continue
 		}
-		delivered, err := t.deliveredUpTo(ctx, m.key.District)
+		deliveryCursor, err := t.deliveredUpTo(ctx, sender.key.District)
 		if err != nil {
 			return nil, err
 		}
-		for rec, err := range t.store.Journal(ctx, m.key.District, m.key.Case, m.delivered) {
+
+		for rec, err := range t.store.Journal(ctx, sender.key.District, sender.key.Case, sender.delivered) {
 			if err != nil {
 				return nil, err
 			}
-			m.delivered = rec.Seq
-			if rec.Position <= delivered {
+			sender.delivered = rec.Seq
+			if rec.Position <= deliveryCursor { // a scheduler has delivered it in the store
 				continue
 			}
-			e, err := record.DecodeEntry(rec)
+
+			entry, err := record.DecodeEntry(rec)
 			if err != nil {
 				return nil, err
 			}
-			if scheduler.IsMessage(&e, m.hasParent) {
-				messages = append(messages, scheduler.Message{From: m.key, Entry: e})
+			if scheduler.IsMessage(&entry, sender.hasParent) {
+				messages = append(messages, scheduler.Message{From: sender.key, Entry: entry})
 			}
 		}
 	}
@@ -170,36 +212,44 @@ func (t *caseTree) refresh(ctx context.Context) error {
 	return nil
 }
 
-// fire fires the timers of member i up to now.
-func (t *caseTree) fire(ctx context.Context, i int, now time.Time) (changed bool, err error) {
-	m := &t.members[i]
-	res, err := t.cases.FireTimers(ctx, m.key, now)
+// fire fires the timers of a member up to now, and reports whether that wrote any entry.
+func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed bool, err error) {
+	result, err := t.cases.FireTimers(ctx, m.key, now)
 	if err != nil {
 		return false, err
 	}
-	m.wake = res.Wake
-	if n := len(res.Entries); n > 0 {
-		m.seq, m.isOpen = res.Entries[n-1].Seq, !res.After.Ended()
-		m.isLate = res.After.HasLateWork()
-		sends := slices.ContainsFunc(res.Entries, func(e casefile.Entry) bool { return scheduler.IsMessage(&e, m.hasParent) })
-		if !sends && m.delivered == res.Entries[0].Seq-1 { // so that its journal is not read for nothing
-			m.delivered = m.seq
-		}
+	m.wake = result.Wake
+	entries := result.Entries
+	if len(entries) == 0 {
+		return false, nil
 	}
-	return len(res.Entries) > 0, nil
+
+	m.seq = entries[len(entries)-1].Seq
+	m.isOpen = !result.After.Ended()
+	m.isLate = result.After.HasLateWork()
+
+	// Spare newMessages a read of the journal if it would find nothing.
+	isMessage := func(e casefile.Entry) bool { return scheduler.IsMessage(&e, m.hasParent) }
+	wasUpToDate := m.delivered == entries[0].Seq-1
+	if wasUpToDate && !slices.ContainsFunc(entries, isMessage) {
+		m.delivered = m.seq
+	}
+	return true, nil
 }
 
-// fireAll fires the timers of every member that is open or was late up to the given time, because the
-// register may have changed since its last timer.
+// fireAll brings every member that is open or was late up to the projector's instant. That includes those without a
+// due timer, because the register may have changed since their last entry.
 func (t *caseTree) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range t.members {
-		if m := &t.members[i]; !m.isOpen && !m.isLate {
+		m := &t.members[i]
+		if !m.isOpen && !m.isLate {
 			continue
 		}
-		settled, err := t.fire(ctx, i, t.until)
-		if changed = changed || settled; err != nil {
+		fired, err := t.fire(ctx, m, t.until)
+		if err != nil {
 			return changed, err
 		}
+		changed = changed || fired
 	}
 	return changed, nil
 }

@@ -4,17 +4,13 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -49,9 +45,16 @@ type overlayCase struct {
 // is now, and only concurrent commits of others are later.
 func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	return &Overlay{
-		Store: below, at: at, past: past, lastSeq: map[store.Key]int64{}, districts: map[string]store.District{},
-		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{},
-		folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
+		Store:     below,
+		at:        at,
+		past:      past,
+		lastSeq:   map[store.Key]int64{},
+		districts: map[string]store.District{},
+		cases:     map[store.Key]*overlayCase{},
+		log:       map[string][]store.Record{},
+		commands:  map[uuid.UUID]store.Record{},
+		folded:    map[store.Key]store.Row{},
+		erased:    map[store.Key][]string{},
 	}
 }
 
@@ -72,47 +75,51 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 		if err != nil {
 			return nil, err
 		}
-		for _, l := range listings {
-			names = append(names, l.Name)
+		for _, listing := range listings {
+			names = append(names, listing.Name)
 		}
 	}
-	if err := s.use(ctx, names...); err != nil {
+	if err := s.pinLogEnds(ctx, names...); err != nil {
 		return nil, err
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if d := s.districts[name]; d.Name != "" {
-			all = append(all, d)
+		if district := s.districts[name]; district.Name != "" {
+			all = append(all, district)
 		}
 	}
 	return all, nil
 }
 
-// use fixes where the logs of districts end, unless that is done. It must precede the reading of
+// pinLogEnds fixes where the logs of districts end, unless that is done. It must precede the reading of
 // their cases: an entry that is written later would otherwise be both in the log and projected.
-func (s *Overlay) use(ctx context.Context, names ...string) error {
+func (s *Overlay) pinLogEnds(ctx context.Context, names ...string) error {
 	s.mu.Lock()
-	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		_, isUsed := s.districts[name]
-		return isUsed
+	unpinned := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		_, isPinned := s.districts[name]
+		return isPinned
 	})
 	s.mu.Unlock()
-	if len(names) == 0 {
+	if len(unpinned) == 0 {
 		return nil
 	}
-	found, err := s.Store.Districts(ctx, names...)
+
+	found, err := s.Store.Districts(ctx, unpinned...)
 	if err != nil {
 		return err
 	}
 	byName := make(map[string]store.District, len(found))
-	for _, d := range found {
-		byName[d.Name] = d
+	for _, district := range found {
+		byName[district.Name] = district
 	}
+
+	// A concurrent call may have pinned some of them meanwhile, and the first one counts.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, name := range names {
-		if _, isUsed := s.districts[name]; !isUsed {
+	for _, name := range unpinned {
+		if _, isPinned := s.districts[name]; !isPinned {
 			s.districts[name] = byName[name]
 		}
 	}
@@ -123,230 +130,114 @@ func (s *Overlay) use(ctx context.Context, names ...string) error {
 func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(changes))
 	for i := range changes {
-		c := &changes[i]
-		row, err := store.Case(ctx, s, c.Row.District, c.Row.Case)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
+		change := &changes[i]
+		current, err := store.Case(ctx, s, change.Row.District, change.Row.Case)
+		if err != nil && !errors.Is(err, store.ErrNotFound) { // an opening has no row yet
 			return nil, err
 		}
-		if err := c.Check(); err != nil {
+
+		if err := change.Check(); err != nil {
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: err}
 			continue
 		}
-		outcomes[i] = s.commit(c, &row)
+		outcomes[i] = s.commit(change, &current)
 	}
 	return outcomes, nil
 }
 
-func (s *Overlay) commit(c *store.Change, current *store.Row) store.Outcome {
+// commit keeps one valid change, unless it repeats a command or conflicts. current is the row of its case, which counts
+// unless the case was changed in memory.
+func (s *Overlay) commit(change *store.Change, current *store.Row) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if first, ok := s.commands[c.Command()]; ok {
+	if first, ok := s.commands[change.Command()]; ok {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
-	k := record.KeyOf(&c.Row)
-	changed := s.cases[k]
+
+	key := record.KeyOf(&change.Row)
+	changed := s.cases[key]
 	if changed == nil {
 		changed = &overlayCase{row: *current}
 	}
-	if changed.row.Seq != c.Expect || !changed.row.At.Equal(c.Since) {
-		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: c.Register}
+	if changed.row.Seq != change.Expect || !changed.row.At.Equal(change.Since) {
+		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: change.Register}
 	}
-	first := s.districts[k.District].Log + int64(len(s.log[k.District])) + 1
-	for i, e := range c.Entries {
-		e.Case = k.Case
-		e.Position = first + int64(i)
-		e.Bytes = bytes.Clone(e.Bytes)
-		changed.entries = append(changed.entries, e)
-		s.log[k.District] = append(s.log[k.District], e)
-		if e.Command != uuid.Nil {
-			s.commands[e.Command] = e
+
+	// The log in memory continues the stored log from its pinned end.
+	position := s.districts[key.District].Log + int64(len(s.log[key.District])) + 1
+	for i, rec := range change.Entries {
+		rec.Case = key.Case
+		rec.Position = position + int64(i)
+		rec.Bytes = bytes.Clone(rec.Bytes)
+		changed.entries = append(changed.entries, rec)
+		s.log[key.District] = append(s.log[key.District], rec)
+		if rec.Command != uuid.Nil {
+			s.commands[rec.Command] = rec
 		}
 	}
-	changed.row = c.Row
-	changed.private = append(changed.private, c.Private...)
-	changed.row.Doc = bytes.Clone(changed.row.Doc)
-	s.cases[k] = changed
-	return store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: c.Row.Number.Count, Position: first}
+
+	changed.row = change.Row
+	changed.row.Doc = bytes.Clone(change.Row.Doc)
+	changed.private = append(changed.private, change.Private...)
+	s.cases[key] = changed
+	return store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Count: change.Row.Number.Count, Position: position}
 }
 
 // changed returns a copy of a case that was changed in memory, or nil.
 func (s *Overlay) changed(k store.Key) *overlayCase {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f := s.cases[k]; f != nil {
-		clone := *f
-		return &clone
+	changed := s.cases[k]
+	if changed == nil {
+		return nil
 	}
-	return nil
+	clone := *changed
+	return &clone
 }
 
-// Rows implements [store.Cases].
-func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	names := make([]string, len(keys))
-	for i, k := range keys {
-		names[i] = k.District
-	}
-	if err := s.use(ctx, slices.Compact(names)...); err != nil {
-		return nil, err
-	}
-	rows, err := s.Store.Rows(ctx, keys)
-	if err != nil {
-		return nil, err
-	}
-	for i, k := range keys {
-		if changed := s.changed(k); changed != nil {
-			rows[i] = changed.row
-		} else if rows[i], err = s.rowAsOf(ctx, rows[i]); err != nil {
-			return nil, err
-		}
-	}
-	return rows, nil
-}
-
-// rowAsOf returns a row of the store below as it was at the instant, or a zero row if the case
-// did not exist yet. The next timer of a refolded case is unknown, so its row is due at once.
-func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
-	k := record.KeyOf(&row)
-	_, isCut := s.lastSeq[k]
-	if row.Seq == 0 || !row.At.After(s.at) && !isCut {
-		return row, nil
-	}
-	s.mu.Lock()
-	folded, ok := s.folded[k]
-	s.mu.Unlock()
-	if ok {
-		return folded, nil
-	}
-	folded, err := s.fold(ctx, k)
-	if err != nil {
-		return folded, err
-	}
-	folded.Number = row.Number
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.folded[k] = folded
-	return folded, nil
-}
-
-func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
-	c := record.EmptyCase(k)
-	head, err := txn.WalkJournal(ctx, s, k, math.MaxInt64, func(e *casefile.Entry) error { return casefile.Apply(c, e) })
-	if err != nil || c.Seq == 0 {
-		return store.Row{}, err
-	}
-	row, err := record.EncodeCase(c, head)
-	if !c.Ended() {
-		row.Wake = c.At
-	}
-	return row, err
-}
-
-// List implements [store.Cases].
-func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	if q.Limit < 1 {
-		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
-	}
-	if err := s.use(ctx, q.District); err != nil {
-		return nil, err
-	}
-	var found []store.Row
-	below := store.Query{District: q.District, After: q.After, Limit: q.Limit}
-	for more := true; more && len(found) < q.Limit; {
-		page, err := s.Store.List(ctx, below)
-		if err != nil {
-			return nil, err
-		}
-		more = len(page) == below.Limit
-		upTo := uuid.Max
-		if more {
-			upTo = page[len(page)-1].Case
-		}
-		for i := range page {
-			if s.changed(record.KeyOf(&page[i])) != nil {
-				continue
-			}
-			row, err := s.rowAsOf(ctx, page[i])
-			if err != nil {
-				return nil, err
-			}
-			if row.Seq > 0 && matches(&q, &row) {
-				found = append(found, row)
-			}
-		}
-		found = append(found, s.changedRows(&q, below.After, upTo)...)
-		below.After = upTo
-	}
-	slices.SortFunc(found, func(a, b store.Row) int { return record.CompareIDs(a.Case, b.Case) })
-	return found[:min(q.Limit, len(found))], nil
-}
-
-// changedRows returns the matching rows that were changed in memory and whose ids are in
-// (after, upTo].
-func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for k, changed := range s.cases {
-		if k.District == q.District && record.CompareIDs(k.Case, after) > 0 && record.CompareIDs(k.Case, upTo) <= 0 && matches(q, &changed.row) {
-			rows = append(rows, changed.row)
-		}
-	}
-	return rows
-}
-
-func matches(q *store.Query, r *store.Row) bool {
-	return q.Status == store.AnyStatus || (q.Status == store.Ended) == (r.Outcome != "")
-}
-
-// Followers implements [store.Cases].
-func (s *Overlay) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	ids, err := s.Store.Followers(ctx, district, id)
-	if err != nil || !s.past {
-		return ids, err
-	}
-	keys := make([]store.Key, len(ids))
-	for i := range ids {
-		keys[i] = store.Key{District: district, Case: ids[i]}
-	}
-	rows, err := s.Rows(ctx, keys)
-	var existing []uuid.UUID
-	for i := range rows {
-		if rows[i].Seq > 0 {
-			existing = append(existing, ids[i])
-		}
-	}
-	return existing, err
-}
-
-// Journal implements [store.Cases].
-func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	k := store.Key{District: district, Case: id}
+// Journal implements [store.Cases]. It yields the stored entries that are not hidden, and then those in memory.
+func (s *Overlay) Journal(
+	ctx context.Context, district string, id uuid.UUID, after int64,
+) iter.Seq2[store.Record, error] {
+	key := store.Key{District: district, Case: id}
 	return func(yield func(store.Record, error) bool) {
-		last, isCut := s.lastSeq[k]
-		changed := s.changed(k)
-		if changed != nil && len(changed.entries) > 0 {
-			last, isCut = changed.entries[0].Seq-1, true
+		var inMemory []store.Record
+		if changed := s.changed(key); changed != nil {
+			inMemory = changed.entries
 		}
+
+		// The entries in memory take the place of any that were stored under the same seqs meanwhile.
+		lastStored, isCut := s.lastSeq[key]
+		if len(inMemory) > 0 {
+			lastStored = inMemory[0].Seq - 1
+			isCut = true
+		}
+
 		for rec, err := range s.Store.Journal(ctx, district, id, after) {
 			if err != nil {
 				yield(rec, err)
 				return
 			}
-			if isCut && rec.Seq > last {
+			if isCut && rec.Seq > lastStored {
 				break
 			}
-			later, err := s.isLater(rec)
-			if later {
+
+			isLater, err := s.isLater(rec)
+			if err != nil {
+				yield(rec, err)
+				return
+			}
+			if isLater {
 				break // the instants of a journal never decrease
 			}
-			if !yield(rec, err) || err != nil {
+			if !yield(rec, nil) {
 				return
 			}
 		}
-		if changed != nil {
-			for _, rec := range changed.entries {
-				if rec.Seq > after && !yield(rec, nil) {
-					return
-				}
+
+		for _, rec := range inMemory {
+			if rec.Seq > after && !yield(rec, nil) {
+				return
 			}
 		}
 	}
@@ -369,43 +260,80 @@ func (s *Overlay) Journals(ctx context.Context, district string, ids []uuid.UUID
 // isLater reports whether an entry is later than the overlay's instant.
 func (s *Overlay) isLater(rec store.Record) (bool, error) {
 	e, err := record.DecodeEntry(rec)
-	return err == nil && e.At.After(s.at), err
+	if err != nil {
+		return false, err
+	}
+	return e.At.After(s.at), nil
 }
 
 // Log implements [store.Cases]. Hidden entries leave gaps in the positions.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
-		if err := s.use(ctx, district); err != nil {
+		for rec, err := range s.storedLog(ctx, district, after) {
+			if err != nil {
+				yield(rec, err)
+				return
+			}
+			if !yield(rec, nil) {
+				return
+			}
+		}
+
+		s.mu.Lock()
+		inMemory := s.log[district]
+		s.mu.Unlock()
+		for _, rec := range inMemory {
+			if rec.Position > after && !yield(rec, nil) {
+				return
+			}
+		}
+	}
+}
+
+// storedLog yields the log of the store below up to its pinned end, without the entries that are hidden.
+func (s *Overlay) storedLog(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		if err := s.pinLogEnds(ctx, district); err != nil {
 			yield(store.Record{}, err)
 			return
 		}
 		s.mu.Lock()
 		end := s.districts[district].Log
 		s.mu.Unlock()
+
 		for rec, err := range s.Store.Log(ctx, district, after) {
-			if err == nil && rec.Position > end {
-				break
-			}
-			later := false
-			if err == nil && s.past {
-				later, err = s.isLater(rec)
-			}
-			if last, isCut := s.lastSeq[store.Key{District: district, Case: rec.Case}]; later || isCut && rec.Seq > last {
-				continue
-			}
-			if !yield(rec, err) || err != nil {
+			if err != nil {
+				if !s.isCutOff(district, rec) { // a corrupt record that is hidden only ends the stored log
+					yield(rec, err)
+				}
 				return
 			}
-		}
-		s.mu.Lock()
-		own := s.log[district]
-		s.mu.Unlock()
-		for _, rec := range own {
-			if rec.Position > after && !yield(rec, nil) {
+			if rec.Position > end {
+				return
+			}
+			if s.isCutOff(district, rec) {
+				continue
+			}
+
+			isLater := false
+			if s.past {
+				isLater, err = s.isLater(rec)
+			}
+			if err != nil {
+				yield(rec, err)
+				return
+			}
+			if !isLater && !yield(rec, nil) {
 				return
 			}
 		}
 	}
+}
+
+// isCutOff reports whether [Overlay.EndAt] hides a stored record.
+func (s *Overlay) isCutOff(district string, rec store.Record) bool {
+	last, isCut := s.lastSeq[store.Key{District: district, Case: rec.Case}]
+	return isCut && rec.Seq > last
 }
 
 // Command implements [store.Cases].
@@ -425,14 +353,19 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	due []store.Row, next store.PageKey, more bool, err error,
 ) {
 	if !s.past {
-		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
-		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(record.KeyOf(&r)) != nil }), next, more, err
+		due, next, more, err = s.Store.Due(ctx, district, after, now, limit)
+		isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
+		return slices.DeleteFunc(due, isChanged), next, more, err
 	}
+
 	due, err = s.List(ctx, store.Query{District: district, Status: store.Open, After: after.Case, Limit: limit})
-	if more = err == nil && len(due) == limit; more {
-		after = store.PageKey{At: now, Case: due[limit-1].Case}
+	if err != nil {
+		return nil, after, false, err
 	}
-	return due, after, more, err
+	if len(due) < limit {
+		return due, after, false, nil
+	}
+	return due, store.PageKey{At: now, Case: due[limit-1].Case}, true, nil
 }
 
 // Register implements [store.Registers]. It yields the records made before the instant,
@@ -440,10 +373,14 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 func (s *Overlay) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return func(yield func(store.RegisterRecord, error) bool) {
 		for rec, err := range s.Store.Register(ctx, district, after) {
-			if err == nil && s.past && !rec.At.Before(s.at) {
+			if err != nil {
+				yield(rec, err)
 				return
 			}
-			if !yield(rec, err) || err != nil {
+			if s.past && !rec.At.Before(s.at) {
+				return
+			}
+			if !yield(rec, nil) {
 				return
 			}
 		}
@@ -452,44 +389,51 @@ func (s *Overlay) Register(ctx context.Context, district string, after int64) it
 
 // Private implements [store.PrivateValues]. Values that were erased later are missing, too.
 func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	k := store.Key{District: district, Case: id}
-	all, err := s.Store.Private(ctx, district, id)
+	key := store.Key{District: district, Case: id}
+	values, err := s.Store.Private(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
+
+	// A value belongs to an entry, and is hidden with it.
 	if s.past {
-		row, err := s.Store.Rows(ctx, []store.Key{k})
+		stored, err := s.Store.Rows(ctx, []store.Key{key})
 		if err != nil {
 			return nil, err
 		}
-		row[0], err = s.rowAsOf(ctx, row[0])
+		row, err := s.rowAsOf(ctx, stored[0])
 		if err != nil {
 			return nil, err
 		}
-		all = slices.DeleteFunc(all, func(p store.PrivateValue) bool { return p.Seq > row[0].Seq })
+		values = slices.DeleteFunc(values, func(v store.PrivateValue) bool { return v.Seq > row.Seq })
 	}
-	if changed := s.changed(k); changed != nil {
-		all = append(all, changed.private...)
+
+	if changed := s.changed(key); changed != nil {
+		values = append(values, changed.private...)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(all, func(p store.PrivateValue) bool { return slices.Contains(s.erased[k], p.Name) }), nil
+	isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], v.Name) }
+	return slices.DeleteFunc(values, isErased), nil
 }
 
-// Erase hides the values with these names. The store below keeps them.
+// Erase hides the values with these names, or all if none is named. The store below keeps them.
 func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	before, err := s.Private(ctx, district, id)
 	if err != nil {
 		return 0, err
 	}
-	k := store.Key{District: district, Case: id}
+
+	key := store.Key{District: district, Case: id}
 	s.mu.Lock()
-	for _, p := range before {
-		if len(names) == 0 || slices.Contains(names, p.Name) {
-			s.erased[k] = append(s.erased[k], p.Name)
+	for _, value := range before {
+		if len(names) == 0 || slices.Contains(names, value.Name) {
+			s.erased[key] = append(s.erased[key], value.Name)
 		}
 	}
 	s.mu.Unlock()
+
 	after, err := s.Private(ctx, district, id)
 	return len(before) - len(after), err
 }
@@ -527,7 +471,9 @@ func (s *Overlay) AwaitingAnswer(ctx context.Context, district string, since tim
 }
 
 // Outdated implements [store.Summaries].
-func (s *Overlay) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+func (s *Overlay) Outdated(
+	ctx context.Context, district string, edition int64, now time.Time, limit int,
+) ([]uuid.UUID, error) {
 	if s.past {
 		return nil, nil
 	}

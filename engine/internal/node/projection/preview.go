@@ -31,47 +31,81 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 // cases that wait for an officer who gets new leave, or that lose the last officer who may move them.
 // It writes nothing.
 func (p *Previewer) Preview(ctx context.Context, state, next *register.State) (all []scheduler.Adjustment, err error) {
-	before := state.Timeline.Latest()
-	after := next.Timeline.Latest()
-	today := next.LatestCalendar().DateOf(next.At)
-	known := before.Leave()
-	added := slices.DeleteFunc(after.Leave(), func(l organisation.Leave) bool {
-		return l.To < today || slices.ContainsFunc(known, func(old organisation.Leave) bool { return reflect.DeepEqual(old, l) })
-	})
+	newLeave := addedLeave(state, next)
+	zone := next.LatestCalendar().Zone()
+	now := next.At.Add(calendar.Tick) // a record counts only after its instant
+
 	for row, err := range scheduler.EachRow(p.scheduler.CasesToCorrect(ctx, next, state.Position)) {
 		if err != nil {
 			return nil, err
 		}
-		c, m, err := p.cases.Read(ctx, &row)
+		file, machine, err := p.cases.Read(ctx, &row)
 		if err != nil {
 			return nil, err
 		}
-		var d casefile.Decision
-		if err := casefile.DecideIn(m, next, next.Timeline, c, nil, next.At.Add(calendar.Tick), &d); err != nil {
+
+		var decision casefile.Decision
+		if err := casefile.DecideIn(machine, next, next.Timeline, file, nil, now, &decision); err != nil {
 			return nil, fmt.Errorf("case %s: %w", row.Case, err)
 		}
-		all = append(all, scheduler.Adjustments(m, &row, c.Holder, d.Entries, next.At)...)
-		now := next.At.Add(calendar.Tick)
-		old := step{m, state.Timeline, c, now}
-		if len(d.Entries) > 0 {
-			c = d.After()
+		all = append(all, scheduler.Adjustments(machine, &row, file.Holder, decision.Entries, next.At)...)
+
+		before := step{machine: machine, org: state.Timeline, file: file, at: now}
+		if len(decision.Entries) > 0 {
+			file = decision.After()
 		}
-		if c.Ended() {
+		if file.Ended() {
 			continue
 		}
-		h := c.Holder
-		a := scheduler.Adjustment{District: row.District, Case: c.ID, Number: row.Number.String(), From: h, To: h, Due: casefile.StatusOf(m, c).Due}
-		s := step{m, next.Timeline, c, now}
-		a.Leave, a.Blocked = s.findLeave(added, next.LatestCalendar().Zone())
-		a.IsVacant = len(after.OfficersInRole(h.Unit, h.Role)) == 0 && (before.Unit(h.Unit) == nil || len(before.OfficersInRole(h.Unit, h.Role)) > 0)
-		if lost := firstLost(old.movesOf(old.officers()), s.movesOf(s.officers())); lost != nil && a.Leave == nil {
-			a.IsVacant = true
+		after := step{machine: machine, org: next.Timeline, file: file, at: now}
+
+		// A move that is lost through leave is reported as Blocked, and not as a vacancy.
+		leave, blocked := after.findLeave(newLeave, zone)
+		isVacant := losesLastInRole(before, after) || (leave == nil && losesMove(before, after))
+		if leave == nil && !isVacant {
+			continue
 		}
-		if a.Leave != nil || a.IsVacant {
-			all = append(all, a)
-		}
+		all = append(all, scheduler.Adjustment{
+			District: row.District,
+			Case:     file.ID,
+			Number:   row.Number.String(),
+			From:     file.Holder,
+			To:       file.Holder,
+			Leave:    leave,
+			Blocked:  blocked,
+			IsVacant: isVacant,
+			Due:      casefile.StatusOf(machine, file).Due,
+		})
 	}
 	return all, nil
+}
+
+// addedLeave returns the leave that next has and state lacks, unless it is over.
+func addedLeave(state, next *register.State) []organisation.Leave {
+	today := next.LatestCalendar().DateOf(next.At)
+	known := state.Timeline.Latest().Leave()
+	return slices.DeleteFunc(next.Timeline.Latest().Leave(), func(leave organisation.Leave) bool {
+		isSame := func(old organisation.Leave) bool { return reflect.DeepEqual(old, leave) }
+		return leave.To < today || slices.ContainsFunc(known, isSame)
+	})
+}
+
+// losesLastInRole reports whether a change leaves a case in a unit where nobody has the holder's role. A unit that was
+// vacant before does not count.
+func losesLastInRole(before, after step) bool {
+	holder := after.file.Holder
+	if len(after.org.Latest().OfficersInRole(holder.Unit, holder.Role)) > 0 {
+		return false
+	}
+
+	old := before.org.Latest()
+	isNewUnit := old.Unit(holder.Unit) == nil
+	return isNewUnit || len(old.OfficersInRole(holder.Unit, holder.Role)) > 0
+}
+
+// losesMove reports whether the holder's officers could make a move before a change, and cannot after it.
+func losesMove(before, after step) bool {
+	return firstLost(before.movesOf(before.officers()), after.movesOf(after.officers())) != nil
 }
 
 // step is the current step of an open case, in an organisation at an instant.
@@ -84,23 +118,29 @@ type step struct {
 
 // officers returns those who have the holder's role in the holding unit, and their substitutes.
 func (s step) officers() []string {
-	v, h := s.org.At(s.at), s.file.Holder
-	list := slices.Clone(v.OfficersInRole(h.Unit, h.Role))
-	for _, l := range v.Leave() {
-		if v.HasRole(l.Officer, h.Unit, h.Role) && l.Substitute != "" && v.IsSubstitute(l.Substitute, l.Officer, s.at) {
-			list = append(list, l.Substitute)
+	org := s.org.At(s.at)
+	holder := s.file.Holder
+	officers := slices.Clone(org.OfficersInRole(holder.Unit, holder.Role))
+
+	for _, leave := range org.Leave() {
+		if leave.Substitute == "" || !org.HasRole(leave.Officer, holder.Unit, holder.Role) {
+			continue
+		}
+		if org.IsSubstitute(leave.Substitute, leave.Officer, s.at) {
+			officers = append(officers, leave.Substitute)
 		}
 	}
-	return list
+	return officers
 }
 
-// movesOf returns the moves that any of some officers may make, except those that the applicant may make too.
+// movesOf returns the holder's moves that any of some officers may make, except those that the applicant may make too.
 func (s step) movesOf(officers []string) (moves []*procedure.Move) {
 	for _, officer := range officers {
-		for _, o := range casefile.OptionsFor(s.machine, s.org, s.file, officer, "", s.at) {
-			isHolders := slices.Contains(o.By, procedure.ByHolder) || slices.Contains(o.By, s.file.Holder.Role)
-			if o.Move != nil && isHolders && !slices.Contains(o.By, procedure.ByApplicant) {
-				moves = append(moves, o.Move)
+		for _, option := range casefile.OptionsFor(s.machine, s.org, s.file, officer, "", s.at) {
+			by := option.By
+			isForHolder := slices.Contains(by, procedure.ByHolder) || slices.Contains(by, s.file.Holder.Role)
+			if option.Move != nil && isForHolder && !slices.Contains(by, procedure.ByApplicant) {
+				moves = append(moves, option.Move)
 			}
 		}
 	}
@@ -109,8 +149,10 @@ func (s step) movesOf(officers []string) (moves []*procedure.Move) {
 
 // firstLost returns the first move of before that after lacks, or nil.
 func firstLost(before, after []*procedure.Move) *procedure.Move {
-	if i := slices.IndexFunc(before, func(mv *procedure.Move) bool { return !slices.Contains(after, mv) }); i >= 0 {
-		return before[i]
+	for _, move := range before {
+		if !slices.Contains(after, move) {
+			return move
+		}
 	}
 	return nil
 }
@@ -118,26 +160,46 @@ func firstLost(before, after []*procedure.Move) *procedure.Move {
 // findLeave returns a leave of the officer whom the case waits for, or nil. That is its holder or, if it is
 // unclaimed, one whose work no colleague can do. blocked is a move that nobody can make when the leave
 // begins, or nil. A leave that blocks a move is preferred.
-func (s step) findLeave(leave []organisation.Leave, zone calendar.Zone) (found *organisation.Leave, blocked *procedure.Move) {
-	h, now := s.file.Holder, s.at
-	for i, l := range leave {
-		begins := 0
-		if len(l.Hours) > 0 {
-			begins = l.Hours[0].From
-		}
-		s.at = calendar.Later(now, zone.At(max(l.From, zone.DateOf(now)), begins))
-		v, officers := s.org.At(s.at), s.officers()
-		if h.Officer != l.Officer && (h.Officer != "" || !slices.Contains(officers, l.Officer)) {
+func (s step) findLeave(
+	leaves []organisation.Leave, zone calendar.Zone,
+) (found *organisation.Leave, blocked *procedure.Move) {
+	holder := s.file.Holder
+	isUnclaimed := holder.Officer == ""
+	for i := range leaves {
+		leave := &leaves[i]
+		during := s.atStartOf(leave, zone)
+		officers := during.officers()
+		mayWaitForThem := holder.Officer == leave.Officer || (isUnclaimed && slices.Contains(officers, leave.Officer))
+		if !mayWaitForThem {
 			continue
 		}
-		present := slices.DeleteFunc(officers, func(o string) bool { return o == l.Officer || !v.AwayUntil(o, s.at).IsZero() })
-		if lost := firstLost(s.movesOf([]string{l.Officer}), s.movesOf(present)); lost != nil {
-			return &leave[i], lost
+
+		org := during.org.At(during.at)
+		present := slices.DeleteFunc(officers, func(officer string) bool {
+			return officer == leave.Officer || !org.AwayUntil(officer, during.at).IsZero()
+		})
+		if lost := firstLost(during.movesOf([]string{leave.Officer}), during.movesOf(present)); lost != nil {
+			return leave, lost
 		}
-		hasColleague := slices.ContainsFunc(present, func(o string) bool { return v.HasRole(o, h.Unit, h.Role) })
-		if found == nil && (h.Officer != "" || !hasColleague) {
-			found = &leave[i]
+
+		// No move is blocked. An unclaimed case then waits only if no colleague in the role is present.
+		hasColleague := slices.ContainsFunc(present, func(officer string) bool {
+			return org.HasRole(officer, holder.Unit, holder.Role)
+		})
+		if found == nil && (!isUnclaimed || !hasColleague) {
+			found = leave
 		}
 	}
 	return found, nil
+}
+
+// atStartOf returns the step at the first instant of a leave that is not before the step's own instant.
+func (s step) atStartOf(leave *organisation.Leave, zone calendar.Zone) step {
+	timeOfDay := 0
+	if len(leave.Hours) > 0 {
+		timeOfDay = leave.Hours[0].From
+	}
+	day := max(leave.From, zone.DateOf(s.at))
+	s.at = calendar.Later(s.at, zone.At(day, timeOfDay))
+	return s
 }

@@ -21,18 +21,25 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Config has the parts of a node over an [Overlay] that a [Projector] works with. That node delivers messages
 // instantly, and has a virtual clock that shows the overlay's instant.
 type Config struct {
-	Store     store.Store
+	// Store is the overlay.
+	Store store.Store
+	// Districts checks that the district of a case's relative answers.
 	Districts *directory.Districts
+	// Registers supplies the organisation and calendar of each district.
 	Registers *directory.Registers
-	Cases     *txn.Cases
+	// Cases reads cases and fires their timers.
+	Cases *txn.Cases
+	// Scheduler lists the cases that a change of a register may concern. It is not run.
 	Scheduler *scheduler.Scheduler
-	Courier   *scheduler.Courier
+	// Courier delivers the messages between cases.
+	Courier *scheduler.Courier
 }
 
 // Projector brings cases up to an instant in memory, for a query. It commits to an
@@ -61,10 +68,17 @@ type Projector struct {
 // in the past, where the store does not know which cases were due.
 func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 	return &Projector{
-		store: config.Store, districts: config.Districts, registers: config.Registers,
-		cases: config.Cases, scheduler: config.Scheduler, courier: config.Courier,
-		until: until, past: isPast,
-		done: map[store.Key]bool{}, districtDone: map[string]bool{}, delivered: map[string]int64{},
+		store:        config.Store,
+		districts:    config.Districts,
+		registers:    config.Registers,
+		cases:        config.Cases,
+		scheduler:    config.Scheduler,
+		courier:      config.Courier,
+		until:        until,
+		past:         isPast,
+		done:         map[store.Key]bool{},
+		districtDone: map[string]bool{},
+		delivered:    map[string]int64{},
 	}
 }
 
@@ -94,20 +108,11 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	if p.districtDone[district] {
 		return nil
 	}
-	after, more := store.PageKey{}, true
-	for more {
-		var due []store.Row
-		var err error
-		if due, after, more, err = p.store.Due(ctx, district, after, p.until, scheduler.CasePage); err != nil {
-			return err
-		}
-		for i := range due {
-			if err := p.project(ctx, record.KeyOf(&due[i])); err != nil {
-				return err
-			}
-		}
+
+	if err := p.projectDue(ctx, district); err != nil {
+		return err
 	}
-	if !p.past { // in the past, Due has returned every open case
+	if !p.past { // in the past, every open case counts as due
 		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
 		}
@@ -115,22 +120,49 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	if err := p.projectUncorrected(ctx, district); err != nil {
 		return err
 	}
+
 	p.districtDone[district] = true
 	return nil
 }
 
-// projectUndelivered projects the cases that have sent a message which is not delivered yet.
-func (p *Projector) projectUndelivered(ctx context.Context, district string) error {
-	after, err := p.deliveredUpTo(ctx, district)
-	if err != nil {
-		return err
-	}
-	for rec, err := range p.store.Log(ctx, district, after) {
+// projectDue projects the cases that have a timer which is due by the instant; see [Overlay.Due].
+func (p *Projector) projectDue(ctx context.Context, district string) error {
+	var after store.PageKey
+	for {
+		due, next, more, err := p.store.Due(ctx, district, after, p.until, scheduler.CasePage)
 		if err != nil {
 			return err
 		}
-		if e, err := record.DecodeEntry(rec); err != nil || !scheduler.IsMessage(&e, true) {
+		for i := range due {
+			if err := p.project(ctx, record.KeyOf(&due[i])); err != nil {
+				return err
+			}
+		}
+
+		if !more {
+			return nil
+		}
+		after = next
+	}
+}
+
+// projectUndelivered projects the cases that have sent a message which is not delivered yet.
+func (p *Projector) projectUndelivered(ctx context.Context, district string) error {
+	delivered, err := p.deliveredUpTo(ctx, district)
+	if err != nil {
+		return err
+	}
+
+	for rec, err := range p.store.Log(ctx, district, delivered) {
+		if err != nil {
+			return err
+		}
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
 			continue // an unreadable entry is reported when its case is read
+		}
+		if !scheduler.IsMessage(&entry, true) { // the log does not show whether the case has a parent
+			continue
 		}
 		if err := p.project(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
 			return err
@@ -146,10 +178,14 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	done, err := scheduler.CorrectedUpTo(ctx, p.store, district)
-	if err != nil || len(found) > 0 && done >= found[0].Register {
+	corrected, err := scheduler.CorrectedUpTo(ctx, p.store, district)
+	if err != nil {
 		return err
 	}
+	if len(found) > 0 && corrected >= found[0].Register {
+		return nil
+	}
+
 	state, err := p.registers.Refresh(ctx, district)
 	if p.past && errors.Is(err, directory.ErrNoDistrict) { // it did not exist yet
 		return nil
@@ -157,19 +193,19 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	if done >= state.Changed { // the new records are only evidence, such as that of a token
+	if corrected >= state.Changed { // the new records concern no case, like that of an API token
 		return nil
 	}
-	cases := p.scheduler.CasesToCorrect
-	if p.past { // Due has returned every open case
-		cases = p.scheduler.CasesToRecount
+
+	candidates := p.scheduler.CasesToCorrect
+	if p.past { // every open case has counted as due, so only the ended ones are left
+		candidates = p.scheduler.CasesToRecount
 	}
-	for row, err := range scheduler.EachRow(cases(ctx, state, done)) {
+	for row, err := range scheduler.EachRow(candidates(ctx, state, corrected)) {
 		if err != nil {
 			return err
 		}
-		c, _, err := p.cases.Read(ctx, &row)
-		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, p.until) {
+		if !p.mayBeBehindRegister(ctx, state, &row) {
 			continue
 		}
 		if err := p.project(ctx, record.KeyOf(&row)); err != nil {
@@ -179,40 +215,54 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	return nil
 }
 
-// deliveredUpTo returns the delivery cursor of a district.
-func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
-	at, known := p.delivered[district]
-	if known {
-		return at, nil
-	}
-	at, err := p.store.Cursor(ctx, district, cursor.Delivery)
+// mayBeBehindRegister reports whether a register has changed for a case. A case that cannot be read counts, so that
+// projecting it reports the error.
+func (p *Projector) mayBeBehindRegister(ctx context.Context, state *register.State, row *store.Row) bool {
+	c, _, err := p.cases.Read(ctx, row)
 	if err != nil {
-		return at, err
+		return true
 	}
-	p.delivered[district] = at
-	return at, nil
+	return casefile.IsBehindRegister(state, state.Timeline, c, p.until)
+}
+
+// deliveredUpTo returns the delivery cursor of a district, as it was when the projector first read it.
+func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
+	if position, ok := p.delivered[district]; ok {
+		return position, nil
+	}
+
+	position, err := p.store.Cursor(ctx, district, cursor.Delivery)
+	if err != nil {
+		return 0, err
+	}
+	p.delivered[district] = position
+	return position, nil
 }
 
 // project brings a case and its relatives up to the instant, once. Only a failure of the
 // store is an error; a case that cannot be decided stays as it is, and so does one with a
 // relative in a district that does not answer.
-func (p *Projector) project(ctx context.Context, k store.Key) error {
-	if p.done[k] {
+func (p *Projector) project(ctx context.Context, key store.Key) error {
+	if p.done[key] {
 		return nil
 	}
-	f := caseTree{Projector: p}
-	err := f.run(ctx, k)
-	for i := range f.members {
-		p.done[f.members[i].key] = true
+
+	// A case tree that fails counts as done too, so that it is not tried again for each of its members.
+	tree := caseTree{Projector: p}
+	err := tree.run(ctx, key)
+	for i := range tree.members {
+		p.done[tree.members[i].key] = true
 	}
-	p.done[k] = true
+	p.done[key] = true
+	if err == nil {
+		return nil
+	}
+
 	missing, failure := directory.Missing(err)
 	if errors.Is(failure, store.ErrUnavailable) || ctx.Err() != nil {
 		return err
 	}
 	p.missing = append(p.missing, missing...)
-	if err != nil {
-		p.errs.Add(fmt.Errorf("case %s: %w", k.Case, err))
-	}
+	p.errs.Add(fmt.Errorf("case %s: %w", key.Case, err))
 	return nil
 }
