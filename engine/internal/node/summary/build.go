@@ -27,108 +27,168 @@ func (s *Summariser) Build(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *concurrent.Errors,
 ) (rows []store.Summary, failed []uuid.UUID) {
 	rows = make([]store.Summary, 0, len(ids))
+	handleFailure := func(id uuid.UUID, failure error) {
+		errs.Add(fmt.Errorf("summary of case %s: %w", id, failure))
+		if !errors.Is(failure, store.ErrCorrupt) {
+			failed = append(failed, id)
+			return
+		}
+		row, err := s.provisionalSummary(ctx, state, id, now)
+		if err != nil {
+			failed = append(failed, id)
+			return
+		}
+		rows = append(rows, row)
+	}
+
 	var replaced []uuid.UUID
 	for page := range slices.Chunk(ids, cursor.PageSize) {
 		journals, pageErr := s.store.Journals(ctx, state.District, page)
-		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 { // each is read alone, so that only the corrupt one suffers
+
+		// One corrupt journal fails the whole page. Read each alone, so that only that case suffers.
+		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 {
 			for i := range page {
-				row, bad := s.Build(ctx, state, page[i:i+1], now, errs)
-				rows, failed = append(rows, row...), append(failed, bad...)
+				caseRows, caseFailed := s.Build(ctx, state, page[i:i+1], now, errs)
+				rows = append(rows, caseRows...)
+				failed = append(failed, caseFailed...)
 			}
 			continue
 		}
+
 		for i, id := range page {
-			var c *casefile.Case
-			row, err := store.Summary{}, pageErr
-			if err == nil {
-				row, c, err = s.summaryOf(ctx, state, id, journals[i], now)
-			}
-			if err == nil && finding.ReplacementBy(c) != finding.NotReplaced {
-				replaced = append(replaced, record.CaseKey(c.District, c.Follows).Case)
-			}
-			if err != nil {
-				errs.Add(fmt.Errorf("summary of case %s: %w", id, err))
-			}
-			if errors.Is(err, store.ErrCorrupt) {
-				row, err = s.provisionalSummary(ctx, state, id, now)
-			}
-			if err != nil {
-				failed = append(failed, id)
+			if pageErr != nil {
+				handleFailure(id, pageErr)
 				continue
 			}
+			row, c, err := s.summaryOf(ctx, state, id, journals[i], now)
+			if err != nil {
+				handleFailure(id, err)
+				continue
+			}
+
 			rows = append(rows, row)
+			if finding.ReplacementBy(c) != finding.NotReplaced {
+				replaced = append(replaced, record.CaseKey(c.District, c.Follows).Case)
+			}
 		}
 	}
-	for _, id := range replaced {
-		// If this fails, as it does for a case of another district, the summary is renewed at its RefreshAt.
-		journals, err := s.store.Journals(ctx, state.District, []uuid.UUID{id})
-		if err != nil {
-			continue
-		}
-		if row, _, err := s.summaryOf(ctx, state, id, journals[0], now); err == nil {
-			rows = append(rows, row)
-		}
-	}
+
+	// A replaced case may be among ids too.
+	rows = append(rows, s.summariesOfReplaced(ctx, state, replaced, now)...)
 	slices.SortStableFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
 	return slices.CompactFunc(rows, func(a, b store.Summary) bool { return a.Case == b.Case }), failed
 }
 
+// summariesOfReplaced builds the summaries of voided cases that other cases replace. A replacement changes such a
+// summary without adding an entry to its journal.
+//
+// It skips a case that fails, as one of another district does. That summary is renewed at its RefreshAt.
+func (s *Summariser) summariesOfReplaced(
+	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time,
+) (rows []store.Summary) {
+	for _, id := range ids {
+		journals, err := s.store.Journals(ctx, state.District, []uuid.UUID{id})
+		if err != nil {
+			continue
+		}
+		row, _, err := s.summaryOf(ctx, state, id, journals[0], now)
+		if err != nil {
+			continue
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
 // provisionalSummary builds the summary of a case with a corrupt journal from its row, so that
 // the cursor can pass it. The summary lacks findings, and every renewal tries the journal again.
-func (s *Summariser) provisionalSummary(ctx context.Context, state *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
-	c, err := s.cases.ReadCase(ctx, store.Key{District: state.District, Case: id})
+func (s *Summariser) provisionalSummary(
+	ctx context.Context, state *register.State, id uuid.UUID, now time.Time,
+) (store.Summary, error) {
+	loaded, err := s.cases.ReadCase(ctx, store.Key{District: state.District, Case: id})
 	if err != nil {
 		return store.Summary{}, err
 	}
-	row, err := record.Summary(c.Machine, c.Case)
+	row, err := record.Summary(loaded.Machine, loaded.Case)
+	if err != nil {
+		return store.Summary{}, err
+	}
+
 	row.Edition = record.SummaryEdition(state)
 	row.RefreshAt = now.Add(RenewalInterval)
-	return row, err
+	return row, nil
 }
 
 // summaryOf builds the summary of a case from its journal, as of an instant. It also returns the case.
-func (s *Summariser) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time) (_ store.Summary, _ *casefile.Case, err error) {
-	if len(records) == 0 {
-		return store.Summary{}, nil, store.ErrNotFound
+func (s *Summariser) summaryOf(
+	ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time,
+) (store.Summary, *casefile.Case, error) {
+	file, entries, err := foldJournal(store.Key{District: state.District, Case: id}, records)
+	if err != nil {
+		return store.Summary{}, nil, err
 	}
-	c := record.EmptyCase(store.Key{District: state.District, Case: id})
+	machine, err := s.machines.Get(ctx, file.RulesHash)
+	if err != nil {
+		return store.Summary{}, nil, err
+	}
+	former, err := s.machines.Former(ctx, file)
+	if err != nil {
+		return store.Summary{}, nil, err
+	}
+
+	now = calendar.Later(now, file.At) // the case may have got entries since the caller read the clock
+	hist, err := history.Of(state, machine, entries, now, former...)
+	if err != nil {
+		return store.Summary{}, nil, err
+	}
+	findings, nextFinding := finding.FindWithNext(state, hist)
+	replacement, err := s.cases.ReplacementOf(ctx, state, file)
+	if err != nil {
+		return store.Summary{}, nil, err
+	}
+
+	row, err := record.FullSummary(state, machine, file, hist, findings, replacement)
+	if err != nil {
+		return store.Summary{}, nil, err
+	}
+	row.Edition = record.SummaryEdition(state)
+
+	// A case that was voided late counts until another replaces it. A replacement in the district that continues
+	// this one changes the summary without an entry in this log, so only a renewal can notice it.
+	isLateVoid := file.Voided && finding.RowOf(hist, finding.NotReplaced, time.Time{}, now).IsCounted()
+	endsWithReplacement := func(f finding.Finding) bool { return f.UntilReplaced }
+	dependsOnReplacement := isLateVoid || slices.ContainsFunc(findings, endsWithReplacement)
+	isReplaced := replacement != finding.NotReplaced
+	switch {
+	case dependsOnReplacement && file.MayBeReplaced(state.LatestCalendar(), now):
+		row.RefreshAt = now.Add(RenewalInterval)
+	case !file.Ended(), isLateVoid && isReplaced:
+		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), nextFinding)
+	default:
+		row.RefreshAt = nextFinding
+	}
+	return row, file, nil
+}
+
+// foldJournal decodes the records of a case's journal and applies them. It returns the case and its entries, or
+// [store.ErrNotFound] if there are none.
+func foldJournal(key store.Key, records []store.Record) (*casefile.Case, []casefile.Entry, error) {
+	if len(records) == 0 {
+		return nil, nil, store.ErrNotFound
+	}
+
+	c := record.EmptyCase(key)
 	entries := make([]casefile.Entry, len(records))
 	for i, rec := range records {
-		if entries[i], err = record.DecodeEntry(rec); err != nil {
-			return store.Summary{}, nil, err
+		var err error
+		entries[i], err = record.DecodeEntry(rec)
+		if err != nil {
+			return nil, nil, err
 		}
 		if err := casefile.Apply(c, &entries[i]); err != nil {
-			return store.Summary{}, nil, &store.CorruptError{District: state.District, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
+			why := journal.Unreadable(err)
+			return nil, nil, &store.CorruptError{District: key.District, Case: key.Case, Seq: rec.Seq, Why: why}
 		}
 	}
-	m, err := s.machines.Get(ctx, c.RulesHash)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	former, err := s.machines.Former(ctx, c)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	now = calendar.Later(now, c.At)
-	h, err := history.Of(state, m, entries, now, former...)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	found, next := finding.FindWithNext(state, h)
-	replacement, err := s.cases.ReplacementOf(ctx, state, c)
-	if err != nil {
-		return store.Summary{}, nil, err
-	}
-	row, err := record.FullSummary(state, m, c, h, found, replacement)
-	row.Edition, row.RefreshAt = record.SummaryEdition(state), next
-	// A replacement in the district that continues this one changes the summary without an entry in this log.
-	isLateVoid := c.Voided && finding.RowOf(h, finding.NotReplaced, time.Time{}, now).IsCounted()
-	isProvisional := isLateVoid || slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced })
-	switch {
-	case isProvisional && c.MayBeReplaced(state.LatestCalendar(), now):
-		row.RefreshAt = now.Add(RenewalInterval)
-	case !c.Ended(), isLateVoid && replacement != finding.NotReplaced:
-		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), next)
-	}
-	return row, c, err
+	return c, entries, nil
 }

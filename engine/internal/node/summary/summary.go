@@ -54,6 +54,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 	if err != nil {
 		return nil, err
 	}
+
 	cases := map[uuid.UUID]bool{}
 	for rec, err := range s.store.Log(ctx, district, summarised) {
 		if err != nil {
@@ -61,6 +62,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 		}
 		cases[rec.Case] = true
 	}
+
 	// Summaries of an older program count as missing until a writer has renewed them.
 	outdated, err := s.store.Outdated(ctx, district, EditionUpTo(0), time.Time{}, math.MaxInt32)
 	for _, id := range outdated {
@@ -94,19 +96,27 @@ func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, err
 // Count is [store.Summaries.Count] without the confidential and the [store.Uncounted] cases. Every shared total comes
 // from here.
 //
-// It groups by Found as well, so a group may occur more than once. By procedure alone, that would take the largest
-// of the stored groupings; there it goes by the procedures' names, as long as these tell such cases apart.
-func (s *Summariser) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (all map[string][]store.Count, err error) {
+// To tell those cases apart it groups by Found as well, so a group may occur more than once.
+func (s *Summariser) Count(
+	ctx context.Context, districts []string, now time.Time, by store.Grouping,
+) (all map[string][]store.Count, err error) {
+	// Adding Found to a count by procedure alone would take the largest of the stored groupings. There the
+	// procedures' names are used instead, unless a procedure has both confidential and ordinary versions.
+	needsFound := true
 	var confidential []string
-	if by != (store.Grouping{Procedure: true}) {
-		by.Found = true
-	} else if confidential, by.Found, err = s.machines.Confidential(ctx); err != nil {
-		return nil, err
+	if by == (store.Grouping{Procedure: true}) {
+		confidential, needsFound, err = s.machines.Confidential(ctx)
+		if err != nil {
+			return nil, err
+		}
 	}
+	by.Found = needsFound
+
 	all, err = s.store.Count(ctx, districts, now, by)
 	for district, counts := range all {
 		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool {
-			return !c.IsShared() || !by.Found && slices.Contains(confidential, c.Procedure)
+			isConfidentialByName := !by.Found && slices.Contains(confidential, c.Procedure)
+			return !c.IsShared() || isConfidentialByName
 		})
 	}
 	return all, err
@@ -122,6 +132,7 @@ func (s *Summariser) Fresh(ctx context.Context, state *register.State, now time.
 		}
 		ids = append(ids, row.Case)
 	}
+
 	var errs concurrent.Errors
 	rows, failed := s.Build(ctx, state, ids, now, &errs)
 	if len(failed) > 0 {
