@@ -31,15 +31,32 @@ type Trees struct {
 
 // ReadTrees returns the trees over the first d.Log entries and d.Register records of a district,
 // which must have that many. It reads the register, and the part of the log whose hashes are not kept.
-func ReadTrees(ctx context.Context, s store.Store, d store.District) (t *Trees, err error) {
-	t = &Trees{Checkpoint: seal.Checkpoint{District: d.Name}}
-	for rec, err := range s.Register(ctx, d.Name, 0) {
+func ReadTrees(ctx context.Context, s store.Store, d store.District) (*Trees, error) {
+	t := &Trees{Checkpoint: seal.Checkpoint{District: d.Name}}
+	if err := t.readRegister(ctx, s, d.Register); err != nil {
+		return nil, err
+	}
+
+	log, err := newTree(ctx, s, d.Name, d.Log)
+	if err != nil {
+		return nil, err
+	}
+	t.log = log
+	t.Log.N = d.Log
+	t.Log.Hash, err = tlog.TreeHash(d.Log, log)
+	return t, err
+}
+
+// readRegister builds the tree over the first size records of the register, and notes the last epoch among them.
+func (t *Trees) readRegister(ctx context.Context, s store.Store, size int64) error {
+	for rec, err := range s.Register(ctx, t.District, 0) {
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if t.register.Size() == d.Register {
+		if t.register.Size() == size {
 			break
 		}
+
 		t.register.Append(merkle.RecordLeaf(rec.Hash))
 		t.Records = append(t.Records, rec)
 		if rec.Kind == register.EpochKind {
@@ -47,48 +64,70 @@ func ReadTrees(ctx context.Context, s store.Store, d store.District) (t *Trees, 
 			t.Epoch = epoch.Key
 		}
 	}
-	if t.register.Size() != d.Register {
-		return nil, &store.CorruptError{District: d.Name, Why: journal.Differs("register_size", d.Register, t.register.Size())}
+
+	if t.register.Size() != size {
+		why := journal.Differs("register_size", size, t.register.Size())
+		return &store.CorruptError{District: t.District, Why: why}
 	}
-	t.Register = tlog.Tree{N: d.Register, Hash: t.register.Root(d.Register)}
-	if t.log, err = newTree(ctx, s, d.Name, d.Log); err != nil {
-		return nil, err
-	}
-	t.Log.N = d.Log
-	t.Log.Hash, err = tlog.TreeHash(d.Log, t.log)
-	return t, err
+	t.Register = tlog.Tree{N: size, Hash: t.register.Root(size)}
+	return nil
 }
 
 // Seal signs the trees. For an audit copy it returns the seal that the original gave it.
 func (t *Trees) Seal(ctx context.Context, isAuditCopy bool) (seal.Seal, error) {
-	if !isAuditCopy {
-		secret, err := t.log.store.Secret(ctx, t.District)
-		if err != nil {
-			return seal.Seal{}, err
-		}
-		return t.Sign(secret)
+	if isAuditCopy {
+		return t.sealOfOriginal(ctx)
 	}
+
+	secret, err := t.log.store.Secret(ctx, t.District)
+	if err != nil {
+		return seal.Seal{}, err
+	}
+	return t.Sign(secret)
+}
+
+// sealOfOriginal returns the seal that is stored in an audit copy, provided that it is a seal of these trees.
+func (t *Trees) sealOfOriginal(ctx context.Context) (seal.Seal, error) {
 	text, err := kv.Seal.Bytes(ctx, t.log.store, t.District, "")
 	if err != nil {
 		return seal.Seal{}, err
 	}
-	if s, err := seal.Parse(string(text)); err == nil && s.Checkpoint == t.Checkpoint {
-		return s, nil
+
+	mismatch := &store.CorruptError{
+		District: t.District,
+		Why:      i18n.T("the copy does not match the seal that came with it"),
 	}
-	return seal.Seal{}, &store.CorruptError{District: t.District, Why: i18n.T("the copy does not match the seal that came with it")}
+	stored, err := seal.Parse(string(text))
+	if err != nil {
+		return seal.Seal{}, mismatch
+	}
+	if stored.Checkpoint != t.Checkpoint {
+		return seal.Seal{}, mismatch
+	}
+	return stored, nil
 }
 
 // ProveSince proves that the trees begin with those of the given sizes. A proof is empty if its size
 // is not from 1 to that of the tree.
-func (t *Trees) ProveSince(entries, records int64) (_ seal.Consistency, err error) {
-	var log, register tlog.TreeProof
-	if 0 < entries && entries <= t.Log.N {
-		log, err = tlog.ProveTree(t.Log.N, entries, t.log)
+func (t *Trees) ProveSince(entries, records int64) (seal.Consistency, error) {
+	logProof, err := proveGrowth(entries, t.Log.N, t.log)
+	if err != nil {
+		return seal.Consistency{}, err
 	}
-	if 0 < records && records <= t.Register.N && err == nil {
-		register, err = tlog.ProveTree(t.Register.N, records, &t.register)
+	registerProof, err := proveGrowth(records, t.Register.N, &t.register)
+	if err != nil {
+		return seal.Consistency{}, err
 	}
-	return seal.Consistency{Log: seal.Encode(log), Register: seal.Encode(register)}, err
+	return seal.Consistency{Log: seal.Encode(logProof), Register: seal.Encode(registerProof)}, nil
+}
+
+// proveGrowth proves that a tree begins with the tree of oldSize leaves. It returns nil unless oldSize is from 1 to
+// size.
+func proveGrowth(oldSize, size int64, hashes tlog.HashReader) (tlog.TreeProof, error) {
+	if oldSize < 1 || oldSize > size {
+		return nil, nil
+	}
+	return tlog.ProveTree(size, oldSize, hashes)
 }
 
 // ProveEntry returns the inclusion proof of the entry at a position of the log, counted from 1.

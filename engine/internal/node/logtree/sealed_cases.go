@@ -17,26 +17,35 @@ import (
 // tree over them, for comparison with a seal. It hashes the entries themselves, and relies on no stored hash.
 //
 // The tree ends before the first entry that does not continue the journal of its case, so it may be smaller than size.
-func CasesUpTo(ctx context.Context, s store.Store, district string, size int64) (map[store.Key]int64, tlog.Tree, error) {
+func CasesUpTo(
+	ctx context.Context, s store.Store, district string, size int64,
+) (map[store.Key]int64, tlog.Tree, error) {
 	var tree merkle.Stream
 	lengths := map[store.Key]int64{}
-	heads := map[uuid.UUID][32]byte{}
+	heads := map[uuid.UUID][32]byte{} // the hash of each case's last entry so far
 	rows := func(keys []store.Key) ([]store.Row, error) { return s.Rows(ctx, keys) }
+
 	for leaf, err := range record.Leaves(district, s.Log(ctx, district, 0), rows) {
-		if tree.Size() == size {
+		if tree.Size() == size { // first, because an error after the sealed entries does not matter
 			break
 		}
 		if err != nil {
 			return nil, tlog.Tree{}, err
 		}
-		k := store.Key{District: district, Case: leaf.Case}
-		prev, _, err := casefile.DecodeEntry(leaf.Bytes)
-		if err != nil || !leaf.HasRow || prev != heads[k.Case] || leaf.Seq != lengths[k]+1 {
+
+		key := store.Key{District: district, Case: leaf.Case}
+		previousHash, _, err := casefile.DecodeEntry(leaf.Bytes)
+		if err != nil {
 			break
 		}
+		continuesJournal := previousHash == heads[key.Case] && leaf.Seq == lengths[key]+1
+		if !leaf.HasRow || !continuesJournal {
+			break
+		}
+
 		leaf.Hash = journal.Hash(leaf.Bytes)
-		heads[k.Case] = leaf.Hash
-		lengths[k] = leaf.Seq
+		heads[key.Case] = leaf.Hash
+		lengths[key] = leaf.Seq
 		tree.Append(leaf.TreeHash())
 	}
 	return lengths, tlog.Tree{N: tree.Size(), Hash: tree.Root()}, nil

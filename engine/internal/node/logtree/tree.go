@@ -39,10 +39,23 @@ type tree struct {
 
 // newTree returns the tree over the first size entries of a log.
 func newTree(ctx context.Context, s store.Store, district string, size int64) (*tree, error) {
-	t := &tree{ctx: ctx, store: s, district: district, size: size, items: map[int64][]byte{}, blocks: map[int64]*merkle.Tree{}}
+	t := &tree{
+		ctx:      ctx,
+		store:    s,
+		district: district,
+		size:     size,
+		items:    map[int64][]byte{},
+		blocks:   map[int64]*merkle.Tree{},
+	}
+
+	// Items are written in the order of their blocks, so the last valid one says how many are kept.
 	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
-		if ok, err := t.isKept(t.kept - 1); ok || err != nil {
-			return t, err
+		isKept, err := t.isKept(t.kept - 1)
+		if err != nil {
+			return nil, err
+		}
+		if isKept {
+			break
 		}
 	}
 	return t, nil
@@ -52,11 +65,20 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 // restore has lost.
 func (t *tree) isKept(block int64) (bool, error) {
 	item, err := t.readItem(block)
-	if item == nil {
+	if err != nil {
 		return false, err
 	}
-	for rec, err := range t.store.Log(t.ctx, t.district, (block+1)*blockSize-1) {
-		return bytes.HasPrefix(item, rec.Hash[:]), err
+	if item == nil {
+		return false, nil
+	}
+
+	// Only the first record is read, which is the last entry of the block.
+	lastPosition := (block + 1) * blockSize
+	for rec, err := range t.store.Log(t.ctx, t.district, lastPosition-1) {
+		if err != nil {
+			return false, err
+		}
+		return bytes.HasPrefix(item, rec.Hash[:]), nil
 	}
 	return false, nil
 }
@@ -64,56 +86,87 @@ func (t *tree) isKept(block int64) (bool, error) {
 // readItem returns the stored item of a block, or nil if there is none of the right length.
 func (t *tree) readItem(block int64) ([]byte, error) {
 	item, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
-	if err == nil && len(item) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
+	if err != nil {
+		return nil, err
+	}
+
+	// A subtree of 2^k blocks ends with this one if 2^k divides the number of blocks so far.
+	subtrees := 1 + bits.TrailingZeros64(uint64(block+1))
+	if len(item) != (1+subtrees)*tlog.HashSize {
 		return nil, nil
 	}
-	return item, err
+	return item, nil
 }
 
 // item returns the item of a complete block, and computes it unless it is kept.
 func (t *tree) item(block int64) (item []byte, err error) {
-	if item = t.items[block]; item == nil && block < t.kept {
+	if cached := t.items[block]; cached != nil {
+		return cached, nil
+	}
+
+	if block < t.kept {
 		item, err = t.readItem(block)
+		if err != nil {
+			return nil, err
+		}
 	}
-	if item == nil && err == nil {
+	if item == nil {
 		item, err = t.computeItem(block)
+		if err != nil {
+			return nil, err
+		}
 	}
+
 	t.items[block] = item
-	return item, err
+	return item, nil
 }
 
+// computeItem makes the item of a complete block from its entries and the items of earlier blocks.
 func (t *tree) computeItem(block int64) ([]byte, error) {
-	leaves, last, err := t.readBlock(block)
+	leaves, lastHash, err := t.readBlock(block)
 	if err != nil {
 		return nil, err
 	}
-	hashes, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
-	item := slices.Clone(last[:])
-	for _, h := range hashes {
-		item = append(item, h[:]...)
+
+	// The roots of the blocks are themselves the leaves of a tree, so tlog can compute the hashes above them.
+	roots, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
+	if err != nil {
+		return nil, err
 	}
-	return item, err
+
+	item := slices.Clone(lastHash[:])
+	for _, root := range roots {
+		item = append(item, root[:]...)
+	}
+	return item, nil
 }
 
 // readBlock returns the tree over the entries of a block, and the hash of the last one.
-func (t *tree) readBlock(block int64) (leaves *merkle.Tree, last [32]byte, err error) {
-	first, leaves := block*blockSize, new(merkle.Tree)
-	size := min(blockSize, t.size-first)
+func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, err error) {
+	start := block * blockSize
+	size := min(blockSize, t.size-start)
 	rows := func(keys []store.Key) ([]store.Row, error) { return t.store.Rows(t.ctx, keys) }
-	for leaf, err := range record.Leaves(t.district, t.store.Log(t.ctx, t.district, first), rows) {
+
+	leaves = new(merkle.Tree)
+	for leaf, err := range record.Leaves(t.district, t.store.Log(t.ctx, t.district, start), rows) {
 		if err != nil {
-			return nil, last, err
+			return nil, [32]byte{}, err
 		}
-		if leaves.Append(leaf.TreeHash()); leaves.Size() == size {
+		leaves.Append(leaf.TreeHash())
+		if leaves.Size() == size {
 			return leaves, leaf.Hash, nil
 		}
 	}
-	return nil, last, &store.CorruptError{District: t.district, Why: journal.Differs("position", first+leaves.Size(), t.size)}
+
+	// The log is shorter than the tree.
+	why := journal.Differs("position", start+leaves.Size(), t.size)
+	return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: why}
 }
 
 // above returns the root of the nth subtree of 2^level blocks.
 func (t *tree) above(level int, n int64) (tlog.Hash, error) {
-	item, err := t.item((n+1)<<level - 1)
+	lastBlock := (n+1)<<level - 1
+	item, err := t.item(lastBlock)
 	if err != nil {
 		return tlog.Hash{}, err
 	}
@@ -121,20 +174,25 @@ func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 }
 
 // hash returns the root of the nth subtree of 2^level entries.
-func (t *tree) hash(level int, n int64) (h tlog.Hash, err error) {
+func (t *tree) hash(level int, n int64) (tlog.Hash, error) {
 	if level >= blockHeight {
 		return t.above(level-blockHeight, n)
 	}
-	perBlock := int64(blockSize >> level)
-	block := n / perBlock
+
+	subtreesPerBlock := int64(blockSize >> level)
+	block := n / subtreesPerBlock
 	if t.blocks[block] == nil {
-		if t.blocks[block], _, err = t.readBlock(block); err != nil {
-			return h, err
+		leaves, _, err := t.readBlock(block)
+		if err != nil {
+			return tlog.Hash{}, err
 		}
+		t.blocks[block] = leaves
 	}
-	hashes, err := t.blocks[block].ReadHashes([]int64{tlog.StoredHashIndex(level, n%perBlock)})
+
+	index := tlog.StoredHashIndex(level, n%subtreesPerBlock)
+	hashes, err := t.blocks[block].ReadHashes([]int64{index})
 	if err != nil {
-		return h, err
+		return tlog.Hash{}, err
 	}
 	return hashes[0], nil
 }
@@ -169,14 +227,16 @@ func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s
 
 // Extend writes the items of the blocks that are complete in a log that ends at end.
 func (w *Writer) Extend(ctx context.Context, end int64) error {
-	if end/blockSize == w.blocks {
+	complete := end / blockSize
+	if complete == w.blocks {
 		return nil
 	}
 	t, err := newTree(ctx, w.store, w.district, end)
 	if err != nil {
 		return err
 	}
-	for block := t.kept; block < end/blockSize; block++ {
+
+	for block := t.kept; block < complete; block++ {
 		item, err := t.item(block)
 		if err != nil {
 			return err
@@ -185,6 +245,7 @@ func (w *Writer) Extend(ctx context.Context, end int64) error {
 			return err
 		}
 	}
-	w.blocks = end / blockSize
+
+	w.blocks = complete
 	return nil
 }
