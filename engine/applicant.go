@@ -43,44 +43,57 @@ type earlierCase struct {
 }
 
 // earlierCases selects from rows the cases of an opening's applicant that may have ended recently, and that the caller
-// may know of. Those of namesakes come last.
-func (m applicantMatcher) earlierCases(ctx context.Context, r *request, who applicant, rows []store.Row, byHandle []store.Key) ([]earlierCase, error) {
+// may know of. Those of namesakes come last. byHandle is the result of casesByHandle.
+func (m applicantMatcher) earlierCases(
+	ctx context.Context, req *request, who applicant, rows []store.Row, byHandle []store.Key,
+) ([]earlierCase, error) {
 	var own, namesakes []earlierCase
 	for i := range rows {
 		row := &rows[i]
-		if !mayHaveEndedRecently(row, r.now) {
+		if !mayHaveEndedRecently(row, req.now) {
 			continue
 		}
+
 		earlier, err := m.DecodeRow(ctx, row)
 		if err != nil {
 			return nil, err
 		}
-		if !earlier.Voided && earlier.Procedure != r.opening.Procedure {
+		// A voided case counts whatever its procedure, because the procedure may have been the mistake.
+		if !earlier.Voided && earlier.Procedure != req.opening.Procedure {
 			continue
 		}
+
 		theirs, err := m.applicantOf(ctx, earlier, earlier.Seq)
 		if err != nil {
 			return nil, err
 		}
-		how := who.compare(theirs)
-		k := store.Key{District: row.District, Case: row.Case}
-		if slices.Contains(byHandle, k) {
-			how = samePerson
+		key := store.Key{District: row.District, Case: row.Case}
+		similarity := who.compare(theirs)
+		if slices.Contains(byHandle, key) {
+			similarity = samePerson
 		}
-		if how == different || how == sameName && earlier.Machine.Confidential {
+		if similarity == different {
 			continue
 		}
-		if how == sameName && earlier.Voided && r.cmd.Actor == Applicant {
-			continue // it may be a stranger's, and no officer is there to notice
+
+		// A case that only shares the name may be a stranger's. That is too little for a confidential case. It is
+		// also too little for a voided one if the applicant files alone, because no officer is there to notice.
+		isOnlyByName := similarity == sameName
+		wouldGoUnnoticed := earlier.Voided && req.cmd.Actor == Applicant
+		needsMoreThanName := earlier.Machine.Confidential || wouldGoUnnoticed
+		if isOnlyByName && needsMoreThanName {
+			continue
 		}
-		isHidden, err := m.Rights.Hides(ctx, k)
+
+		isHidden, err := m.Rights.Hides(ctx, key)
 		if err != nil {
 			return nil, err
 		}
 		if isHidden {
 			continue
 		}
-		candidate := earlierCase{StoredCase: earlier, isNamesake: how == sameName && !earlier.Voided}
+
+		candidate := earlierCase{StoredCase: earlier, isNamesake: isOnlyByName && !earlier.Voided}
 		if candidate.isNamesake {
 			namesakes = append(namesakes, candidate)
 		} else {
@@ -93,58 +106,69 @@ func (m applicantMatcher) earlierCases(ctx context.Context, r *request, who appl
 // mayHaveEndedRecently reports whether a case was withdrawn, refused or voided within resubmissionWindow, or may have
 // been ended by a timer that has not fired yet.
 func mayHaveEndedRecently(row *store.Row, now time.Time) bool {
-	if !row.Wake.IsZero() && !row.Wake.After(now) {
+	hasDueTimer := !row.Wake.IsZero() && !row.Wake.After(now)
+	if hasDueTimer {
 		return true
 	}
+
 	outcome := procedure.Outcome(row.Outcome)
-	return (mayResubmit(outcome) || outcome == procedure.Cancelled) && now.Sub(row.At) <= resubmissionWindow
+	mayBeFiledAgain := mayResubmit(outcome) || outcome == procedure.Cancelled
+	return mayBeFiledAgain && now.Sub(row.At) <= resubmissionWindow
 }
 
-// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening.
-func (m applicantMatcher) casesByHandle(ctx context.Context, r *request) (keys []store.Key, err error) {
-	if r.opening.Applicant == "" {
+// casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening, in every log of the
+// lineage. The store finds them by a keyed hash; see [applicantMatcher.handle].
+func (m applicantMatcher) casesByHandle(ctx context.Context, req *request) ([]store.Key, error) {
+	if req.opening.Applicant == "" {
 		return nil, nil
 	}
-	logs, err := m.Districts.Logs(ctx, r.key.District)
+	logs, err := m.Districts.Logs(ctx, req.key.District)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range logs {
-		handle, err := m.handle(ctx, r, name) // each district has its own secret
+
+	var keys []store.Key
+	for _, log := range logs {
+		handle, err := m.handle(ctx, req, log) // each district has its own secret
 		if err != nil {
 			return nil, err
 		}
-		ids, err := m.Store.CasesByHandle(ctx, name, handle, maxApplicantCases)
+		ids, err := m.Store.CasesByHandle(ctx, log, handle, maxApplicantCases)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, id := range ids {
-			keys = append(keys, store.Key{District: name, Case: id})
+			keys = append(keys, store.Key{District: log, Case: id})
 		}
 	}
 	return keys, nil
 }
 
-// similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their handle
-// has found, those that a search finds, and those that were recently voided. The last changed comes first.
-func (m applicantMatcher) similarCases(ctx context.Context, r *request, who applicant, byHandle []store.Key) ([]store.Row, error) {
+// similarCases returns the cases of a lineage that may be an applicant's, hidden ones included: those that their
+// handle has found, those that a search finds, and those that were recently voided. The last changed comes first.
+func (m applicantMatcher) similarCases(
+	ctx context.Context, req *request, who applicant, byHandle []store.Key,
+) ([]store.Row, error) {
 	if who.isUnknown() && len(byHandle) == 0 {
 		return nil, nil
 	}
-	logs, err := m.Districts.Logs(ctx, r.key.District)
+
+	logs, err := m.Districts.Logs(ctx, req.key.District)
 	if err != nil {
 		return nil, err
 	}
-	voided, err := m.recentlyVoided(ctx, r.key.District)
+	voided, err := m.recentlyVoided(ctx, req.key.District)
 	if err != nil {
 		return nil, err
 	}
+
 	found := map[store.Key]bool{}
-	for _, k := range slices.Concat(byHandle, voided) {
-		found[k] = true
+	for _, key := range slices.Concat(byHandle, voided) {
+		found[key] = true
 	}
 	for _, log := range logs {
-		ids, err := m.searchApplicant(ctx, r, log, who)
+		ids, err := m.searchApplicant(ctx, req, log, who)
 		if err != nil {
 			return nil, err
 		}
@@ -155,49 +179,76 @@ func (m applicantMatcher) similarCases(ctx context.Context, r *request, who appl
 	if len(found) == 0 {
 		return nil, nil
 	}
-	rows, err := m.Node.Cases.Rows(ctx, slices.Collect(maps.Keys(found)))
-	slices.SortFunc(rows, func(a, b store.Row) int {
-		return cmp.Or(b.At.Compare(a.At), cmp.Compare(b.Number.Count, a.Number.Count), bytes.Compare(b.Case[:], a.Case[:]))
-	})
-	return rows, err
-}
 
-// searchApplicant returns the cases of a log that a search finds for the applicant of an opening.
-func (m applicantMatcher) searchApplicant(ctx context.Context, r *request, log string, who applicant) ([]uuid.UUID, error) {
-	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases) // the handle finds the latest
+	rows, err := m.Node.Cases.Rows(ctx, slices.Collect(maps.Keys(found)))
 	if err != nil {
 		return nil, err
 	}
+
+	// The number and the id break ties, so that the order never depends on that of the map.
+	slices.SortFunc(rows, func(a, b store.Row) int {
+		return cmp.Or(
+			b.At.Compare(a.At),
+			cmp.Compare(b.Number.Count, a.Number.Count),
+			bytes.Compare(b.Case[:], a.Case[:]),
+		)
+	})
+	return rows, nil
+}
+
+// searchApplicant returns the cases of a log that a search finds for the applicant of an opening.
+func (m applicantMatcher) searchApplicant(
+	ctx context.Context, req *request, log string, who applicant,
+) ([]uuid.UUID, error) {
+	// This search may miss the latest cases of an id that has many, but casesByHandle finds those.
+	ids, err := m.searchEach(ctx, log, who.ids, maxApplicantCases)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, text := range slices.Concat(who.numbers, who.names) {
-		if slices.Contains(who.ids, text) {
+		if slices.Contains(who.ids, text) { // it was searched for above
 			continue
 		}
 		found, err := m.Store.Search(ctx, log, text, maxApplicantCases)
-		if err == nil && len(found) == maxApplicantCases { // there may be more, and the latest are not first
-			found, err = m.searchRecent(ctx, r, log, text)
-		}
 		if err != nil {
 			return nil, err
+		}
+
+		// A full result may have left out the latest cases, because the store does not return them first.
+		if len(found) == maxApplicantCases {
+			found, err = m.searchRecent(ctx, req, log, text)
+			if err != nil {
+				return nil, err
+			}
 		}
 		ids = append(ids, found...)
 	}
 	return ids, nil
 }
 
-// searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an opening
-// cannot resubmit them, so a common name does not cost more rows with every year.
-func (m applicantMatcher) searchRecent(ctx context.Context, r *request, log, text string) ([]uuid.UUID, error) {
-	ids, err := m.latestResubmissions(ctx, log) // first, or a case that is summarised meanwhile would be missed
+// searchRecent searches a log for a text that many cases have. It leaves out those whose summaries show that an
+// opening cannot resubmit them, so a common name does not cost more rows with every year.
+func (m applicantMatcher) searchRecent(ctx context.Context, req *request, log, text string) ([]uuid.UUID, error) {
+	// Summaries lag behind the log. Its end is read first, or a case that is summarised meanwhile would be missed.
+	ids, err := m.latestResubmissions(ctx, log)
 	if err != nil {
 		return nil, err
 	}
+
 	recent, err := m.Store.Summaries(ctx, store.SummaryQuery{
-		District: log, Procedure: r.opening.Procedure, Search: store.SearchTerms{Prefixes: [2]string{text}},
-		Changed: store.TimeRange{From: r.now.Add(-resubmissionWindow)}, Order: store.ByChange, Descending: true, Limit: maxNamesakes,
+		District:   log,
+		Procedure:  req.opening.Procedure,
+		Search:     store.SearchTerms{Prefixes: [2]string{text}},
+		Changed:    store.TimeRange{From: req.now.Add(-resubmissionWindow)},
+		Order:      store.ByChange,
+		Descending: true,
+		Limit:      maxNamesakes,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range recent {
 		ids = append(ids, recent[i].Case)
 	}
@@ -208,19 +259,26 @@ func (m applicantMatcher) searchRecent(ctx context.Context, r *request, log, tex
 // applicant is. It reads only entries that no summary covers yet, and at most maxLatestEntries.
 func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) ([]uuid.UUID, error) {
 	progress, err := m.Node.Scheduler.Progress(ctx, log)
-	if err != nil || len(progress) == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if len(progress) == 0 { // the log does not exist
+		return nil, nil
+	}
+	after := max(progress[0].Summarised, progress[0].End-maxLatestEntries)
+
 	var ids []uuid.UUID
-	for rec, err := range m.Store.Log(ctx, log, max(progress[0].Summarised, progress[0].End-maxLatestEntries)) {
+	for rec, err := range m.Store.Log(ctx, log, after) {
 		if err != nil {
 			return nil, err
 		}
-		e, err := record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			continue // another case's damage must not keep an applicant from filing
 		}
-		if mayResubmit(e.Outcome) || e.Opening != nil && e.Opening.Predecessor.Namesake != "" {
+
+		resubmitsNamesake := entry.Opening != nil && entry.Opening.Predecessor.Namesake != ""
+		if mayResubmit(entry.Outcome) || resubmitsNamesake {
 			ids = append(ids, rec.Case)
 		}
 	}
@@ -229,9 +287,13 @@ func (m applicantMatcher) latestResubmissions(ctx context.Context, log string) (
 
 // searchEach returns the distinct cases of a log that have a search value which begins with one of the texts, at most
 // perText for each.
-func (m applicantMatcher) searchEach(ctx context.Context, log string, texts []string, perText int) ([]uuid.UUID, error) {
+func (m applicantMatcher) searchEach(
+	ctx context.Context, log string, texts []string, perText int,
+) ([]uuid.UUID, error) {
+	distinctTexts := slices.Compact(slices.Sorted(slices.Values(texts)))
+
 	var ids []uuid.UUID
-	for _, text := range slices.Compact(slices.Sorted(slices.Values(texts))) {
+	for _, text := range distinctTexts {
 		found, err := m.Rights.SearchPastHidden(ctx, log, perText, func(limit int) ([]uuid.UUID, error) {
 			return m.Store.Search(ctx, log, text, limit)
 		})
@@ -243,28 +305,36 @@ func (m applicantMatcher) searchEach(ctx context.Context, log string, texts []st
 	return store.Distinct(ids, len(ids)), nil
 }
 
-// rememberVoided stores an item for a voided case, and removes the items that are too old to matter.
-func (m applicantMatcher) rememberVoided(ctx context.Context, k store.Key, at time.Time) error {
-	items, err := kv.Voided.Items(ctx, m.Store, k.District)
+// rememberVoided notes that a case was voided at a time, so that a later opening can find the case. It removes the
+// notes that are too old to matter.
+func (m applicantMatcher) rememberVoided(ctx context.Context, key store.Key, at time.Time) error {
+	items, err := kv.Voided.Items(ctx, m.Store, key.District)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	changes := []store.Item{kv.Voided.Item(k.Case.String(), []byte(at.Format(time.RFC3339)))}
+
+	changes := []store.Item{kv.Voided.Item(key.Case.String(), []byte(at.Format(time.RFC3339)))}
 	for _, item := range items {
-		if then, _ := time.Parse(time.RFC3339, string(item.Value)); at.Sub(then) > resubmissionWindow {
+		voidedAt, _ := time.Parse(time.RFC3339, string(item.Value)) // an unreadable time is zero, and so too old
+		if at.Sub(voidedAt) > resubmissionWindow {
 			changes = append(changes, kv.Voided.Deletion(item.Name))
 		}
 	}
-	return errmap.Wrap(kv.Write(ctx, m.Store, k.District, changes...))
+	return errmap.Wrap(kv.Write(ctx, m.Store, key.District, changes...))
 }
 
 // recentlyVoided returns the cases that rememberVoided has stored.
-func (m applicantMatcher) recentlyVoided(ctx context.Context, district string) (keys []store.Key, err error) {
+func (m applicantMatcher) recentlyVoided(ctx context.Context, district string) ([]store.Key, error) {
 	items, err := kv.Voided.Items(ctx, m.Store, district)
+	if err != nil {
+		return nil, err
+	}
+
+	var keys []store.Key
 	for _, item := range items {
 		keys = append(keys, record.CaseKey(district, item.Name))
 	}
-	return keys, err
+	return keys, nil
 }
 
 // applicant is what a case says about who its applicant is. Each list holds what was entered and
@@ -276,17 +346,19 @@ type applicant struct {
 }
 
 // add takes in a personal value of a case, if it is about the applicant.
-func (a *applicant) add(d *presenter.Case, name, value string) {
+func (a *applicant) add(described *presenter.Case, name, value string) {
 	values := record.SearchValues("", value)
 	if len(values) == 0 {
 		return
 	}
-	switch text := string(values[0].Value); name {
+
+	text := string(values[0].Value)
+	switch name {
 	case record.ApplicantName:
 		a.ids = append(a.ids, text)
-	case d.ApplicantField():
+	case described.ApplicantField():
 		a.names = append(a.names, text)
-	case d.ApplicantNumberField():
+	case described.ApplicantNumberField():
 		a.numbers = append(a.numbers, text)
 	}
 }
@@ -308,107 +380,128 @@ const (
 // compare is the one test that recognises an applicant. It uses the surest thing that is known of both: the id, else
 // the identity number, else the name.
 func (a applicant) compare(b applicant) likeness {
-	ours, theirs, result := a.names, b.names, sameName
+	ifShared := func(ours, theirs []string, result likeness) likeness {
+		if slices.ContainsFunc(ours, func(text string) bool { return slices.Contains(theirs, text) }) {
+			return result
+		}
+		return different
+	}
+
 	switch {
 	case len(a.ids) > 0 && len(b.ids) > 0:
-		ours, theirs, result = a.ids, b.ids, samePerson
+		return ifShared(a.ids, b.ids, samePerson)
 	case len(a.numbers) > 0 && len(b.numbers) > 0:
-		ours, theirs, result = a.numbers, b.numbers, samePerson
+		return ifShared(a.numbers, b.numbers, samePerson)
+	default:
+		return ifShared(a.names, b.names, sameName)
 	}
-	if slices.ContainsFunc(ours, func(text string) bool { return slices.Contains(theirs, text) }) {
-		return result
-	}
-	return different
 }
 
 // is reports whether two applicants are the same, if only by name.
 func (a applicant) is(b applicant) bool { return a.compare(b) != different }
 
 // applicantOf returns the applicant of a case, as entered up to entry seq and not erased.
-func (m applicantMatcher) applicantOf(ctx context.Context, l txn.StoredCase, seq int64) (applicant, error) {
-	k := record.CaseKey(l.District, l.ID)
-	private, err := m.Store.Private(ctx, k.District, k.Case)
+func (m applicantMatcher) applicantOf(ctx context.Context, stored txn.StoredCase, seq int64) (applicant, error) {
+	key := record.CaseKey(stored.District, stored.ID)
+	private, err := m.Store.Private(ctx, key.District, key.Case)
 	if err != nil {
 		return applicant{}, errmap.Wrap(err)
 	}
-	return m.applicantIn(ctx, l, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq > seq }))
+
+	isLater := func(value store.PrivateValue) bool { return value.Seq > seq }
+	return m.applicantIn(ctx, stored, slices.DeleteFunc(private, isLater))
 }
 
 // applicantIn returns the applicant that private values of a case name.
-func (m applicantMatcher) applicantIn(ctx context.Context, l txn.StoredCase, private []store.PrivateValue) (a applicant, err error) {
-	d := &presenter.Case{File: l.Case, Machine: l.Machine}
-	if err := m.Read.AddProcedure(ctx, d); err != nil {
-		return a, err
+func (m applicantMatcher) applicantIn(
+	ctx context.Context, stored txn.StoredCase, private []store.PrivateValue,
+) (applicant, error) {
+	described := &presenter.Case{File: stored.Case, Machine: stored.Machine}
+	if err := m.Read.AddProcedure(ctx, described); err != nil {
+		return applicant{}, err
 	}
-	for _, p := range private {
-		a.add(d, p.Name, string(p.Value))
+
+	var who applicant
+	for _, value := range private {
+		who.add(described, value.Name, string(value.Value))
 	}
-	for _, list := range [...][]string{a.numbers, a.names} { // correcting the value that Opening.Applicant repeats corrects both
-		if len(a.ids) > 0 && len(list) > 0 && list[0] == a.ids[0] {
-			a.ids = append(a.ids, list[1:]...)
+
+	// If Opening.Applicant repeats the number or the name, a correction of that value corrects both.
+	for _, entered := range [...][]string{who.numbers, who.names} {
+		isRepeatedByID := len(who.ids) > 0 && len(entered) > 0 && entered[0] == who.ids[0]
+		if isRepeatedByID {
+			who.ids = append(who.ids, entered[1:]...)
 		}
 	}
-	return a, nil
+	return who, nil
 }
 
 // applicantOfOpening returns the applicant of a case to open. If its procedure cannot be found they
 // are unknown, and the opening will say why.
-func (m applicantMatcher) applicantOfOpening(ctx context.Context, r *request) (a applicant) {
-	if r.opening.Applicant == "" && len(r.cmd.Values) == 0 {
-		return a
+func (m applicantMatcher) applicantOfOpening(ctx context.Context, req *request) applicant {
+	if req.opening.Applicant == "" && len(req.cmd.Values) == 0 {
+		return applicant{}
 	}
-	tx, err := m.Node.Cases.Load(ctx, r.target())
+
+	// The empty case is loaded only to learn which version of the procedure it gets.
+	tx, err := m.Node.Cases.Load(ctx, req.target())
 	if err != nil {
-		return a
+		return applicant{}
 	}
-	d := &presenter.Case{File: r.newCase, Machine: tx.Loaded.Machine}
+	described := &presenter.Case{File: req.newCase, Machine: tx.Loaded.Machine}
 	tx.Close()
-	if m.Read.AddProcedure(ctx, d) != nil {
-		return a
+
+	if err := m.Read.AddProcedure(ctx, described); err != nil {
+		return applicant{}
 	}
-	return r.applicant(d)
+	return req.applicant(described)
 }
 
-// applicant returns the applicant that an opening names. d is a case of its procedure.
-func (r *request) applicant(d *presenter.Case) (a applicant) {
-	a.add(d, record.ApplicantName, r.opening.Applicant)
+// applicant returns the applicant that an opening names. described is a case of its procedure.
+func (r *request) applicant(described *presenter.Case) applicant {
+	var who applicant
+	who.add(described, record.ApplicantName, r.opening.Applicant)
 	for name, value := range r.cmd.Values {
-		a.add(d, name, value)
+		who.add(described, name, value)
 	}
-	return a
+	return who
 }
 
 // isResubmitted reports whether an earlier case is the predecessor of another already. A match by name does not keep
-// the applicant's own next case from following it.
+// the applicant's own next case from following it. similar is the result of similarCases.
 func (m applicantMatcher) isResubmitted(ctx context.Context, earlier earlierCase, similar []store.Row) (bool, error) {
-	k := record.CaseKey(earlier.District, earlier.ID)
-	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == k.Case }) {
+	key := record.CaseKey(earlier.District, earlier.ID)
+	if slices.ContainsFunc(similar, func(row store.Row) bool { return row.Follows == key.Case }) {
 		return true, nil
 	}
-	for i := range similar {
-		if !earlier.isNamesake || similar[i].At.Before(earlier.Opened) {
-			break
-		}
-		other, err := m.DecodeRow(ctx, &similar[i])
-		if err != nil {
-			return false, err
-		}
-		if other.Predecessor.Namesake == earlier.ID {
-			return true, nil
+
+	// A case that was linked by name alone does not follow the earlier one, so only its snapshot shows the link.
+	if earlier.isNamesake {
+		for i := range similar {
+			if similar[i].At.Before(earlier.Opened) {
+				break // the remaining rows are older still
+			}
+			other, err := m.DecodeRow(ctx, &similar[i])
+			if err != nil {
+				return false, err
+			}
+			if other.Predecessor.Namesake == earlier.ID {
+				return true, nil
+			}
 		}
 	}
-	return m.IsFollowed(ctx, k)
+
+	return m.IsFollowed(ctx, key)
 }
 
 // mayResubmit reports whether an outcome lets the applicant hand the case in again.
 func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
 
-// handle returns the value by which the cases of this applicant and procedure are found in
-// a district.
-func (m applicantMatcher) handle(ctx context.Context, r *request, district string) ([]byte, error) {
+// handle returns the keyed hash by which the cases of an opening's applicant and procedure are found in a district.
+func (m applicantMatcher) handle(ctx context.Context, req *request, district string) ([]byte, error) {
 	secret, err := m.Secret(ctx, district)
 	if err != nil {
 		return nil, err
 	}
-	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
+	return record.Handle(secret, req.opening.Procedure, req.opening.Applicant), nil
 }

@@ -52,19 +52,25 @@ type Attachment struct {
 // Named returns the attachment with a file name, which the new ID includes. Folders and control
 // characters are dropped, and only the last 200 characters are kept.
 func (a Attachment) Named(name string) Attachment {
-	a.ID, _, _ = strings.Cut(a.ID, ".")
-	if a.Name = cleanFileName(name); a.Name != "" {
+	a.Name = cleanFileName(name)
+
+	a.ID, _, _ = strings.Cut(a.ID, ".") // without an earlier name
+	if a.Name != "" {
 		a.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(a.Name))
 	}
+
+	// The type of an inline file was detected from its content, and a name does not override it.
 	if !a.Inline {
 		a.Type = cmp.Or(officeTypes[extension(a.Name)], unknownType)
 	}
 	return a
 }
 
+// cleanFileName returns the last 200 characters of a file's name, without folders and control characters.
 func cleanFileName(name string) string {
-	name = norm.NFC.String(strings.TrimSpace(name[strings.LastIndexAny(name, `/\`)+1:]))
-	letters := slices.DeleteFunc([]rune(name), func(r rune) bool { return !unicode.IsGraphic(r) })
+	base := name[strings.LastIndexAny(name, `/\`)+1:]
+	base = norm.NFC.String(strings.TrimSpace(base))
+	letters := slices.DeleteFunc([]rune(base), func(r rune) bool { return !unicode.IsGraphic(r) })
 	return string(letters[max(0, len(letters)-200):])
 }
 
@@ -105,57 +111,73 @@ type AttachmentFile struct {
 // uses within a day is removed. A client for another time ([Client.At]) stores nothing, and the ID that it
 // returns is valid only for [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
-	ctx, q, err := c.admitOutsiders().begin(ctx, core.Present)
+	ctx, call, err := c.admitOutsiders().begin(ctx, core.Present)
 	if err != nil {
 		return Attachment{}, err
 	}
-	if err := q.Rights.Check(ctx, auth.OpCaseDo, q.Who.District, ""); err != nil {
+	if err := call.Rights.Check(ctx, auth.OpCaseDo, call.Who.District, ""); err != nil {
 		return Attachment{}, err
 	}
-	attachments := c.engine.core.Config.Attachments
-	if q.IsRewound() {
+
+	config := c.engine.core.Config
+	attachments := config.Attachments
+	if call.IsRewound() {
 		attachments = nil
 	}
-	if attachments != nil && !q.IsOperator {
-		return c.engine.receiveWithinQuota(ctx, q.Who.District+"/"+q.Who.Key(), c.engine.uploadQuota, r, q.Who.Person())
+
+	// No quota applies to the operator, or where nothing is stored.
+	if attachments == nil || call.IsOperator {
+		return receive(ctx, r, attachments, config.Random, anyUploader)
 	}
-	return receive(ctx, r, attachments, c.engine.core.Config.Random, anyUploader)
+	sender := call.Who.District + "/" + call.Who.Key()
+	return c.engine.receiveWithinQuota(ctx, sender, c.engine.uploadQuota, r, call.Who.Person())
 }
 
 // receive writes an upload to attachments, or discards its content if attachments is nil. Only the uploader may hand
 // it in.
-func receive(ctx context.Context, r io.Reader, attachments store.Attachments, random io.Reader, uploader string) (Attachment, error) {
+func receive(
+	ctx context.Context, content io.Reader, attachments store.Attachments, random io.Reader, uploader string,
+) (Attachment, error) {
 	salt := make([]byte, sha256.Size)
 	if _, err := io.ReadFull(random, salt); err != nil {
 		return Attachment{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
-	p := record.File{Salt: bindSalt(salt, uploader)}
-	source := &errorReader{Reader: r}
-	var head fileHead
-	var size int64
-	write := func(w io.Writer) (_ string, err error) {
-		sum := sha256.New()
-		if size, err = io.Copy(io.MultiWriter(w, sum, &head), source); err != nil {
+
+	// write copies the content, and only then knows the name to store it under, which depends on its digest.
+	var (
+		file   = record.File{Salt: bindSalt(salt, uploader)}
+		source = &errorReader{Reader: content}
+		head   fileHead
+		size   int64
+	)
+	write := func(w io.Writer) (storedName string, err error) {
+		hash := sha256.New()
+		size, err = io.Copy(io.MultiWriter(w, hash, &head), source)
+		if err != nil {
 			return "", err
 		}
 		if size == 0 {
 			return "", errs.New(ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
 		}
-		p.Digest = sum.Sum(nil)
-		return txn.AttachmentName(p.Commitment()), nil
+
+		file.Digest = hash.Sum(nil)
+		return txn.AttachmentName(file.Commitment()), nil
 	}
+
 	var err error
 	if attachments == nil {
 		_, err = write(io.Discard)
 	} else {
 		err = attachments.Put(ctx, write)
 	}
-	if source.err != nil {
+	if source.err != nil { // the caller's reader failed, and the store is not to blame
 		return Attachment{}, source.err
 	}
-	out := Attachment{ID: base64.RawURLEncoding.EncodeToString(slices.Concat(p.Salt, p.Digest)), Size: size}
-	out.Type, out.Inline = head.contentType()
-	return out, attachment.Wrap(err)
+
+	id := base64.RawURLEncoding.EncodeToString(slices.Concat(file.Salt, file.Digest))
+	received := Attachment{ID: id, Size: size}
+	received.Type, received.Inline = head.contentType()
+	return received, attachment.Wrap(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the attachment store.
@@ -194,18 +216,27 @@ var inlineTypes = []struct{ magic, name string }{
 	{"%PDF-", "application/pdf"},
 }
 
+// contentType returns the media type that the first bytes show, and whether a browser may display such a file.
 func (h *fileHead) contentType() (name string, inline bool) {
-	for _, s := range inlineTypes {
-		prefix := h.b[:min(len(s.magic), h.n)]
-		fits := len(prefix) == len(s.magic)
-		for i := range prefix {
-			fits = fits && (prefix[i] == s.magic[i] || s.magic[i] == '.')
-		}
-		if fits {
-			return s.name, true
+	for _, known := range inlineTypes {
+		if h.beginsWith(known.magic) {
+			return known.name, true
 		}
 	}
 	return unknownType, false
+}
+
+// beginsWith reports whether the file begins with some magic bytes, in which a dot matches any byte.
+func (h *fileHead) beginsWith(magic string) bool {
+	if h.n < len(magic) {
+		return false
+	}
+	for i := range len(magic) {
+		if magic[i] != '.' && magic[i] != h.b[i] {
+			return false
+		}
+	}
+	return true
 }
 
 // parseAttachment returns the files in a value of Command.Documents; OnPaper has none. The ID of a file
@@ -214,14 +245,27 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 	if text == OnPaper {
 		return []record.File{}, true
 	}
+
+	encoding := base64.RawURLEncoding.Strict()
 	for id := range strings.SplitSeq(text, ",") {
-		id, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
-		b, err := base64.RawURLEncoding.Strict().DecodeString(id)
-		name, nameErr := base64.RawURLEncoding.Strict().DecodeString(encodedName)
-		if err != nil || nameErr != nil || len(b) != 2*sha256.Size {
+		encodedSecret, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
+		saltAndDigest, err := encoding.DecodeString(encodedSecret)
+		if err != nil {
 			return nil, false
 		}
-		files = append(files, record.File{Salt: b[:sha256.Size], Digest: b[sha256.Size:], Name: cleanFileName(string(name))})
+		if len(saltAndDigest) != 2*sha256.Size {
+			return nil, false
+		}
+		name, err := encoding.DecodeString(encodedName)
+		if err != nil {
+			return nil, false
+		}
+
+		files = append(files, record.File{
+			Salt:   saltAndDigest[:sha256.Size],
+			Digest: saltAndDigest[sha256.Size:],
+			Name:   cleanFileName(string(name)),
+		})
 	}
 	return files, true
 }
@@ -232,154 +276,223 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 // It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.Find.OwnCase(ctx, ref, auth.OpCasePersonal)
+	key, err := call.Find.OwnCase(ctx, ref, auth.OpCasePersonal)
 	if err != nil {
 		return nil, err
 	}
-	current, err := q.LoadCase(ctx, k)
+
+	current, err := call.LoadCase(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	d, err := q.Read.Describe(ctx, current)
+	described, err := call.Read.Describe(ctx, current)
 	if err != nil {
 		return nil, err
 	}
-	if err := q.Read.RequirePrivate(ctx, d); err != nil {
+	if err := call.Read.RequirePrivate(ctx, described); err != nil {
 		return nil, err
 	}
-	name, entry, isOfEntry := strings.Cut(name, "@")
-	if isOfEntry || q.Who.IsApplicant() {
-		if err := q.Read.AddJournal(ctx, d); err != nil {
+
+	// Only the journal says what an entry submitted, and which documents an applicant may see.
+	fileRef, entry, isOfEntry := strings.Cut(name, "@")
+	if isOfEntry || call.Who.IsApplicant() {
+		if err := call.Read.AddJournal(ctx, described); err != nil {
 			return nil, err
 		}
 	}
-	name, place, isLater := strings.Cut(name, ".")
-	documents := q.readableDocuments(d)
+	documents := call.readableDocuments(described)
 	if isOfEntry {
-		documents = nil
-		if seq, _ := strconv.Atoi(entry); seq >= 1 && seq <= len(d.Entries) && !q.Who.IsOutsider() {
-			documents = d.Entries[seq-1].Documents
-		}
+		documents = call.documentsOfEntry(described, entry)
 	}
+
+	file, err := call.openDocumentFile(ctx, described, documents, fileRef)
+	if err != nil {
+		return nil, err
+	}
+	file.Case = current.ID
+	return file, nil
+}
+
+// documentsOfEntry returns the documents that an entry submitted. entry is its sequence number, as the caller wrote it.
+// There are none if the journal has no such entry, or if the caller is a service that acts for no officer.
+func (c call) documentsOfEntry(described *presenter.Case, entry string) []casefile.Document {
+	seq, _ := strconv.Atoi(entry) // anything but a number is out of range
+	if seq < 1 || seq > len(described.Entries) || c.Who.IsOutsider() {
+		return nil
+	}
+	return described.Entries[seq-1].Documents
+}
+
+// openDocumentFile opens the file that fileRef, such as "card" or "card.2", names among some documents of a case. The
+// case must have its personal values. Each reason why there is no such file is an ErrNotFound.
+func (c call) openDocumentFile(
+	ctx context.Context, described *presenter.Case, documents []casefile.Document, fileRef string,
+) (*AttachmentFile, error) {
+	name, position, hasPosition := strings.Cut(fileRef, ".")
+	nth := 1
+	if hasPosition {
+		nth, _ = strconv.Atoi(position) // anything but a number is out of range
+	}
+
 	i := slices.IndexFunc(documents, func(doc casefile.Document) bool { return doc.Name == name })
 	if i < 0 {
 		return nil, errs.New(ErrNotFound, "the case has no document «%s»", name)
 	}
-	files, _, isKept := record.DecodeFiles(record.Find(d.Private, documents[i].Commitment))
-	nth := 1
-	if isLater {
-		nth, _ = strconv.Atoi(place)
-	}
-	switch count := strconv.Itoa(len(files)); {
+
+	files, _, isKept := record.DecodeFiles(record.Find(described.Private, documents[i].Commitment))
+	switch {
 	case !isKept:
 		return nil, errs.New(ErrNotFound, "the document «%s» was erased", name)
 	case len(files) == 0:
 		return nil, errs.New(ErrNotFound, "the document «%s» was received on paper and has no file", name)
 	case nth < 1 || nth > len(files):
+		count := strconv.Itoa(len(files))
 		return nil, errs.New(ErrNotFound, "the document «%s» has only the files 1 to %s", name, count)
 	}
-	file, err := q.openAttachmentFile(ctx, files[nth-1].Commitment(), files[nth-1].Name)
+
+	wanted := files[nth-1]
+	file, err := c.openAttachmentFile(ctx, wanted.Commitment(), wanted.Name)
 	if err != nil {
 		return nil, err
 	}
 	if file == nil {
 		return nil, errs.New(ErrNotFound, "the file of the document «%s» is not stored here", name)
 	}
-	file.Case, file.SaveAs = current.ID, d.Number+"-"+name
+
+	// The name under which the file was uploaded is personal data, so a download is named after the case.
+	file.SaveAs = described.Number + "-" + name
 	if len(files) > 1 {
 		file.SaveAs += "-" + strconv.Itoa(nth)
 	}
-	if _, shown, _ := strings.Cut(file.Type, "/"); file.Inline {
-		file.SaveAs += "." + strings.Replace(shown, "jpeg", "jpg", 1)
-	} else {
-		file.SaveAs += extension(file.Name)
-	}
+	file.SaveAs += downloadExtension(file.Attachment)
 	return file, nil
 }
 
-// readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
-func (c call) readableDocuments(d *presenter.Case) []casefile.Document {
-	if c.Who.IsApplicant() {
-		return d.ApplicantsDocuments()
+// downloadExtension returns the extension for a download: that of the detected type if there is one, and otherwise
+// that of the file's own name.
+func downloadExtension(a Attachment) string {
+	if !a.Inline {
+		return extension(a.Name)
 	}
-	return d.File.Documents
+	_, subtype, _ := strings.Cut(a.Type, "/")
+	return "." + strings.Replace(subtype, "jpeg", "jpg", 1)
+}
+
+// readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
+func (c call) readableDocuments(described *presenter.Case) []casefile.Document {
+	if c.Who.IsApplicant() {
+		return described.ApplicantsDocuments()
+	}
+	return described.File.Documents
 }
 
 // documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
 // files are not, nor is the fact that a document was erased.
-func (c call) documents(ctx context.Context, d *presenter.Case) ([]view.CaseDocument, error) {
-	info, err := c.BackupInfo(ctx)
-	private := d.Private
+func (c call) documents(ctx context.Context, described *presenter.Case) ([]view.CaseDocument, error) {
+	// A copy for an audit has no private values at all, which must not look like an erasure.
+	backup, err := c.BackupInfo(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
-		k := record.CaseKey(d.File.District, d.File.ID)
-		private, err = c.Store.Private(ctx, k.District, k.Case)
+
+	// The list of a document's files is a private value. It is needed for the sizes, even if the caller may not
+	// read personal values.
+	private := described.Private
+	if !described.IsReadable && !backup.ForAudit && len(described.File.Documents) > 0 {
+		key := record.CaseKey(described.File.District, described.File.ID)
+		private, err = c.Store.Private(ctx, key.District, key.Case)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
 	}
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	documents := c.readableDocuments(d)
-	attachments := make([]view.CaseDocument, len(documents))
-	for i, doc := range documents {
-		p := &attachments[i]
-		p.Name, p.Title = doc.Name, d.DocumentTitle(doc.Name)
-		files, _, isKept := record.DecodeFiles(record.Find(private, doc.Commitment))
-		p.OnPaper = doc.Files == ""
-		p.Erased = !info.ForAudit && !isKept
-		p.Files = []view.CaseFile{}
-		for j, f := range files {
-			shown := view.CaseFile{Ref: presenter.FileRef(doc.Name, j)}
-			file, err := c.openAttachmentFile(ctx, f.Commitment(), f.Name)
-			if d.IsReadable && f.Name != "" {
-				shown.Name = &f.Name
-			}
-			if file != nil {
-				shown.Size, err = &file.Size, attachment.Wrap(file.Close())
-			}
-			if file != nil && d.IsReadable {
-				shown.Type = &file.Type
-			}
+
+	documents := c.readableDocuments(described)
+	listed := make([]view.CaseDocument, len(documents))
+	for i, document := range documents {
+		files, _, isKept := record.DecodeFiles(record.Find(private, document.Commitment))
+		shown := view.CaseDocument{
+			Name:    document.Name,
+			Title:   described.DocumentTitle(document.Name),
+			OnPaper: document.Files == "",
+			Erased:  !backup.ForAudit && !isKept,
+			Files:   []view.CaseFile{},
+		}
+
+		for j, file := range files {
+			shownFile, err := c.describeFile(ctx, file, presenter.FileRef(document.Name, j), described.IsReadable)
 			if err != nil {
 				return nil, err
 			}
-			p.Files = append(p.Files, shown)
+			shown.Files = append(shown.Files, shownFile)
 		}
-		if len(p.Files) > 0 {
-			p.Type, p.Size = p.Files[0].Type, p.Files[0].Size
+		if len(shown.Files) > 0 {
+			shown.Type = shown.Files[0].Type
+			shown.Size = shown.Files[0].Size
 		}
+		listed[i] = shown
 	}
-	return attachments, nil
+	return listed, nil
+}
+
+// describeFile returns one file of a document for a response. It has a name and a type only if the caller may read
+// personal values, and a size and a type only if the file is stored here.
+func (c call) describeFile(ctx context.Context, file record.File, ref string, mayRead bool) (view.CaseFile, error) {
+	shown := view.CaseFile{Ref: ref}
+	if mayRead && file.Name != "" {
+		shown.Name = &file.Name
+	}
+
+	stored, err := c.openAttachmentFile(ctx, file.Commitment(), file.Name)
+	if err != nil {
+		return view.CaseFile{}, err
+	}
+	if stored == nil {
+		return shown, nil
+	}
+	if err := stored.Close(); err != nil {
+		return view.CaseFile{}, attachment.Wrap(err)
+	}
+
+	shown.Size = &stored.Size
+	if mayRead {
+		shown.Type = &stored.Type
+	}
+	return shown, nil
 }
 
 // openAttachmentFile opens the file with a commitment and a name. It returns nil if the file is not here.
-func (c call) openAttachmentFile(ctx context.Context, commitment casefile.Commitment, name string) (*AttachmentFile, error) {
+func (c call) openAttachmentFile(
+	ctx context.Context, commitment casefile.Commitment, name string,
+) (*AttachmentFile, error) {
 	if c.Config.Attachments == nil {
 		return nil, nil
 	}
-	p, err := c.Config.Attachments.Open(ctx, txn.AttachmentName(commitment))
+
+	stored, err := c.Config.Attachments.Open(ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, attachment.Wrap(err)
 	}
-	var h fileHead
-	_, err = io.CopyN(&h, p, int64(len(h.b)))
-	if err == nil || errors.Is(err, io.EOF) {
-		_, err = p.Seek(0, io.SeekStart)
+
+	// The type is detected from the first bytes. A file may be shorter than that.
+	var head fileHead
+	_, err = io.CopyN(&head, stored, int64(len(head.b)))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, errors.Join(attachment.Wrap(err), stored.Close())
 	}
-	if err != nil {
-		return nil, errors.Join(attachment.Wrap(err), p.Close())
+	if _, err := stored.Seek(0, io.SeekStart); err != nil {
+		return nil, errors.Join(attachment.Wrap(err), stored.Close())
 	}
-	file := &AttachmentFile{Attachment: Attachment{Size: p.Size}, ReadSeekCloser: p}
-	file.Type, file.Inline = h.contentType()
+
+	file := &AttachmentFile{Attachment: Attachment{Size: stored.Size}, ReadSeekCloser: stored}
+	file.Type, file.Inline = head.contentType()
 	file.Attachment = file.Named(name)
-	file.ID = "" // it has been handed in
+	file.ID = "" // the file has been submitted, so no command can use it again
 	return file, nil
 }

@@ -35,6 +35,7 @@ type BatchCase struct {
 
 // BatchResult is what [Client.Do] returned for one case of a [Batch].
 type BatchResult struct {
+	// Result says what the command did, if Err is nil.
 	Result Result
 	// Err is nil if the command was accepted. Otherwise it is usually a [*RefusedError].
 	Err error
@@ -54,21 +55,20 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var results []BatchResult
 	for i, found := range cases {
 		if err := ctx.Err(); err != nil {
 			return results, errmap.Wrap(err)
 		}
-		cmd := b.Command
-		cmd.Base = b.Cases[i].Base
-		if cmd.ID != "" {
-			cmd.ID += "/" + found.ID()
-		}
+
+		// After a merger, the case belongs to the district that continues the one whose log has it.
 		lineage := cmp.Or(c.engine.core.Districts.ContinuedBy(ctx, found.District), found.District)
-		result, err := c.Within(lineage).Do(ctx, found.ID(), cmd)
+		result, err := c.Within(lineage).Do(ctx, found.ID(), b.commandFor(i, found.ID()))
 		if err != nil && !concernsOneCase(err) {
 			return results, err
 		}
+
 		results = append(results, BatchResult{Result: result, Err: err})
 		if b.Progress != nil {
 			b.Progress(len(results))
@@ -77,32 +77,47 @@ func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
 	return results, nil
 }
 
+// commandFor returns the command for b.Cases[i], which has the id caseID.
+func (b *Batch) commandFor(i int, caseID string) Command {
+	cmd := b.Command
+	cmd.Base = b.Cases[i].Base
+	if cmd.ID != "" {
+		cmd.ID += "/" + caseID
+	}
+	return cmd
+}
+
 // findBatch checks a batch as far as that is possible without deciding anything, and returns its cases.
-func (c *Client) findBatch(ctx context.Context, b *Batch) ([]lookup.Found, error) {
-	ctx, x, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
+func (c *Client) findBatch(ctx context.Context, batch *Batch) ([]lookup.Found, error) {
+	ctx, exec, err := c.admitOutsiders().admitDesks().beginCommand(ctx, core.Change)
 	if err != nil {
 		return nil, err
 	}
-	if b.Command.isForOneCase() {
+
+	if batch.Command.isForOneCase() {
 		return nil, errs.New(ErrInvalid, "several cases can share only a reason, an officer and a unit").
 			WithHint("send any other input to each case separately")
 	}
-	if _, err := x.draftRequest(b.Command); err != nil { // it also hides the cases that the actor may not read
+
+	// Besides checking the command, this makes the lookups below hide the cases that its actor may not read.
+	if _, err := exec.draftRequest(batch.Command); err != nil {
 		return nil, err
 	}
-	if _, err := x.commandTime(ctx, b.Command.At); err != nil {
+	if _, err := exec.commandTime(ctx, batch.Command.At); err != nil {
 		return nil, err
 	}
+
 	var cases []lookup.Found
-	isNamed := map[[2]string]bool{}
-	for _, one := range b.Cases {
-		found, err := x.Find.Case(ctx, one.Ref, auth.OpCaseShow)
+	isNamed := map[[2]string]bool{} // by district and id, because different refs can name one case
+	for _, named := range batch.Cases {
+		found, err := exec.Find.Case(ctx, named.Ref, auth.OpCaseShow)
 		if err != nil {
 			return nil, err
 		}
+
 		key := [2]string{found.District, found.ID()}
 		if isNamed[key] {
-			return nil, errs.New(ErrInvalid, "case «%s» is named more than once", one.Ref)
+			return nil, errs.New(ErrInvalid, "case «%s» is named more than once", named.Ref)
 		}
 		isNamed[key] = true
 		cases = append(cases, found)
@@ -117,10 +132,10 @@ func (c *Command) isForOneCase() bool {
 			return true
 		}
 	}
-	if len(c.Documents)+len(c.Lacks)+len(c.ExtraDocuments)+len(c.Amounts) > 0 {
-		return true
-	}
-	return c.Base != "" || c.Answer != 0 || c.Finding != "" || c.Field != "" || c.InTx != nil
+
+	hasDocuments := len(c.Documents) > 0 || len(c.Lacks) > 0 || len(c.ExtraDocuments) > 0
+	namesPartOfCase := c.Answer != 0 || c.Finding != "" || c.Field != "" || len(c.Amounts) > 0
+	return hasDocuments || namesPartOfCase || c.Base != "" || c.InTx != nil
 }
 
 // concernsOneCase reports whether an error rejects one command for certain, and says nothing about the next case.

@@ -35,142 +35,191 @@ import (
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
 // refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
-		return doc, err
+		return view.CaseDetail{}, err
 	}
-	found, err := q.Find.Case(ctx, ref, auth.OpCaseShow)
+	found, err := call.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
-		return doc, err
+		return view.CaseDetail{}, err
 	}
+
 	if found.External != nil {
-		doc = found.External.Detail(q.At)
-		if doc.IsReadable, err = q.Read.AddExternalApplicant(ctx, &doc.Case, found.External); err == nil {
-			doc.Next, err = q.externalOptions(ctx, found.External)
-		}
+		doc, err = call.externalDetail(ctx, found.External)
 	} else {
-		doc, err = q.caseDetail(ctx, found.Key)
+		doc, err = call.caseDetail(ctx, found.Key)
 	}
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
-	doc.AsOf, err = q.Read.AsOf(ctx, found.District)
+
+	doc.AsOf, err = call.Read.AsOf(ctx, found.District)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
 	return doc, nil
 }
 
-func (c call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail, err error) {
-	d, err := c.Read.Case(ctx, k)
+// externalDetail is [Client.Case] for an external case.
+func (c call) externalDetail(ctx context.Context, external *presenter.ExternalCase) (doc view.CaseDetail, err error) {
+	doc = external.Detail(c.At)
+	doc.IsReadable, err = c.Read.AddExternalApplicant(ctx, &doc.Case, external)
 	if err != nil {
 		return doc, err
 	}
-	if err := c.Read.AddPrivate(ctx, d); err != nil {
+
+	doc.Next, err = c.externalOptions(ctx, external)
+	return doc, err
+}
+
+// caseDetail is [Client.Case] for a case that this engine runs.
+func (c call) caseDetail(ctx context.Context, key store.Key) (doc view.CaseDetail, err error) {
+	described, err := c.Read.Case(ctx, key)
+	if err != nil {
 		return doc, err
 	}
+	if err := c.Read.AddPrivate(ctx, described); err != nil {
+		return doc, err
+	}
+
+	// The parts of a case are its descendants that need something from the applicant.
 	isApplicant := c.Who.IsApplicant()
-	addParts := c.Read.AddParts
 	if isApplicant {
-		addParts = c.addPartsWithWords
+		if err := c.addPartsWithWords(ctx, described); err != nil {
+			return doc, err
+		}
+		doc = described.ApplicantDetail()
+	} else {
+		if err := c.Read.AddParts(ctx, described); err != nil {
+			return doc, err
+		}
+		doc, err = described.Detail()
+		if err != nil {
+			return doc, errs.Invalid(err)
+		}
 	}
-	if err := addParts(ctx, d); err != nil {
+
+	doc.Next, err = c.commands().nextMoves(ctx, described)
+	if err != nil {
 		return doc, err
 	}
-	if isApplicant {
-		doc = d.ApplicantDetail()
-	} else if doc, err = d.Detail(); err != nil {
-		return doc, errs.Invalid(err)
-	}
-	if doc.Next, err = c.commands().nextMoves(ctx, d); err != nil {
+	doc.Documents, err = c.documents(ctx, described)
+	if err != nil {
 		return doc, err
 	}
-	if doc.Documents, err = c.documents(ctx, d); err != nil {
-		return doc, err
-	}
+
 	if isApplicant {
 		return doc, nil
 	}
-	if doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, d); err != nil {
-		return doc, err
+	err = c.addOfficeDetail(ctx, &doc, described, key)
+	return doc, err
+}
+
+// addOfficeDetail adds the parts of a case's response that an applicant does not get.
+func (c call) addOfficeDetail(
+	ctx context.Context, doc *view.CaseDetail, described *presenter.Case, key store.Key,
+) (err error) {
+	doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, described)
+	if err != nil {
+		return err
 	}
-	if len(d.Lacks()) > 0 && !d.File.Ended() {
-		cycles, err := c.Districts.FindCycles(ctx, d.Organisation(), d.Machine)
+
+	// A requested document may be impossible to get, if procedures need each other's results in a cycle.
+	awaitsDocuments := len(described.Lacks()) > 0 && !described.File.Ended()
+	if awaitsDocuments {
+		cycles, err := c.Districts.FindCycles(ctx, described.Organisation(), described.Machine)
 		if err != nil {
-			return doc, err
+			return err
 		}
-		doc.Cycles = d.Lacking(cycles)
+		doc.Cycles = described.Lacking(cycles)
 	}
-	if doc.ApplicantNotification, err = c.Hooks.Told(ctx, d); err != nil {
-		return doc, err
+
+	doc.ApplicantNotification, err = c.Hooks.Told(ctx, described)
+	if err != nil {
+		return err
 	}
-	if doc.EventRejected, err = c.rejectedSince(ctx, k); err != nil {
-		return doc, err
+	doc.EventRejected, err = c.rejectedSince(ctx, key)
+	if err != nil {
+		return err
 	}
-	if err := c.addChildren(ctx, &doc, d); err != nil {
-		return doc, err
+
+	if err := c.addChildren(ctx, doc, described); err != nil {
+		return err
 	}
-	if err := c.hideStaffing(ctx, &doc); err != nil {
-		return doc, err
+	if err := c.hideStaffing(ctx, doc); err != nil {
+		return err
 	}
-	return doc, c.addFollowers(ctx, &doc, k)
+	return c.addFollowers(ctx, doc, key)
 }
 
 // nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case takes
 // those that it lacks from a parent in the same district, if the caller may read both cases.
-func (c call) nameAndContact(ctx context.Context, d *presenter.Case) (name, contact string, err error) {
-	name, contact = d.Applicant(), d.Values()[procedure.Phone]
-	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
-		p, err := c.Read.Case(ctx, record.CaseKey(parent.District, parent.Case))
-		if err != nil {
-			return "", "", err
-		}
-		if err := c.Read.AddPrivate(ctx, p); err != nil {
-			return "", "", err
-		}
-		if d.ApplicantField() == "" {
-			name = p.Applicant()
-		}
-		if name == p.Applicant() { // else the child is about somebody else
-			contact = cmp.Or(contact, p.Values()[procedure.Phone])
-		}
+func (c call) nameAndContact(ctx context.Context, described *presenter.Case) (name, contact string, err error) {
+	name = described.Applicant()
+	contact = described.Values()[procedure.Phone]
+
+	ref := described.File.Parent
+	hasBoth := name != "" && contact != ""
+	hasLocalParent := ref.District == described.File.District
+	if hasBoth || !hasLocalParent || !described.IsReadable {
+		return name, contact, nil
+	}
+
+	parent, err := c.Read.Case(ctx, record.CaseKey(ref.District, ref.Case))
+	if err != nil {
+		return "", "", err
+	}
+	if err := c.Read.AddPrivate(ctx, parent); err != nil {
+		return "", "", err
+	}
+
+	// A child that has a field of its own for the name may be about somebody else than its parent.
+	if described.ApplicantField() == "" {
+		name = parent.Applicant()
+	}
+	if name == parent.Applicant() {
+		contact = cmp.Or(contact, parent.Values()[procedure.Phone])
 	}
 	return name, contact, nil
 }
 
-// askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is in
-// another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
-func (c call) askingOffice(ctx context.Context, d *presenter.Case) (string, error) {
-	parent := d.File.Parent
+// askingOffice returns the title of the unit that held the parent of a case when it requested the case or, if that is
+// in another district, of the district. It returns "" if there is no parent, or the parent's journal is corrupt.
+func (c call) askingOffice(ctx context.Context, described *presenter.Case) (string, error) {
+	parent := described.File.Parent
 	switch {
 	case parent.Case == "":
 		return "", nil
-	case !c.Answers(ctx, parent.District):
-		return c.Districts.LastTitle(parent.District).In(d.Lang), nil
-	case parent.District != d.File.District:
-		return c.Districts.DistrictTitle(ctx, parent.District).In(d.Lang), nil
+	case !c.Answers(ctx, parent.District): // its database is unreachable
+		return c.Districts.LastTitle(parent.District).In(described.Lang), nil
+	case parent.District != described.File.District:
+		return c.Districts.DistrictTitle(ctx, parent.District).In(described.Lang), nil
 	}
+
 	entries, _, _, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(parent.District, parent.Case))
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return "", errmap.Wrap(err)
 	}
+
 	for i := range entries {
 		for _, request := range entries[i].ChildRequests {
-			if request.ID == d.File.ID {
-				return d.UnitTitle(entries[i].Holder.Unit), nil
+			if request.ID == described.File.ID {
+				return described.UnitTitle(entries[i].Holder.Unit), nil
 			}
 		}
 	}
 	return "", nil
 }
 
-// earlierObjection returns [view.CaseDetail.EarlierObjection]. It reveals nothing of the parent but the office's own answer,
-// and is "" if either cannot be read.
-func (c call) earlierObjection(ctx context.Context, d *presenter.Case) (string, error) {
-	ref := d.File.Parent
-	if ref.Case == "" || d.File.Ended() || !c.Answers(ctx, ref.District) {
+// earlierObjection returns [view.CaseDetail.EarlierObjection]: a notice for an open request for an opinion, if the same
+// office has objected to the parent case before. It reveals nothing of the parent but the office's own answer, and
+// is "" if either cannot be read.
+func (c call) earlierObjection(ctx context.Context, described *presenter.Case) (string, error) {
+	ref := described.File.Parent
+	if ref.Case == "" || described.File.Ended() || !c.Answers(ctx, ref.District) {
 		return "", nil
 	}
+
 	parent, err := c.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return "", nil
@@ -178,7 +227,8 @@ func (c call) earlierObjection(ctx context.Context, d *presenter.Case) (string, 
 	if err != nil {
 		return "", err
 	}
-	objection := d.EarlierObjection(parent.Case)
+
+	objection := described.EarlierObjection(parent.Case)
 	if objection == nil {
 		return "", nil
 	}
@@ -189,42 +239,34 @@ func (c call) earlierObjection(ctx context.Context, d *presenter.Case) (string, 
 	if err != nil {
 		return "", err
 	}
-	day := d.Calendar().Zone().FormatDate(d.Calendar().DateOf(objection.EndedAt))
-	return i18n.T("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, earlier.Number).In(d.Lang), nil
+
+	cal := described.Calendar()
+	day := cal.Zone().FormatDate(cal.DateOf(objection.EndedAt))
+	notice := i18n.T("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, earlier.Number)
+	return notice.In(described.Lang), nil
 }
 
-// addChildren adds the child cases, and says which relatives the caller may see.
-func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, d *presenter.Case) (err error) {
-	doc.AskingOffice, err = c.askingOffice(ctx, d)
+// addChildren adds the child cases and what concerns the parent, and says which of these relatives the caller may see.
+func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) (err error) {
+	doc.AskingOffice, err = c.askingOffice(ctx, described)
 	if err != nil {
 		return err
 	}
-	doc.EarlierObjection, err = c.earlierObjection(ctx, d)
+	doc.EarlierObjection, err = c.earlierObjection(ctx, described)
 	if err != nil {
 		return err
 	}
-	if parent := d.File.Parent; parent.Case != "" && c.Answers(ctx, parent.District) {
-		if doc.IsParentVisible, err = c.isVisible(ctx, d, record.CaseKey(parent.District, parent.Case)); err != nil {
+
+	if parent := described.File.Parent; parent.Case != "" && c.Answers(ctx, parent.District) {
+		doc.IsParentVisible, err = c.isVisible(ctx, described, record.CaseKey(parent.District, parent.Case))
+		if err != nil {
 			return err
 		}
 	}
-	for i := range d.File.Children {
-		child := d.Child(i)
-		child.AwaitsApplicant = slices.ContainsFunc(d.Parts, func(p presenter.Part) bool { return p.Child == child.ID })
-		if !c.Answers(ctx, child.District) {
-			child.DistrictTitle = c.Districts.LastTitle(child.District).In(d.Lang)
-			doc.Children = append(doc.Children, child)
-			continue
-		}
-		child.DistrictTitle = c.Districts.DistrictTitle(ctx, child.District).In(d.Lang)
-		k := record.CaseKey(child.District, child.ID)
-		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
-			err = c.addVacancy(ctx, &child, k)
-		}
-		if err == nil && len(d.Register.Epochs()) > 0 {
-			err = c.addStoredNumber(ctx, &child, k)
-		}
-		if err != nil {
+
+	for i := range described.File.Children {
+		child := described.Child(i)
+		if err := c.completeChild(ctx, &child, described); err != nil {
 			return err
 		}
 		doc.Children = append(doc.Children, child)
@@ -232,20 +274,60 @@ func (c call) addChildren(ctx context.Context, doc *view.CaseDetail, d *presente
 	return nil
 }
 
-// isVisible reports whether the caller may see the relative k of a case. Either both are confidential, or neither is.
-func (c call) isVisible(ctx context.Context, d *presenter.Case, k store.Key) (bool, error) {
-	reach, err := c.Rights.Reach(ctx, auth.OpCaseShow, k.District)
-	if err != nil || reach == auth.ReachNothing || !d.Machine.Confidential {
-		return reach > auth.ReachNothing, err
+// completeChild adds to a child case what the journal of its parent does not show.
+func (c call) completeChild(ctx context.Context, child *view.Child, parent *presenter.Case) (err error) {
+	isOfChild := func(part presenter.Part) bool { return part.Child == child.ID }
+	child.AwaitsApplicant = slices.ContainsFunc(parent.Parts, isOfChild)
+
+	// The parent is shown even if the database of the child's district is unreachable.
+	if !c.Answers(ctx, child.District) {
+		child.DistrictTitle = c.Districts.LastTitle(child.District).In(parent.Lang)
+		return nil
 	}
-	isHidden, err := c.Rights.Hides(ctx, k)
-	return !isHidden, err
+	child.DistrictTitle = c.Districts.DistrictTitle(ctx, child.District).In(parent.Lang)
+
+	key := record.CaseKey(child.District, child.ID)
+	child.IsVisible, err = c.isVisible(ctx, parent, key)
+	if err != nil {
+		return err
+	}
+
+	if isOpen := child.Outcome == nil; isOpen {
+		if err := c.addVacancy(ctx, child, key); err != nil {
+			return err
+		}
+	}
+	if wasRestored := len(parent.Register.Epochs()) > 0; wasRestored {
+		return c.addStoredNumber(ctx, child, key)
+	}
+	return nil
+}
+
+// isVisible reports whether the caller may see a relative of a case: its parent or a child.
+func (c call) isVisible(ctx context.Context, described *presenter.Case, relative store.Key) (bool, error) {
+	reach, err := c.Rights.Reach(ctx, auth.OpCaseShow, relative.District)
+	if err != nil {
+		return false, err
+	}
+	if reach == auth.ReachNothing {
+		return false, nil
+	}
+
+	// Either both cases are confidential or neither is, so the relative of an ordinary case need not be read.
+	if !described.Machine.Confidential {
+		return true, nil
+	}
+	isHidden, err := c.Rights.Hides(ctx, relative)
+	if err != nil {
+		return false, err
+	}
+	return !isHidden, nil
 }
 
 // addStoredNumber gives a child case the number under which it was opened. The parent's journal does not show it if
 // a restore came between the request and the opening.
-func (c call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key) error {
-	rows, err := c.Node.Cases.Rows(ctx, []store.Key{k})
+func (c call) addStoredNumber(ctx context.Context, doc *view.Child, key store.Key) error {
+	rows, err := c.Node.Cases.Rows(ctx, []store.Key{key})
 	if err != nil {
 		return errmap.Wrap(err)
 	}
@@ -256,53 +338,65 @@ func (c call) addStoredNumber(ctx context.Context, doc *view.Child, k store.Key)
 }
 
 // addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
-func (c call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) error {
-	child, err := c.LoadCase(ctx, k)
+func (c call) addVacancy(ctx context.Context, doc *view.Child, key store.Key) error {
+	child, err := c.LoadCase(ctx, key)
 	if errors.Is(err, ErrNotFound) {
 		doc.Vacant = true
 		doc.IsDeferred = true
 		return nil
 	}
-	if err != nil || child.Ended() {
-		return err
-	}
-	reg, err := c.Districts.Register(ctx, k.District)
 	if err != nil {
 		return err
 	}
-	doc.Vacant = len(child.EligibleOfficers(reg.Timeline.Latest())) == 0
+	if child.Ended() {
+		return nil
+	}
+
+	state, err := c.Districts.Register(ctx, key.District)
+	if err != nil {
+		return err
+	}
+	doc.Vacant = len(child.EligibleOfficers(state.Timeline.Latest())) == 0
 	return nil
 }
 
 // addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.
 // They may be in any log of the lineage.
-func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Key) error {
-	logs, err := c.Districts.LineageLogs(ctx, k.District)
+func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, key store.Key) error {
+	logs, err := c.Districts.LineageLogs(ctx, key.District)
 	if err != nil {
 		return err
 	}
-	var keys []store.Key
+
+	var related []store.Key
 	for _, log := range logs {
-		ids, err := c.Store.Followers(ctx, log, k.Case)
+		keyInLog := func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} }
+		followers, err := c.Store.Followers(ctx, log, key.Case)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		ids, err = authz.WithoutHidden(ctx, &c.Rights, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
+		followers, err = authz.WithoutHidden(ctx, &c.Rights, followers, keyInLog)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		for _, id := range ids {
+
+		for _, id := range followers {
 			doc.Followers = append(doc.Followers, id.String())
-			keys = append(keys, store.Key{District: log, Case: id})
+			related = append(related, keyInLog(&id))
 		}
+
+		// Only the id of the followed case is known, so it is tried in every log. Numbers skips the misses.
 		if doc.Follows != nil {
-			keys = append(keys, record.CaseKey(log, *doc.Follows))
+			related = append(related, record.CaseKey(log, *doc.Follows))
 		}
 	}
-	if keys, err = authz.WithoutHidden(ctx, &c.Rights, keys, func(k *store.Key) store.Key { return *k }); err != nil {
+
+	// The followed case may be hidden too.
+	related, err = authz.WithoutHidden(ctx, &c.Rights, related, func(k *store.Key) store.Key { return *k })
+	if err != nil {
 		return err
 	}
-	doc.Numbers, err = c.Numbers(ctx, keys)
+	doc.Numbers, err = c.Numbers(ctx, related)
 	return err
 }
 
@@ -310,33 +404,43 @@ func (c call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.Ke
 // limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
 // ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
-	ctx, q, err := c.admitDesks().begin(ctx, core.CaseQuery)
+	ctx, call, err := c.admitDesks().begin(ctx, core.CaseQuery)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.FindAndRead(ctx, ref, auth.OpCaseShow)
+	described, err := call.FindAndRead(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return doc, err
 	}
+
 	if clock != "" {
-		var known match.Candidates
-		known.Add(procedure.VisitClock, false, i18n.T("Step time limit"))
-		for i := range d.Machine.Clocks {
-			known.Add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
-		}
-		if clock, err = known.Find(errs.NounClock, clock); err != nil {
+		clock, err = findClockName(described.Machine, clock)
+		if err != nil {
 			return doc, err
 		}
 	}
-	doc.Case = d.Summary()
-	if doc.Dues, err = d.Dues(clock); err != nil {
+
+	doc.Case = described.Summary()
+	doc.Dues, err = described.Dues(clock)
+	if err != nil {
 		return doc, errs.Invalid(err)
 	}
 	if clock != "" && len(doc.Dues) == 0 {
 		return doc, errs.New(ErrNotFound, "clock «%s» has never run in this case", clock).About(errs.NounClock)
 	}
-	doc.AsOf, err = q.Read.AsOf(ctx, doc.District)
+
+	doc.AsOf, err = call.Read.AsOf(ctx, doc.District)
 	return doc, err
+}
+
+// findClockName returns the name of the clock, or of the step's limit, that a caller has given by name or title.
+func findClockName(m *procedure.Machine, typed string) (string, error) {
+	var known match.Candidates
+	known.Add(procedure.VisitClock, false, i18n.T("Step time limit"))
+	for i := range m.Clocks {
+		known.Add(m.Clocks[i].Name, false, m.Clocks[i].Title)
+	}
+	return known.Find(errs.NounClock, typed)
 }
 
 // Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
@@ -344,61 +448,84 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 // in for another district cannot read them, because an entry may name another case.
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
-		ctx, q, err := c.begin(ctx, core.CaseQuery)
+		ctx, call, err := c.begin(ctx, core.CaseQuery)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		k, err := q.Find.OwnCase(ctx, ref, auth.OpCaseShow)
+		key, err := call.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 		if err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		if err := q.ProjectCase(ctx, k); err != nil {
+
+		// The entries of timers that are due are included, even if they are not stored yet (law 5).
+		if err := call.ProjectCase(ctx, key); err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
-		q.Journal(ctx, k, after)(yield)
+		call.Journal(ctx, key, after)(yield)
 	}
 }
 
-// rejectedSince returns since when a subscription or a webhook has a dead letter about a case, or nil.
-func (c call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time, err error) {
-	subscriptions, err := kv.Rejecter.Items(ctx, c.Store, k.District)
-	for _, s := range subscriptions {
-		wanted := subscription.DeadLetter{Subscription: s.Name, Case: k.Case}
-		l, found, err := kv.Get[subscription.DeadLetter](ctx, c.Store, kv.DeadLetter, k.District, wanted.Name())
+// rejectedSince returns since when a subscription or a webhook has a recent dead letter about a case, or nil. Of
+// several, the oldest counts.
+func (c call) rejectedSince(ctx context.Context, key store.Key) (*time.Time, error) {
+	rejecters, err := kv.Rejecter.Items(ctx, c.Store, key.District)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	var since *time.Time
+	for _, rejecter := range rejecters {
+		wanted := subscription.DeadLetter{Subscription: rejecter.Name, Case: key.Case}
+		letter, found, err := kv.Get[subscription.DeadLetter](ctx, c.Store, kv.DeadLetter, key.District, wanted.Name())
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if age := c.At.Sub(l.Since); found && 0 <= age && age < subscription.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
-			since = &l.Since
+		if !found {
+			continue
+		}
+
+		// The age is negative if the query is about a time before the rejection.
+		age := c.At.Sub(letter.Since)
+		if age < 0 || age >= subscription.DeadLetterAge {
+			continue
+		}
+		if since == nil || letter.Since.Before(*since) {
+			since = &letter.Since
 		}
 	}
-	return since, errmap.Wrap(err)
+	return since, nil
 }
 
-// addPartsWithWords is AddParts for the applicant, who is also told what the officers have written for them. It
-// reads as the operator, because the applicant has no right to a descendant itself.
-func (c call) addPartsWithWords(ctx context.Context, d *presenter.Case) (err error) {
-	if len(d.File.Children) == 0 {
+// addPartsWithWords is Read.AddParts for the applicant, who is also told what the officers have written for them in
+// the descendants of the case. It reads as the operator, because the applicant has no right to a descendant itself.
+func (c call) addPartsWithWords(ctx context.Context, described *presenter.Case) (err error) {
+	if len(described.File.Children) == 0 {
 		return nil
 	}
-	q := c.Call
+
+	operator := c.Call
 	if !c.IsOperator {
-		ctx, q, err = core.Begin(ctx, c.Operator().In(c.Lang), core.CaseQuery)
+		ctx, operator, err = core.Begin(ctx, c.Operator().In(c.Lang), core.CaseQuery)
 		if err != nil {
 			return err
 		}
 	}
-	if err := q.Read.AddParts(ctx, d); err != nil || d.Machine.Confidential {
+	if err := operator.Read.AddParts(ctx, described); err != nil {
 		return err
 	}
-	for _, part := range d.Parts {
+
+	// The personal values of a confidential case are only for its readers.
+	if described.Machine.Confidential {
+		return nil
+	}
+	for _, part := range described.Parts {
 		if !part.HasWordsForApplicant() {
 			continue
 		}
-		if err := q.Read.AddPrivate(ctx, part.Case); err != nil {
+		if err := operator.Read.AddPrivate(ctx, part.Case); err != nil {
 			return err
 		}
 	}

@@ -15,137 +15,182 @@ import (
 // Query selects and orders the cases of [Client.Cases], as in Query{Mine: "alice"}. [view.Query] describes its fields.
 type Query = view.Query
 
-// Cases returns one page of the cases that match, including external cases. An [auth.Service] that acts for no officer can
-// filter only by procedure, state, task, outcome and time.
+// Cases returns one page of the cases that match, including external cases. An [auth.Service] that acts for no officer
+// can filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
-	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
+	ctx, call, err := c.admitOutsiders().admitDesks().begin(ctx, core.Query)
 	if err != nil {
 		return view.Cases{}, err
 	}
-	if err := q.List.ConfineQuery(ctx, &query); err != nil {
+
+	if err := call.List.ConfineQuery(ctx, &query); err != nil {
 		return view.Cases{}, err
 	}
-	district, err := q.List.ResolveQuery(ctx, &query)
+	district, err := call.List.ResolveQuery(ctx, &query)
 	if err != nil {
 		return view.Cases{}, err
 	}
+
 	doc := view.Cases{IsWorklist: query.Mine != ""}
-	var page []listing.Item
-	var next string
+	var (
+		page []listing.Item
+		next string
+	)
 	if query.Sample != nil {
-		page, doc.Sample, err = q.draw(ctx, district, &query)
+		page, doc.Sample, err = call.draw(ctx, district, &query)
 	} else {
-		page, next, err = q.page(ctx, district, &query)
+		page, next, err = call.page(ctx, district, &query)
 	}
 	if err != nil {
 		return view.Cases{}, err
 	}
+
 	doc.Cases = make([]view.ListedCase, len(page))
 	for i := range page {
-		if doc.Cases[i] = *page[i].View; q.Who.IsApplicant() {
+		doc.Cases[i] = *page[i].View
+		if call.Who.IsApplicant() {
 			doc.Cases[i].Case = presenter.WithoutOfficers(doc.Cases[i].Case)
 		}
 	}
 	if next != "" {
 		doc.Next = &next
 	}
-	doc.AsOf, err = q.Read.AsOf(ctx, district)
+
+	doc.AsOf, err = call.Read.AsOf(ctx, district)
 	return doc, err
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
-func (c call) page(ctx context.Context, district string, q *Query) (page []listing.Item, next string, err error) {
-	page, next, err = c.List.Page(ctx, district, q)
+func (c call) page(ctx context.Context, district string, query *Query) (page []listing.Item, next string, err error) {
+	page, next, err = c.List.Page(ctx, district, query)
 	if err != nil {
 		return nil, "", err
 	}
-	return page, next, c.completePage(ctx, q, page)
+	return page, next, c.completePage(ctx, query, page)
 }
 
-// completePage calls complete for each case of a page.
-func (c call) completePage(ctx context.Context, q *Query, page []listing.Item) error {
+// completePage adds to each case of a page what needs a right or another read.
+func (c call) completePage(ctx context.Context, query *Query, page []listing.Item) (err error) {
 	for i := range page {
-		if err := c.complete(ctx, q, &page[i]); err != nil {
+		item := &page[i]
+		if item.External != nil {
+			err = c.completeExternal(ctx, query, item.View, item.External)
+		} else {
+			err = c.completeOwn(ctx, query, item.View, item.Own)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// complete adds to a listed case what needs a right or another read.
-func (c call) complete(ctx context.Context, q *Query, item *listing.Item) (err error) {
-	doc := item.View
-	if d := item.External; d != nil {
-		doc.Calendar = d.Calendar()
-		if _, err = c.Read.AddExternalApplicant(ctx, &doc.Case, d); err == nil && q.Details {
-			doc.Next, err = c.externalOptions(ctx, d)
-		}
+// completeExternal is completePage for one external case.
+func (c call) completeExternal(
+	ctx context.Context, query *Query, doc *view.ListedCase, external *presenter.ExternalCase,
+) (err error) {
+	doc.Calendar = external.Calendar()
+	if _, err := c.Read.AddExternalApplicant(ctx, &doc.Case, external); err != nil {
 		return err
 	}
-	doc.Calendar = item.Own.Calendar()
-	doc.Queue = item.Own.Queue()
-	if doc.Overdue {
-		if doc.Inherited, err = c.Read.Inherited(ctx, item.Own); err != nil {
-			return err
-		}
-	}
-	if q.Applicants || q.Text != "" {
-		if err := c.Read.AddPrivate(ctx, item.Own); err != nil {
-			return err
-		}
-		if doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, item.Own); err != nil {
-			return err
-		}
-	}
-	if !q.Details {
+
+	if !query.Details {
 		return nil
 	}
-	if err := c.Read.AddJournal(ctx, item.Own); err != nil {
+	doc.Next, err = c.externalOptions(ctx, external)
+	return err
+}
+
+// completeOwn is completePage for one case that this engine runs. It reads the personal values only if the query
+// shows or searches them.
+func (c call) completeOwn(ctx context.Context, query *Query, doc *view.ListedCase, own *presenter.Case) (err error) {
+	doc.Calendar = own.Calendar()
+	doc.Queue = own.Queue()
+	if doc.Overdue {
+		doc.Inherited, err = c.Read.Inherited(ctx, own)
+		if err != nil {
+			return err
+		}
+	}
+
+	if query.Applicants || query.Text != "" {
+		if err := c.Read.AddPrivate(ctx, own); err != nil {
+			return err
+		}
+		doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, own)
+		if err != nil {
+			return err
+		}
+	}
+
+	if !query.Details {
+		return nil
+	}
+	return c.addListedDetails(ctx, doc, own)
+}
+
+// addListedDetails adds to a listed case what Query.Details asks for. It reads the case's journal.
+func (c call) addListedDetails(ctx context.Context, doc *view.ListedCase, own *presenter.Case) (err error) {
+	if err := c.Read.AddJournal(ctx, own); err != nil {
 		return err
 	}
-	doc.AskingOffice, err = c.askingOffice(ctx, item.Own)
+
+	doc.AskingOffice, err = c.askingOffice(ctx, own)
 	if err != nil {
 		return err
 	}
-	doc.EarlierObjection, err = c.earlierObjection(ctx, item.Own)
+	doc.EarlierObjection, err = c.earlierObjection(ctx, own)
 	if err != nil {
 		return err
 	}
-	doc.Latest = item.Own.Latest()
-	doc.Lacks = item.Own.Progress().Lacks
-	doc.Ending = item.Own.Ending()
-	if !item.Own.History.Settled.IsZero() {
-		doc.Settled = &item.Own.History.Settled
+
+	doc.Latest = own.Latest()
+	doc.Lacks = own.Progress().Lacks
+	doc.Ending = own.Ending()
+	if !own.History.Settled.IsZero() {
+		doc.Settled = &own.History.Settled
 	}
 	if doc.Overdue {
-		doc.Delay = new(item.Own.Overdue())
+		doc.Delay = new(own.Overdue())
 	}
-	doc.Next, err = c.commands().nextMoves(ctx, item.Own)
+
+	doc.Next, err = c.commands().nextMoves(ctx, own)
 	return err
 }
 
 // DateFilters selects cases by date, as a user typed the bounds. Each is an exact time, a date,
 // which includes the whole day, or "" for no bound.
-type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
+type DateFilters struct {
+	// DueFrom and DueUntil are the bounds of Query.Due.
+	DueFrom, DueUntil string
+	// OpenedFrom and OpenedUntil are the bounds of Query.Opened.
+	OpenedFrom, OpenedUntil string
+	// ChangedFrom and ChangedUntil are the bounds of Query.Changed.
+	ChangedFrom, ChangedUntil string
+}
 
 // Apply parses the bounds into q. Those without an offset are in the local time at.
 func (s DateFilters) Apply(q *Query, at calendar.Zone) (err error) {
-	read := func(text string, days calendar.Date, nudge time.Duration) (t time.Time) {
+	// parse reads a time as it is, and a date as its midnight plus days and nudge. It does nothing after an error.
+	parse := func(text string, days calendar.Date, nudge time.Duration) (bound time.Time) {
 		if err == nil {
-			t, err = view.ParseBound(text, at, days, nudge)
+			bound, err = view.ParseBound(text, at, days, nudge)
 		}
-		return t
+		return bound
 	}
-	until := func(text string, days calendar.Date, nudge time.Duration) time.Time {
-		t := read(text, days, nudge)
-		if !t.IsZero() {
-			t = t.Add(calendar.Tick) // the bound is inclusive
+
+	// The user's upper bound is inclusive, but that of a view.TimeRange is not.
+	through := func(from, last time.Time) view.TimeRange {
+		if last.IsZero() {
+			return view.TimeRange{From: from, Until: last}
 		}
-		return t
+		return view.TimeRange{From: from, Until: last.Add(calendar.Tick)}
 	}
-	q.Due = view.TimeRange{From: read(s.DueFrom, 0, calendar.Tick), Until: until(s.DueUntil, 1, 0)} // 24:00 belongs to the date it ends
-	q.Opened = view.TimeRange{From: read(s.OpenedFrom, 0, 0), Until: until(s.OpenedUntil, 1, -calendar.Tick)}
-	q.Changed = view.TimeRange{From: read(s.ChangedFrom, 0, 0), Until: until(s.ChangedUntil, 1, -calendar.Tick)}
+
+	// A due time of 24:00 belongs to the date that it ends. For the other two, a date begins with its midnight.
+	q.Due = through(parse(s.DueFrom, 0, calendar.Tick), parse(s.DueUntil, 1, 0))
+	q.Opened = through(parse(s.OpenedFrom, 0, 0), parse(s.OpenedUntil, 1, -calendar.Tick))
+	q.Changed = through(parse(s.ChangedFrom, 0, 0), parse(s.ChangedUntil, 1, -calendar.Tick))
 	if err != nil {
 		return errs.Invalid(err)
 	}

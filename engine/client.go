@@ -111,19 +111,23 @@ func WithRegisterCache(ctx context.Context) context.Context { return directory.W
 // that keep data of their own. Whether a move is allowed is the procedure's decision; see
 // [Client.Options].
 func (c *Client) Can(ctx context.Context, op auth.Operation, officer string) error {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return err
 	}
-	return q.Rights.Check(ctx, op, q.Within, officer)
+	return call.Rights.Check(ctx, op, call.Within, officer)
 }
 
 // DescribeRights returns [auth.Rights] as a response in the given language.
 func DescribeRights(lang i18n.Lang) (doc view.Rights) {
-	for _, r := range auth.Rights {
+	for _, right := range auth.Rights {
 		doc.Rights = append(doc.Rights, view.Right{
-			Operation: string(r.Operation), Title: r.Title.In(lang),
-			Officer: r.Officer.String(), Head: r.Head.String(), Auditor: r.Auditor.String(), Administrator: r.Administrator.String(),
+			Operation:     string(right.Operation),
+			Title:         right.Title.In(lang),
+			Officer:       right.Officer.String(),
+			Head:          right.Head.String(),
+			Auditor:       right.Auditor.String(),
+			Administrator: right.Administrator.String(),
 		})
 	}
 	return doc

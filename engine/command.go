@@ -146,9 +146,9 @@ type Command struct {
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
-	// ExtraDocuments are further documents that a supplement request asks for, each described in free text: at most 20, of up
-	// to 300 characters. The text is personal data. The case calls them "item-1", "item-2" and so on, and they are
-	// supplied under those names in Documents.
+	// ExtraDocuments are further documents that a supplement request asks for, each described in free text: at most
+	// 20, of up to 300 characters. The text is personal data. The case calls them "item-1", "item-2" and so on, and
+	// they are supplied under those names in Documents.
 	ExtraDocuments []string
 	// Finding is optional: the ID of a finding that AnswerFinding must cover, even if it has an
 	// answer already.
@@ -213,9 +213,11 @@ type Opening struct {
 // Result is what an accepted command did. The same command sent again gets the same result.
 type Result struct {
 	// Command is the id under which the command is journalled, a UUID.
-	Command  string
+	Command string
+	// District is the id of the district in whose log the case is.
 	District string
-	Case     string
+	// Case is the id of the case, or the code of an external case.
+	Case string
 	// Number is the case number that people use, such as "000.00.16.H29-261201-0001".
 	Number string
 	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it is
@@ -232,5 +234,5 @@ type Result struct {
 	head       [32]byte       // the hash of its last entry
 	machine    *procedure.Machine
 	opening    *request // set if it opened the case
-	isExternal bool     // it erased the applicant of an external case, whose code is Case
+	isExternal bool     // the command was sent to an external case, whose code is Case
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -132,11 +133,11 @@ type Plugin interface {
 	Attach(ctx context.Context, e *Engine) error
 }
 
+// withDefaults returns the configuration with a default for each field that is not set.
 func (c Config) withDefaults() Config {
 	if c.Procedures == nil {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }
 	}
-	c.Language = c.Language.Known()
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -146,43 +147,47 @@ func (c Config) withDefaults() Config {
 	if c.Random == nil {
 		c.Random = rand.Reader
 	}
-	if c.UploadQuota == 0 {
-		c.UploadQuota = DefaultUploadQuota
-	}
-	if c.Poll == 0 {
-		c.Poll = DefaultPoll
-	}
-	if c.Lease == 0 {
-		c.Lease = DefaultLease
-	}
-	if c.HandlerTimeout == 0 {
-		c.HandlerTimeout = DefaultHandlerTimeout
-	}
-	if c.Skew == 0 {
-		c.Skew = DefaultSkew
-	}
+
+	c.Language = c.Language.Known()
+	c.UploadQuota = cmp.Or(c.UploadQuota, DefaultUploadQuota)
+	c.Poll = cmp.Or(c.Poll, DefaultPoll)
+	c.Lease = cmp.Or(c.Lease, DefaultLease)
+	c.HandlerTimeout = cmp.Or(c.HandlerTimeout, DefaultHandlerTimeout)
+	c.Skew = cmp.Or(c.Skew, DefaultSkew)
 	return c
 }
 
 // shared returns the part of a configuration that the core and the features need.
 func (c Config) shared() snapshot.Config {
 	return snapshot.Config{
-		Store: c.Store, Attachments: c.Attachments,
-		Procedures: c.Procedures, Calendars: c.Calendars, Indicators: c.Indicators, Language: c.Language,
-		DisabledBuiltins: c.disabledBuiltins(), OperatorChannel: c.OperatorChannel,
-		Now: c.Now, Skew: c.Skew, Lease: c.Lease, HandlerTimeout: c.HandlerTimeout, Random: c.Random,
-		Log: c.Log, AccessLog: c.AccessLog,
+		Store:            c.Store,
+		Attachments:      c.Attachments,
+		Procedures:       c.Procedures,
+		Calendars:        c.Calendars,
+		Indicators:       c.Indicators,
+		Language:         c.Language,
+		DisabledBuiltins: c.disabledBuiltins(),
+		OperatorChannel:  c.OperatorChannel,
+		Now:              c.Now,
+		Skew:             c.Skew,
+		Lease:            c.Lease,
+		HandlerTimeout:   c.HandlerTimeout,
+		Random:           c.Random,
+		Log:              c.Log,
+		AccessLog:        c.AccessLog,
 	}
 }
 
 // guard returns what the node calls when the store has gone back in time.
 func (c Config) guard() epoch.Guard {
 	return epoch.Guard{Begun: func(state *register.State) {
-		epoch := presenter.LastEpoch(state)
-		c.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
-			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position, "awaits_approval", epoch.AwaitsApproval)
+		begun := presenter.LastEpoch(state)
+		c.Log.Warn("an epoch has begun: "+begun.Message().EN,
+			"district", begun.District, "epoch", begun.ID, "cause", begun.Cause,
+			"since", begun.Since, "position", begun.Position, "awaits_approval", begun.AwaitsApproval)
+
 		if c.OnEpoch != nil {
-			c.OnEpoch(epoch)
+			c.OnEpoch(begun)
 		}
 	}}
 }
@@ -192,8 +197,10 @@ func (c Config) disabledBuiltins() (disabled []string) {
 	if c.Builtins == nil {
 		return nil
 	}
+
+	alwaysOn := []string{Resume, Erase, Confirm, Decline}
 	for _, event := range casefile.BuiltinEvents() {
-		if !slices.Contains(c.Builtins, event) && !slices.Contains([]string{Resume, Erase, Confirm, Decline}, event) {
+		if !slices.Contains(c.Builtins, event) && !slices.Contains(alwaysOn, event) {
 			disabled = append(disabled, event)
 		}
 	}
@@ -209,28 +216,35 @@ func (c Config) validate(filesErr error) error {
 			lines = append(lines, i18n.T(msg, args...))
 		}
 	}
+
 	check(c.Store == nil, "no store is configured; set Config.Store")
 	check(c.UploadQuota < 0, "Config.%s cannot be negative", "UploadQuota")
 	check(c.HandlerTimeout < 0, "Config.%s cannot be negative", "HandlerTimeout")
 	check(c.Poll < 0, "Config.%s cannot be negative", "Poll")
 	check(c.Lease < 0, "Config.%s cannot be negative", "Lease")
+
+	builtins := strings.Join(casefile.BuiltinEvents(), ", ")
 	for _, event := range c.Builtins {
-		check(casefile.BuiltinTitle(event).IsZero(), "«%s» in Config.Builtins is not a built-in event; those are: %s", event, strings.Join(casefile.BuiltinEvents(), ", "))
+		isUnknown := casefile.BuiltinTitle(event).IsZero()
+		check(isUnknown, "«%s» in Config.Builtins is not a built-in event; those are: %s", event, builtins)
 	}
-	for i, d := range c.Definitions {
-		check(d == nil, "Definitions[%d] is nil", i)
+	for i, definition := range c.Definitions {
+		check(definition == nil, "Definitions[%d] is nil", i)
 	}
-	for i, p := range c.Plugins {
-		isRepeated := p != nil && slices.ContainsFunc(c.Plugins[:i], func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(p) })
-		check(p == nil, "Plugins[%d] is nil", i)
-		check(isRepeated, "Plugins[%d] is a second %T; keep one", i, p)
+	for i, plugin := range c.Plugins {
+		isSameKind := func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(plugin) }
+		isRepeated := plugin != nil && slices.ContainsFunc(c.Plugins[:i], isSameKind)
+		check(plugin == nil, "Plugins[%d] is nil", i)
+		check(isRepeated, "Plugins[%d] is a second %T; keep one", i, plugin)
 	}
+
 	if lines == nil {
 		return filesErr
 	}
 	invalid := &Error{Kind: ErrInvalid, Message: i18n.Join(lines, "\n")}
 	if filesErr != nil {
-		invalid.Err = errors.Join(errors.New(invalid.Message.EN), filesErr) // keeps a *source.Error within reach
+		// Joining the errors lets errors.As still find a *source.Error.
+		invalid.Err = errors.Join(errors.New(invalid.Message.EN), filesErr)
 		invalid.Message = i18n.Join(append(lines, i18n.ErrorText(filesErr)), "\n")
 	}
 	return invalid

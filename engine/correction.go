@@ -9,28 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findOriginal sets r.duplicateOf if the request to void a case names the case that it duplicates. Only the later of two is
-// voided, so that the earlier receipt and its due date stay.
-func (x executor) findOriginal(ctx context.Context, r *request) error {
-	ref := strings.TrimSpace(r.cmd.Values[DuplicateOf])
+// findOriginal sets req.duplicateOf if the request to void a case names the case that it duplicates. It refuses the
+// request if the two are not duplicates. Only the later of two is voided, so that the earlier receipt and its due
+// date stay.
+func (x executor) findOriginal(ctx context.Context, req *request) error {
+	ref := strings.TrimSpace(req.cmd.Values[DuplicateOf])
 	if ref == "" {
 		return nil
 	}
-	inDistrict := x.With(x.ConfinedTo(r.key.District))
-	k, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
+
+	inDistrict := x.With(x.ConfinedTo(req.key.District))
+	originalKey, err := inDistrict.Find.OwnCase(ctx, ref, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
-	original, err := x.LoadCase(ctx, k)
+	original, err := x.LoadCase(ctx, originalKey)
 	if err != nil {
 		return err
 	}
-	own, err := x.LoadCase(ctx, r.key)
+	duplicate, err := x.LoadCase(ctx, req.key)
 	if err != nil {
 		return err
 	}
+
 	// The case's own applicant is taken as first entered, so that a correction cannot turn the case into a duplicate.
-	later, err := x.applicants().applicantOf(ctx, own, 1)
+	later, err := x.applicants().applicantOf(ctx, duplicate, 1)
 	if err != nil {
 		return err
 	}
@@ -38,45 +41,66 @@ func (x executor) findOriginal(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	described, err := x.Read.Case(ctx, k)
+	bothUnknown := later.isUnknown() && earlier.isUnknown()
+
+	// The time of settlement counts and not the end, because a case has not ended while its result awaits collection.
+	described, err := x.Read.Case(ctx, originalKey)
 	if err != nil {
 		return err
 	}
-	settled := described.History.Settled // it has not ended while its result awaits collection
+	settled := described.History.Settled
+	wasSettledBefore := !settled.IsZero() && settled.Before(duplicate.Opened)
+
+	isSameProcedure := original.Procedure == duplicate.Procedure &&
+		original.Machine.Confidential == duplicate.Machine.Confidential
+
 	var why i18n.Text
 	switch number := original.Number; {
-	case k == r.key || original.Opened.After(own.Opened):
+	case originalKey == req.key || original.Opened.After(duplicate.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicates, void the later", number)
-	case original.Procedure != own.Procedure || original.Machine.Confidential != own.Machine.Confidential ||
-		original.Voided || !settled.IsZero() && settled.Before(own.Opened):
+	case !isSameProcedure || original.Voided || wasSettledBefore:
 		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was settled before this one was opened", number)
-	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
+	case !later.is(earlier) && !bothUnknown:
 		why = i18n.T("case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
 	default:
-		r.duplicateOf = number
+		req.duplicateOf = number
 		return nil
 	}
-	return x.refusalError(ctx, r, own.Machine, &casefile.Refusal{
-		Code: casefile.CodeNeeds, Event: Void, State: own.State, Names: []string{DuplicateOf}, Reason: why,
+	return x.refusalError(ctx, req, duplicate.Machine, &casefile.Refusal{
+		Code:   casefile.CodeNeeds,
+		Event:  Void,
+		State:  duplicate.State,
+		Names:  []string{DuplicateOf},
+		Reason: why,
 	})
 }
 
-// loadCorrectionInputs finds out what other cases and versions mean for a correction of a case, or for the answer to its request.
-func (x executor) loadCorrectionInputs(ctx context.Context, r *request, f *casefile.Case) (err error) {
-	if f.Ended() {
-		r.isFollowed, err = x.IsFollowed(ctx, r.key)
+// loadCorrectionInputs adds to a request what other cases and versions mean for a correction of a case, or for a
+// head's answer to a pending one. The decision is pure (law 1), so it cannot read them itself.
+func (x executor) loadCorrectionInputs(ctx context.Context, req *request, current *casefile.Case) (err error) {
+	if current.Ended() {
+		req.isFollowed, err = x.IsFollowed(ctx, req.key)
 		return err
 	}
-	if f.Pending == nil || f.Pending.DuplicateOf == "" {
-		return x.findReceiptVersions(ctx, r, f)
+
+	awaitsVoidAsDuplicate := current.Pending != nil && current.Pending.DuplicateOf != ""
+	if !awaitsVoidAsDuplicate {
+		return x.findReceiptVersions(ctx, req, current)
 	}
-	anybody := x.With(x.Operator().ConfinedTo(r.key.District)) // the request names the duplicate to every reader already
-	anybody.Rights.ActAs("")
-	k, err := anybody.Find.OwnCase(ctx, f.Pending.DuplicateOf, auth.OpCaseShow)
+
+	// The original may have been voided while the correction waited. It is looked up with the operator's rights,
+	// which reveals nothing: the pending correction names it to every reader already.
+	operator := x.With(x.Operator().ConfinedTo(req.key.District))
+	operator.Rights.ActAs("")
+	originalKey, err := operator.Find.OwnCase(ctx, current.Pending.DuplicateOf, auth.OpCaseShow)
 	if err != nil {
 		return err
 	}
-	original, err := x.LoadCase(ctx, k)
-	r.isOriginalVoided = err == nil && original.Voided
-	return err
+	original, err := x.LoadCase(ctx, originalKey)
+	if err != nil {
+		return err
+	}
+
+	req.isOriginalVoided = original.Voided
+	return nil
 }

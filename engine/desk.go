@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -16,22 +15,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// admitDesks returns the client for a method that knows what to show to a receiving desk. A service never receives
-// for another district.
+// admitDesks returns the client for a method that knows what to show to a receiving desk: an office that takes in
+// applications for the other districts of its province. A service never receives for another district.
 func (c *Client) admitDesks() *Client {
-	if c.request().Who.Service != nil {
+	request := c.request()
+	if request.Who.Service != nil {
 		return c
 	}
-	request := c.request()
 	request.AdmitsDesks = true
 	return c.engine.newClient(request)
 }
 
 // qualifyActor names the actor of a request "district:id" if they belong to another lineage than the case. Their
 // plain id may be somebody else's there.
-func (x executor) qualifyActor(ctx context.Context, r *request, district string) (err error) {
+func (x executor) qualifyActor(ctx context.Context, req *request, district string) (err error) {
 	if x.AdmitsDesks && !x.IsOperator {
-		r.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
+		req.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
 	}
 	return err
 }
@@ -44,15 +43,22 @@ func (r *request) isFromOtherDesk() bool {
 
 // actAsOtherDesk makes a request that of a receiving desk. It returns denial unless the caller belongs to another
 // district, which names a province.
-func (x executor) actAsOtherDesk(ctx context.Context, r *request, district string, denial error) error {
+func (x executor) actAsOtherDesk(ctx context.Context, req *request, district string, denial error) error {
 	home, err := x.Rights.LineageInProvince(ctx, x.Who.District)
-	if home == nil {
-		return cmp.Or(err, denial)
-	}
-	if err := x.qualifyActor(ctx, r, district); err != nil || r.isFromOtherDesk() {
+	if err != nil {
 		return err
 	}
-	return denial
+	if home == nil {
+		return denial
+	}
+
+	if err := x.qualifyActor(ctx, req, district); err != nil {
+		return err
+	}
+	if !req.isFromOtherDesk() {
+		return denial
+	}
+	return nil
 }
 
 // The reasons for which a request from another district's desk is refused.
@@ -67,87 +73,114 @@ var (
 // checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
 // for no more than a move of the procedure. It comes before anything that the request names is looked up. Package
 // casefile decides which moves are a desk's.
-func (x executor) checkOtherDesk(ctx context.Context, r *request, m *procedure.Machine, f *casefile.Case) error {
-	if !r.isFromOtherDesk() {
+func (x executor) checkOtherDesk(ctx context.Context, req *request, m *procedure.Machine, file *casefile.Case) error {
+	if !req.isFromOtherDesk() {
 		return nil
 	}
-	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
-	isAtDesk, err := x.Rights.IsAtDeskOf(ctx, home, officer, m, f)
-	cmd := &r.cmd
-	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
-	namesOfficer := cmd.Officer != "" || cmd.For != "" && cmd.For != Applicant
-	statesTime := r.opening != nil && r.opening.Received != ""
-	switch {
-	case err != nil:
+
+	home, officer, _ := strings.Cut(req.cmd.Actor, ":")
+	isAtDesk, err := x.Rights.IsAtDeskOf(ctx, home, officer, m, file)
+	if err != nil {
 		return err
-	case m.Confidential && !f.Started():
-		return x.refuseOtherDesk(r, notConfidential)
-	case !m.IsReceivedAnywhere() && !f.Started():
-		return x.refuseOtherDesk(r, notAnApplication)
+	}
+
+	cmd := &req.cmd
+	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
+	standsInForOfficer := cmd.For != "" && cmd.For != Applicant
+	namesOfficer := cmd.Officer != "" || standsInForOfficer
+	statesTime := req.opening != nil && req.opening.Received != ""
+	hasKey := req.opening != nil && req.opening.Key != ""
+
+	// isAtDesk is false in the first two cases too. They come first to give an opening a more helpful reason.
+	switch {
+	case m.Confidential && !file.Started():
+		return x.refuseOtherDesk(req, notConfidential)
+	case !m.IsReceivedAnywhere() && !file.Started():
+		return x.refuseOtherDesk(req, notAnApplication)
 	case !isAtDesk:
-		return x.refuseOtherDesk(r, onlyDeskOfProvince)
+		return x.refuseOtherDesk(req, onlyDeskOfProvince)
 	case !isMove || namesOfficer:
-		return x.refuseOtherDesk(r, onlyDesksMoves)
+		return x.refuseOtherDesk(req, onlyDesksMoves)
 	case statesTime:
-		return x.refuseOtherDesk(r, noEarlierTime)
-	case r.opening != nil && r.opening.Key != "": // anybody could tell that a key is taken
+		return x.refuseOtherDesk(req, noEarlierTime)
+	case hasKey: // any desk of the province could find out which keys are taken
 		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
 			WithHint("leave out the key; a command id makes a retry safe")
 	}
 	return nil
 }
 
-func (x executor) refuseOtherDesk(r *request, reason i18n.Text) error {
-	return x.Refused(r.key.District, r.key.Case.String(), &casefile.Refusal{
-		Code: casefile.CodeNotYours, Event: r.cmd.Event, Reason: reason, Args: map[string]string{"by": "", "officer": ""},
+// refuseOtherDesk returns the refusal of a request from another district's desk. It names no officer.
+func (x executor) refuseOtherDesk(req *request, reason i18n.Text) error {
+	return x.Refused(req.key.District, req.key.Case.String(), &casefile.Refusal{
+		Code:   casefile.CodeNotYours,
+		Event:  req.cmd.Event,
+		Reason: reason,
+		Args:   map[string]string{"by": "", "officer": ""},
 	})
 }
 
 // mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
 // those that it took in, and the dates that a new case takes over would tell it of any other.
-func (x executor) mayBeFollowedFrom(ctx context.Context, r *request, earlier txn.StoredCase) (bool, error) {
-	if !r.isFromOtherDesk() {
+func (x executor) mayBeFollowedFrom(ctx context.Context, req *request, earlier txn.StoredCase) (bool, error) {
+	if !req.isFromOtherDesk() {
 		return true, nil
 	}
-	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
+	home, officer, _ := strings.Cut(req.cmd.Actor, ":")
 	return x.Rights.IsAtDeskOf(ctx, home, officer, earlier.Machine, earlier.Case)
 }
 
-// otherDesksOptions is options for the desk of another district. It leaves out what is not the desk's to do, because
-// those forms name the officers and units of the case's district.
-func (x executor) otherDesksOptions(ctx context.Context, r *request, d *presenter.Case) ([]view.Option, error) {
-	if r.cmd.Event == Admit {
-		return nil, x.refuseOtherDesk(r, onlyDesksMoves)
+// otherDesksOptions returns the options of a case for the desk of another district. It leaves out what is not the
+// desk's to do, because those forms name the officers and units of the case's district.
+func (x executor) otherDesksOptions(
+	ctx context.Context, req *request, described *presenter.Case,
+) ([]view.Option, error) {
+	// checkOtherDesk would let Admit pass, because it takes the sender for an auditor.
+	if req.cmd.Event == Admit {
+		return nil, x.refuseOtherDesk(req, onlyDesksMoves)
 	}
-	if err := x.checkOtherDesk(ctx, r, d.Machine, d.File); err != nil {
+	if err := x.checkOtherDesk(ctx, req, described.Machine, described.File); err != nil {
 		return nil, err
 	}
-	options, err := r.forms(d)
+
+	options, err := req.forms(described)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
+	// A list just omits what the desk may not do. A request for one event, or for the opening, is told why not.
+	asksForOne := req.cmd.Event != "" || !described.File.Started()
+	isOfficerField := func(field casefile.Field) bool { return field.Kind == casefile.OfficerField }
+
 	var offered []casefile.Option
-	for _, o := range options {
-		if o.Move == nil || o.Refusal != nil && o.Refusal.Code == casefile.CodeNotYours {
-			if r.cmd.Event != "" || !d.File.Started() {
-				return nil, x.refuseOtherDesk(r, onlyDesksMoves)
+	for _, option := range options {
+		isForOthers := option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours
+		if option.Move == nil || isForOthers {
+			if asksForOne {
+				return nil, x.refuseOtherDesk(req, onlyDesksMoves)
 			}
 			continue
 		}
-		if o.Refusal != nil {
-			x.useDisplayNames(ctx, r, o.Refusal)
+
+		if option.Refusal != nil {
+			x.useDisplayNames(ctx, req, option.Refusal)
 		}
-		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool { return f.Kind == casefile.OfficerField })
-		offered = append(offered, o)
+		option.Fields = slices.DeleteFunc(option.Fields, isOfficerField)
+		offered = append(offered, option)
 	}
-	return d.Options(offered), nil
+	return described.Options(offered), nil
 }
 
 // hideStaffing removes, for a receiving desk, what a case says of officers who have had no part in it.
 func (c call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
-	if isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District); err != nil || !isOnlyDesk {
+	isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District)
+	if err != nil {
 		return err
 	}
+	if !isOnlyDesk {
+		return nil
+	}
+
 	doc.Pending = nil
 	for i := range doc.Children {
 		doc.Children[i].Vacant = false

@@ -28,7 +28,7 @@ import (
 // of a case.
 type executor struct{ *core.Call }
 
-// beginCommand is begin for a method that sends or tries commands.
+// beginCommand is [Client.begin] for a method that sends or tries commands.
 func (c *Client) beginCommand(ctx context.Context, mode core.Mode) (context.Context, executor, error) {
 	ctx, begun, err := core.Begin(ctx, c.request(), mode)
 	return ctx, executor{begun}, err
@@ -42,152 +42,216 @@ func (x executor) applicants() applicantMatcher { return applicantMatcher(x) }
 func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
 	return c.engine.observeCommand(ctx, cmd.Event, func() (Result, error) {
 		result, err := c.do(ctx, ref, cmd, executor.findCaseToChange)
-		if errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil { // it was taken for an id, but may be a key
-			return c.do(ctx, ref, cmd, func(x executor, ctx context.Context, ref string) (store.Key, error) {
-				return x.Find.OwnCase(ctx, ref, auth.OpCaseDo)
-			})
+
+		// findCaseToChange takes a UUID for the id of a case, but it may also be a business key.
+		mayBeKey := errors.Is(err, ErrNotFound) && uuid.Validate(ref) == nil
+		if !mayBeKey {
+			return result, err
 		}
-		return result, err
+		return c.do(ctx, ref, cmd, func(x executor, ctx context.Context, ref string) (store.Key, error) {
+			return x.Find.OwnCase(ctx, ref, auth.OpCaseDo)
+		})
 	})
 }
 
-func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(executor, context.Context, string) (store.Key, error)) (_ Result, err error) {
+// findCaseFunc resolves a caller's reference to a case, such as its number.
+type findCaseFunc func(x executor, ctx context.Context, ref string) (store.Key, error)
+
+// do finds the case that ref names, and executes a command on it.
+func (c *Client) do(ctx context.Context, ref string, cmd Command, find findCaseFunc) (Result, error) {
+	// Services and the desks of other districts may send commands too. Admit is the exception:
+	// an officer of another district sends it as an auditor, and not as a desk.
+	sender := c.admitOutsiders()
 	if cmd.Event != Admit {
-		c = c.admitDesks()
+		sender = sender.admitDesks()
 	}
-	ctx, x, err := c.admitOutsiders().beginCommand(ctx, core.Change)
+
+	ctx, exec, err := sender.beginCommand(ctx, core.Change)
 	if err != nil {
 		return Result{}, err
 	}
-	r, err := x.newRequest(ctx, cmd)
+	req, err := exec.newRequest(ctx, cmd)
 	if err != nil {
 		return Result{}, err
 	}
-	if cmd.Event == Admit && !x.IsOperator && x.Who.Service == nil && !x.Who.IsOutsider() {
-		r.key, r.cmd.Actor, err = x.findCaseToAdmitTo(ctx, ref)
+
+	// An auditor may send Admit without the right to move cases, which find would require.
+	isOfficer := !exec.IsOperator && exec.Who.Service == nil
+	if cmd.Event == Admit && isOfficer {
+		req.key, req.cmd.Actor, err = exec.findCaseToAdmitTo(ctx, ref)
 	} else {
-		r.key, err = find(x, ctx, ref)
+		req.key, err = find(exec, ctx, ref)
+	}
+	if isExternalRefusal(err) {
+		return exec.doExternal(ctx, ref, req, err)
 	}
 	if err != nil {
-		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal {
-			switch {
-			case cmd.InTx != nil && (cmd.Event == Erase || cmd.Event == Remind):
-				return Result{}, errs.New(ErrInvalid, "Command.InTx cannot be used with an external case")
-			case cmd.Event == Erase:
-				return x.eraseExternal(ctx, ref, r)
-			case cmd.Event == Remind && !slices.Contains(r.disabled, Remind):
-				return x.remindExternal(ctx, ref, r)
-			}
-		}
 		return Result{}, err
 	}
-	if err := x.qualifyActor(ctx, r, r.key.District); err != nil {
+
+	if err := exec.qualifyActor(ctx, req, req.key.District); err != nil {
 		return Result{}, err
 	}
-	defer func() { err = x.Rights.UnlessHidden(ctx, r.key, err) }()
-	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
-		if err := x.Node.Scheduler.FireDescendants(ctx, r.key, r.now); err != nil {
+
+	// From here on, any error could reveal that a confidential case exists.
+	result, err := exec.doOwn(ctx, req)
+	return result, exec.Rights.UnlessHidden(ctx, req.key, err)
+}
+
+// isExternalRefusal reports whether a reference was refused because it names an external case: one that is kept in
+// another system, and is only tracked here.
+func isExternalRefusal(err error) bool {
+	refused, ok := errors.AsType[*RefusedError](err)
+	return ok && refused.Refusal.Code == casefile.CodeExternal
+}
+
+// doExternal executes the two commands that an external case accepts, Erase and Remind. It returns refusal for any
+// other command, and for Remind if Config.Builtins switches that off.
+func (x executor) doExternal(ctx context.Context, ref string, req *request, refusal error) (Result, error) {
+	event := req.cmd.Event
+	if event != Erase && event != Remind {
+		return Result{}, refusal
+	}
+
+	// An external case has no journal, so there is no commit for the caller's function to join.
+	if req.cmd.InTx != nil {
+		return Result{}, errs.New(ErrInvalid, "Command.InTx cannot be used with an external case")
+	}
+
+	if event == Erase {
+		return x.eraseExternal(ctx, ref, req)
+	}
+	if slices.Contains(req.disabled, Remind) {
+		return Result{}, refusal
+	}
+	return x.remindExternal(ctx, ref, req)
+}
+
+// doOwn executes a command on a case that this engine runs.
+func (x executor) doOwn(ctx context.Context, req *request) (Result, error) {
+	// A command with a time of its own moves a virtual clock forward. No background work runs
+	// in between, so the timers of the case's descendants must fire now.
+	if !req.cmd.At.IsZero() {
+		if err := x.Node.Scheduler.FireDescendants(ctx, req.key, req.now); err != nil {
 			return Result{}, errmap.Wrap(err)
 		}
 	}
-	if !x.Who.IsOutsider() && !r.isFromOtherDesk() { // what follows is for the district's officers, and its errors would tell of the case
-		if cmd.Event == Erase {
-			return x.erase(ctx, r)
+
+	// Erasing and preparing read the case before execute has checked the sender. Their errors
+	// could describe the case, so an outside service or another district's desk skips them.
+	isInsider := !x.Who.IsOutsider() && !req.isFromOtherDesk()
+	if isInsider {
+		if req.cmd.Event == Erase {
+			return x.erase(ctx, req)
 		}
-		if err := x.prepareBuiltin(ctx, r); err != nil {
+		if err := x.prepareBuiltin(ctx, req); err != nil {
 			return Result{}, err
 		}
 	}
-	result, err := x.execute(ctx, r)
+
+	result, err := x.execute(ctx, req)
 	if err != nil {
 		return result, err
 	}
+
+	// The entry is durable now. Two kinds of entry also have an effect outside their own journal.
 	switch result.Entry.Kind {
 	case casefile.Voided:
-		return result, x.applicants().rememberVoided(ctx, r.key, result.Entry.At) // if this is interrupted, a retry completes it
+		// If this fails, a retry of the command completes it.
+		return result, x.applicants().rememberVoided(ctx, req.key, result.Entry.At)
 	case casefile.Excluded:
-		x.closeChildren(ctx, r.key, &result.Entry)
+		x.closeChildren(ctx, req.key, &result.Entry)
 	}
 	return result, nil
 }
 
 // findCaseToChange is Find.OwnCase for a command. An id in the client's own lineage is not looked up, because the
 // command finds out whether the case exists.
-func (x executor) findCaseToChange(ctx context.Context, ref string) (k store.Key, err error) {
+func (x executor) findCaseToChange(ctx context.Context, ref string) (store.Key, error) {
+	id, err := uuid.Parse(ref)
+	isID := err == nil
+
+	// Anything but this plain case needs the full lookup, which also explains a denial.
 	district := x.Within
-	k.Case, err = uuid.Parse(ref)
-	if err != nil || district == "" || x.Rights.Check(ctx, auth.OpCaseDo, district, "") != nil || x.Districts.ContinuedBy(ctx, district) != "" {
+	mayMoveHere := isID && district != "" && x.Rights.Check(ctx, auth.OpCaseDo, district, "") == nil
+	if !mayMoveHere || x.Districts.ContinuedBy(ctx, district) != "" {
 		return x.Find.OwnCase(ctx, ref, auth.OpCaseDo)
 	}
-	k.District, err = x.Districts.LogOfCase(ctx, district, k.Case)
-	return k, err
+
+	log, err := x.Districts.LogOfCase(ctx, district, id)
+	return store.Key{District: log, Case: id}, err
 }
 
 // findCaseToAdmitTo finds the case of an [Admit], and returns the name under which the caller acts in it. It is the
 // only command that an auditor may send, so seeing the case is enough, and its rules decide the rest.
-func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (k store.Key, actor string, err error) {
-	if k, err = x.Find.OwnCase(ctx, ref, auth.OpCaseShow); err == nil {
-		actor, err = x.Rights.AuthorIn(ctx, k.District)
+func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.Key, actor string, err error) {
+	key, err = x.Find.OwnCase(ctx, ref, auth.OpCaseShow)
+	if err != nil {
+		return key, "", err
 	}
-	return k, actor, err
+
+	actor, err = x.Rights.AuthorIn(ctx, key.District)
+	return key, actor, err
 }
 
 // prepareBuiltin adds to a request what the decision of its event needs from the store, besides the case.
-func (x executor) prepareBuiltin(ctx context.Context, r *request) error {
-	switch r.cmd.Event {
+func (x executor) prepareBuiltin(ctx context.Context, req *request) error {
+	switch req.cmd.Event {
 	case Extend:
-		return x.prepareExtension(ctx, r)
+		return x.prepareExtension(ctx, req)
 	case Reopen, ReceivedEarlier, Confirm, Decline:
-		return x.prepareCorrection(ctx, r)
+		return x.prepareCorrection(ctx, req)
 	case Void:
-		return x.findOriginal(ctx, r)
+		return x.findOriginal(ctx, req)
 	case AnswerFinding:
-		return x.prepareAnswer(ctx, r)
+		return x.prepareAnswer(ctx, req)
 	}
 	return nil
 }
 
 // prepareExtension replaces [Extend] with the move that extends the clock, if the command names a clock.
-func (x executor) prepareExtension(ctx context.Context, r *request) (err error) {
-	if r.cmd.Field == "" {
+func (x executor) prepareExtension(ctx context.Context, req *request) (err error) {
+	if req.cmd.Field == "" {
 		return nil
 	}
-	r.cmd.Event, err = x.extensionEvent(ctx, r)
+	req.cmd.Event, err = x.extensionEvent(ctx, req)
 	return err
 }
 
 // prepareCorrection reads the relatives and the versions that a correction may concern.
-func (x executor) prepareCorrection(ctx context.Context, r *request) error {
-	current, err := x.LoadCase(ctx, r.key)
+func (x executor) prepareCorrection(ctx context.Context, req *request) error {
+	current, err := x.LoadCase(ctx, req.key)
 	if err != nil {
 		return err
 	}
-	return x.loadCorrectionInputs(ctx, r, current.Case)
+	return x.loadCorrectionInputs(ctx, req, current.Case)
 }
 
 // prepareAnswer finds the findings that the actor is answering.
-func (x executor) prepareAnswer(ctx context.Context, r *request) error {
-	d, err := x.Read.Case(ctx, r.key)
+func (x executor) prepareAnswer(ctx context.Context, req *request) error {
+	described, err := x.Read.Case(ctx, req.key)
 	if err != nil {
 		return err
 	}
-	r.questions = r.questionsIn(d)
+	req.questions = req.questionsIn(described)
 	return nil
 }
 
-// closeChildren passes an exclusion on at once, because the officer could act in a child case until it is delivered.
-// The exclusion is durable already, and its delivery makes up for a failure.
-func (x executor) closeChildren(ctx context.Context, k store.Key, e *casefile.Entry) {
+// closeChildren bars an excluded officer from the child cases at once, because the officer could act in them until
+// the background work delivers the exclusion. A failure is only logged, because that delivery makes up for it.
+func (x executor) closeChildren(ctx context.Context, key store.Key, exclusion *casefile.Entry) {
 	limited, cancel := x.Node.Cases.LimitCommand(context.WithoutCancel(ctx))
 	defer cancel()
-	if _, err := x.Node.Courier.PassExclusion(limited, k, e); err != nil {
-		x.Config.Log.WarnContext(ctx, "an exclusion has not reached every child case yet", "district", k.District, "case", k.Case.String(), "error", err)
+
+	if _, err := x.Node.Courier.PassExclusion(limited, key, exclusion); err != nil {
+		x.Config.Log.WarnContext(ctx, "an exclusion has not reached every child case yet",
+			"district", key.District, "case", key.Case.String(), "error", err)
 	}
 }
 
 // execute is the write path of every command: load, prepare, decide, commit, answer.
-func (x executor) execute(ctx context.Context, r *request) (Result, error) {
-	if err := x.checkAttachments(ctx, r); err != nil {
+func (x executor) execute(ctx context.Context, req *request) (Result, error) {
+	if err := x.checkAttachments(ctx, req); err != nil {
 		return Result{}, err
 	}
 
@@ -195,134 +259,217 @@ func (x executor) execute(ctx context.Context, r *request) (Result, error) {
 	defer cancel()
 
 	// Load the case with its procedure, calendar and register.
-	tx, err := x.Node.Cases.Load(limited, r.target())
+	tx, err := x.Node.Cases.Load(limited, req.target())
 	if err != nil {
-		return Result{}, x.requestError(ctx, r, err)
+		return Result{}, x.requestError(ctx, req, err)
 	}
 	defer tx.Close()
 
-	// Prepare, decide and commit. If another writer was faster, the case is reloaded, and all three are repeated.
+	// Preparing changes these two fields of the request, so each attempt starts again from what was given.
+	givenCommand := req.cmd
+	givenPrivate := slices.Clip(req.private)
+
+	// Prepare, decide and commit. If another writer was faster, Commit reloads the case, and the loop repeats.
 	var (
 		cmd         *casefile.Command
 		preparedFor *txn.LoadedCase
 	)
-	given, private := r.cmd, slices.Clip(r.private)
 	for done := false; !done; {
-		if l := tx.Loaded; preparedFor == nil || l.Case.Seq != preparedFor.Case.Seq || l.Machine != preparedFor.Machine {
-			r.cmd, r.private = given, private
-			if cmd, err = x.prepareFor(ctx, r, l); err != nil && !tx.IsFromCache() {
-				return Result{}, err
-			} else if err != nil { // the stored case may allow what the cached one does not
+		loaded := tx.Loaded
+		isPrepared := preparedFor != nil &&
+			loaded.Case.Seq == preparedFor.Case.Seq && loaded.Machine == preparedFor.Machine
+		if !isPrepared {
+			req.cmd = givenCommand
+			req.private = givenPrivate
+			cmd, err = x.prepareFor(ctx, req, loaded)
+			if err != nil {
+				if !tx.IsFromCache() {
+					return Result{}, err
+				}
+
+				// The stored case may allow what the cached one does not.
 				if err := tx.Reload(limited); err != nil {
-					return Result{}, x.requestError(ctx, r, err)
+					return Result{}, x.requestError(ctx, req, err)
 				}
 				continue
 			}
-			preparedFor = l
+			preparedFor = loaded
 		}
-		if cmd.Expect, err = r.lastSeen(ctx, tx); err != nil {
-			return Result{}, x.requestError(ctx, r, err)
+
+		cmd.Expect, err = req.lastSeen(ctx, tx)
+		if err != nil {
+			return Result{}, x.requestError(ctx, req, err)
 		}
+
 		tx.Decide(cmd)
-		if done, err = tx.Commit(limited, r.private); err != nil {
-			return Result{}, x.requestError(ctx, r, err)
+		done, err = tx.Commit(limited, req.private)
+		if err != nil {
+			return Result{}, x.requestError(ctx, req, err)
 		}
 	}
 
-	// Answer from the decision, without reading the case again.
-	switch res := &tx.Result; {
-	case res.First != nil:
-		return x.replay(ctx, r, *res.First)
-	case res.Refusal != nil:
-		return Result{}, x.withUnseen(ctx, r, cmd.Expect, x.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal))
+	switch outcome := &tx.Result; {
+	case outcome.First != nil: // a command with this id was accepted before
+		return x.replay(ctx, req, *outcome.First)
+	case outcome.Refusal != nil:
+		refused := x.refusalError(ctx, req, tx.Loaded.Machine, outcome.Refusal)
+		return Result{}, x.withUnseen(ctx, req, cmd.Expect, refused)
 	default:
-		x.Node.Cases.KeepAttachments(ctx, res.Entry)
-		beyond := res.After.BeyondCalendar()
-		if len(beyond) > 0 { // a worker sees no result
-			x.Config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
-				"district", r.key.District, "case", r.key.Case.String(), "limits", beyond)
-		}
-		m := tx.Loaded.Machine
-		if res.Entry.Correction != nil && res.After.RulesHash != m.RulesHash {
-			m = cmd.Versions.For(res.Entry.Kind)
-		}
-		return Result{
-			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: x.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, head: res.Head, machine: m,
-		}, nil
+		x.Node.Cases.KeepAttachments(ctx, outcome.Entry)
+		return x.acceptedResult(ctx, req, cmd, tx), nil
+	}
+}
+
+// acceptedResult builds the result of a command that tx has just committed, without reading the case again.
+func (x executor) acceptedResult(ctx context.Context, req *request, cmd *casefile.Command, tx *txn.Txn) Result {
+	committed := &tx.Result
+
+	// The result names these limits too, but a worker of [Engine.Work] sees no result.
+	beyondCalendar := committed.After.BeyondCalendar()
+	if len(beyondCalendar) > 0 {
+		x.Config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
+			"district", req.key.District, "case", req.key.Case.String(), "limits", beyondCalendar)
+	}
+
+	// Correcting the time of receipt can migrate the case to another version of its procedure.
+	machine := tx.Loaded.Machine
+	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
+		machine = cmd.Versions.For(committed.Entry.Kind)
+	}
+
+	return Result{
+		Command:        cmd.ID,
+		District:       req.key.District,
+		Case:           req.key.Case.String(),
+		Number:         committed.Number.String(),
+		Entry:          x.entryToShow(*committed.Entry),
+		BeyondCalendar: beyondCalendar,
+		after:          committed.After,
+		head:           committed.Head,
+		machine:        machine,
 	}
 }
 
 // prepareFor checks that the caller may send a request to a loaded case. It then parses the request's values, and
 // replaces personal ones with commitments.
-func (x executor) prepareFor(ctx context.Context, r *request, l *txn.LoadedCase) (*casefile.Command, error) {
-	if isHidden, err := x.Rights.IsHidden(ctx, l.Machine, l.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
-		return nil, cmp.Or[error](err, errmap.NoCase(r.key.Case.String()))
+func (x executor) prepareFor(ctx context.Context, req *request, loaded *txn.LoadedCase) (*casefile.Command, error) {
+	machine := loaded.Machine
+	isOpening := req.newCase != nil
+
+	// A hidden case does not exist for the caller. An opening has no case to hide yet, and a
+	// migration also moves the cases that its sender may not see.
+	isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
+	if !isOpening && req.migration == nil {
+		if err != nil {
+			return nil, err
+		}
+		if isHidden {
+			return nil, errmap.NoCase(req.key.Case.String())
+		}
 	}
-	if err := x.checkOtherDesk(ctx, r, l.Machine, l.Case); err != nil {
+	if err := x.checkOtherDesk(ctx, req, machine, loaded.Case); err != nil {
 		return nil, err
 	}
-	if r.newCase != nil && !x.Node.Epochs.IsTrial() {
-		if err := cmp.Or(x.Rights.CheckOpening(l.Machine), x.checkKeyless(ctx, r, l.Machine), checkInForce(l.Machine, l.Calendar, r.now)); err != nil {
+
+	// A trial runs a draft of a procedure in a scratch store, and the draft need not be in force yet.
+	if isOpening && !x.Node.Epochs.IsTrial() {
+		err := cmp.Or(
+			x.Rights.CheckOpening(machine),
+			x.checkKeyless(ctx, req, machine),
+			checkInForce(machine, loaded.Calendar, req.now),
+		)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if r.cmd.Actor == Program && r.cmd.Base == "" && r.newCase == nil {
-		return nil, x.Refused(r.key.District, r.key.Case.String(), &casefile.Refusal{Code: casefile.CodeNoBase, Event: r.cmd.Event, Reason: baseIsRequired})
+
+	// Without a base, a program's late answer could move a case that has changed since the program read it.
+	if req.cmd.Actor == Program && req.cmd.Base == "" && !isOpening {
+		refusal := &casefile.Refusal{Code: casefile.CodeNoBase, Event: req.cmd.Event, Reason: baseIsRequired}
+		return nil, x.Refused(req.key.District, req.key.Case.String(), refusal)
 	}
-	cmd, err := r.prepare(l.Case, l.Machine, l.Calendar)
+
+	cmd, err := req.prepare(loaded.Case, machine, loaded.Calendar)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	return cmd, checkReceipt(cmd, l.Machine, l.Calendar)
+	return cmd, checkReceipt(cmd, machine, loaded.Calendar)
 }
 
 // checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
 // or that is about to be removed. The retry of an accepted command passes.
-func (x executor) checkAttachments(ctx context.Context, r *request) error {
+func (x executor) checkAttachments(ctx context.Context, req *request) error {
 	if x.Node.Attachments == nil {
 		return nil
 	}
-	for name, file := range r.files() {
+
+	for name, file := range req.files() {
 		if !x.mayHandIn(file) {
 			return errs.New(ErrInvalid, "the document «%s» was uploaded by someone other than the person who submits it", name).
 				WithHint("upload the file as the same person")
 		}
-		message := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
-		p, err := x.Node.Attachments.Open(ctx, txn.AttachmentName(file.Commitment()))
-		if err == nil {
-			err = p.Close()
-			if !p.Attached && x.Config.Now().Sub(p.Stored) < txn.AttachmentLife {
-				continue
-			}
-			if p.Attached {
-				message = i18n.T("the document «%s» has already been submitted", name)
-			}
+
+		fault, err := x.whyUploadIsUnusable(ctx, name, file)
+		if err != nil {
+			return err
 		}
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return attachment.Wrap(err)
+		if fault.IsZero() {
+			continue
 		}
-		if _, err := x.Store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return errmap.Wrap(err)
+
+		// An accepted command has used up its files. Its retry must still get the first result (law 7).
+		_, err = x.Store.Command(ctx, req.key.District, req.id)
+		if errors.Is(err, store.ErrNotFound) {
+			return &Error{Kind: ErrInvalid, Message: fault, Hint: i18n.T("upload the file again")}
 		}
-		return &Error{
-			Kind: ErrInvalid, Message: message,
-			Hint: i18n.T("upload the file again"),
-		}
+		return errmap.Wrap(err) // nil for a retry
 	}
 	return nil
 }
 
+// whyUploadIsUnusable says why a file cannot be submitted as the named document. It returns the zero text if the file
+// is uploaded and still waits for its command.
+func (x executor) whyUploadIsUnusable(ctx context.Context, name string, file record.File) (i18n.Text, error) {
+	missing := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
+
+	upload, err := x.Node.Attachments.Open(ctx, txn.AttachmentName(file.Commitment()))
+	if errors.Is(err, store.ErrNotFound) {
+		return missing, nil
+	}
+	if err != nil {
+		return i18n.Text{}, attachment.Wrap(err)
+	}
+	closeErr := upload.Close()
+
+	isWaiting := !upload.Attached && x.Config.Now().Sub(upload.Stored) < txn.AttachmentLife
+	switch {
+	case isWaiting:
+		return i18n.Text{}, nil
+	case closeErr != nil && !errors.Is(closeErr, store.ErrNotFound):
+		return i18n.Text{}, attachment.Wrap(closeErr)
+	case upload.Attached:
+		return i18n.T("the document «%s» has already been submitted", name), nil
+	default: // it has expired, and may be removed at any moment
+		return missing, nil
+	}
+}
+
 var baseIsRequired = i18n.T("a program's answer must name the «base» of the case that it read")
 
-// lastSeen returns the request's base as casefile.Command.Expect. A base that the journal does not have lies beyond
-// every entry.
+// lastSeen returns the sequence number of the last entry that the sender has seen, for casefile.Command.Expect. It
+// returns 0 if there is no base to check.
 func (r *request) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 	if r.base.Seq == 0 || r.newCase != nil {
 		return 0, nil
 	}
-	if holds, err := tx.HasEntry(ctx, r.base); !holds {
+
+	hasEntry, err := tx.HasEntry(ctx, r.base)
+	if err != nil {
 		return math.MaxInt64, err
+	}
+	if !hasEntry {
+		// A restore may have lost that entry. A number beyond every entry makes the decision refuse the command.
+		return math.MaxInt64, nil
 	}
 	return r.base.Seq, nil
 }
@@ -332,93 +479,47 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 	if cal.DateOf(now) >= m.Legal.From {
 		return nil
 	}
-	t := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From))
-	return errs.New(ErrInvalid, "%s", t).
+
+	from := cal.Zone().FormatDate(m.Legal.From)
+	message := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, from)
+	return errs.New(ErrInvalid, "%s", message).
 		WithHint("ask an administrator to put the current version in force")
 }
 
 // extensionEvent returns the event that extends the clock of a request. For a retried command
 // that is the event it executed before, because the state may have changed since.
-func (x executor) extensionEvent(ctx context.Context, r *request) (string, error) {
-	first, err := x.Store.Command(ctx, r.key.District, r.id)
-	if err == nil {
+func (x executor) extensionEvent(ctx context.Context, req *request) (string, error) {
+	first, err := x.Store.Command(ctx, req.key.District, req.id)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return "", errmap.Wrap(err)
+	}
+	if isRetry := err == nil; isRetry {
 		entry, err := record.DecodeEntry(first)
 		return entry.Event, errmap.Wrap(err)
 	}
-	if !errors.Is(err, store.ErrNotFound) {
-		return "", errmap.Wrap(err)
-	}
-	current, err := x.LoadCase(ctx, r.key)
+
+	current, err := x.LoadCase(ctx, req.key)
 	if err != nil {
 		return "", err
 	}
-	clock := r.cmd.Field
-	for _, mv := range current.Machine.State(current.State).Moves {
-		for _, ext := range mv.Extends {
-			if ext.Clock == clock {
-				return mv.Event, nil
+
+	clock := req.cmd.Field
+	for _, move := range current.Machine.State(current.State).Moves {
+		for _, extension := range move.Extends {
+			if extension.Clock == clock {
+				return move.Event, nil
 			}
 		}
 	}
+
 	title := i18n.Verbatim(clock)
-	if def := current.Machine.Clock(clock); def != nil {
-		title = def.Title
+	if declared := current.Machine.Clock(clock); declared != nil {
+		title = declared.Title
 	}
-	return "", x.refusalError(ctx, r, current.Machine, &casefile.Refusal{
-		Code: casefile.CodeClock, State: current.State, Names: []string{clock},
+	return "", x.refusalError(ctx, req, current.Machine, &casefile.Refusal{
+		Code:   casefile.CodeClock,
+		State:  current.State,
+		Names:  []string{clock},
 		Reason: i18n.T("no move in this state extends «%s»", title),
 	})
-}
-
-// replay answers a command whose id was accepted before with the entry made then, provided
-// that the content is the same.
-func (x executor) replay(ctx context.Context, r *request, first store.Record) (Result, error) {
-	entry, private, err := x.readCommand(ctx, r.key.District, first)
-	if err != nil {
-		return Result{}, err
-	}
-	// Once a value is erased, the two commands can no longer be compared. A key gets no benefit of that
-	// doubt, because the first may have been another person's.
-	hasKey := r.newCase != nil && r.newCase.Key != ""
-	if hasKey && x.Who.IsApplicant() && entry.Service != r.service.Name { // another service may have the same id for an applicant
-		return Result{}, errKeyInUse(r.newCase.Key)
-	}
-	if digest, salted := r.digest(private); digest != entry.Digest && (salted == len(record.Commitments(&entry)) || hasKey) {
-		if hasKey {
-			return Result{}, errKeyInUse(r.newCase.Key)
-		}
-		x.Config.Log.WarnContext(ctx, "a command id was reused with different content",
-			"district", r.key.District, "case", first.Case.String(), "command", r.id.String())
-		return Result{}, errs.New(ErrConflict,
-			"this command id was already used for a different command").
-			WithHint("use a new id for a new command")
-	}
-	if entry.Kind == casefile.RefusedByPolicy {
-		return Result{}, x.loopPolicyError(ctx, r, &entry)
-	}
-	row, err := x.Node.Cases.CaseRow(ctx, store.Key{District: r.key.District, Case: first.Case})
-	if err != nil {
-		return Result{}, errmap.Wrap(err)
-	}
-	result := Result{
-		Command: r.id.String(), District: r.key.District, Case: first.Case.String(), Number: row.Number.String(),
-		Entry: entry, Replayed: true,
-	}
-	after, err := x.foldAfter(ctx, &result)
-	if err != nil {
-		return Result{}, err
-	}
-	result.Entry = x.entryToShow(entry)
-	result.BeyondCalendar = after.BeyondCalendar()
-	return result, nil
-}
-
-// readCommand returns the entry of an accepted command, and the private values that were stored with it.
-func (x executor) readCommand(ctx context.Context, district string, rec store.Record) (casefile.Entry, []store.PrivateValue, error) {
-	entry, err := record.DecodeEntry(rec)
-	if err != nil {
-		return entry, nil, errmap.Wrap(err)
-	}
-	private, err := x.Store.Private(ctx, district, rec.Case)
-	return entry, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != rec.Seq }), errmap.Wrap(err)
 }

@@ -38,120 +38,165 @@ type draft struct {
 // The error is ErrInvalid for an event that is not among the case's next ones or a form of more
 // than 64 KiB, and ErrQuota if the caller has 50 other drafts.
 func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[string][]string) error {
-	ctx, q, err := c.begin(ctx, core.ChangeIgnoringClock)
+	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return err
 	}
-	k, err := q.Find.OwnCase(ctx, ref, auth.OpCaseDo)
+	key, err := call.Find.OwnCase(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return err
 	}
-	q.At, err = q.Now(ctx)
+	call.At, err = call.Now(ctx)
 	if err != nil {
 		return err
 	}
-	name := txn.DraftName(k.Case, q.Who.Officer, event)
+
 	if form == nil {
-		if old, err := q.readDraft(ctx, k, event); old == nil {
-			return err
-		}
-		return errmap.Wrap(kv.Draft.Delete(ctx, q.Store, k.District, name))
+		return call.deleteDraft(ctx, key, event)
 	}
-	if err := c.checkIsNext(ctx, k, event); err != nil {
+	if err := c.checkIsNext(ctx, key, event); err != nil {
 		return err
 	}
-	item := kv.Draft.JSON(name, draft{q.At, q.Who.Officer, form})
+
+	name := txn.DraftName(key.Case, call.Who.Officer, event)
+	item := kv.Draft.JSON(name, draft{At: call.At, Officer: call.Who.Officer, Form: form})
 	if len(item.Value) > maxDraftBytes {
 		return errs.New(ErrInvalid, "the draft is longer than 64 KB").
 			WithHint("shorten it, or upload the long text as a file")
 	}
-	expired, err := q.makeRoomForDraft(ctx, k.District, name)
+
+	expired, err := call.makeRoomForDraft(ctx, key.District, name)
 	if err != nil {
 		return err
 	}
-	return errmap.Wrap(kv.Write(ctx, q.Store, k.District, append(expired, item)...))
+	return errmap.Wrap(kv.Write(ctx, call.Store, key.District, append(expired, item)...))
+}
+
+// deleteDraft deletes the caller's draft for an event of a case. If there is none, it writes nothing.
+func (c call) deleteDraft(ctx context.Context, key store.Key, event string) error {
+	saved, err := c.readDraft(ctx, key, event)
+	if err != nil {
+		return err
+	}
+	if saved == nil {
+		return nil
+	}
+
+	name := txn.DraftName(key.Case, c.Who.Officer, event)
+	return errmap.Wrap(kv.Draft.Delete(ctx, c.Store, key.District, name))
 }
 
 // checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
-func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) error {
-	ctx, q, err := c.begin(ctx, core.CaseQuery)
+func (c *Client) checkIsNext(ctx context.Context, key store.Key, event string) error {
+	ctx, call, err := c.begin(ctx, core.CaseQuery)
 	if err != nil {
 		return err
 	}
-	d, err := q.Read.Case(ctx, k)
+	described, err := call.Read.Case(ctx, key)
 	if err != nil {
 		return err
 	}
-	next, err := q.commands().nextMoves(ctx, d)
-	if err == nil && !slices.ContainsFunc(next, func(o view.Option) bool { return o.Event == event }) {
+
+	next, err := call.commands().nextMoves(ctx, described)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(next, func(option view.Option) bool { return option.Event == event }) {
 		return errs.New(ErrInvalid, "the case has no such move now, so no draft can be kept for it")
 	}
-	return err
+	return nil
 }
 
 // makeRoomForDraft checks that the caller may keep a draft under a name. It returns the items that delete the
-// district's expired drafts.
+// district's expired and unreadable drafts.
 func (c call) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
-	all, err := kv.Draft.Items(ctx, c.Store, district)
+	items, err := kv.Draft.Items(ctx, c.Store, district)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
 	own := 0
-	for _, n := range all {
-		switch old, unreadable := kv.Decode[draft](n); {
-		case n.Name == name: // it is being replaced
-		case unreadable != nil || c.At.Sub(old.At) > draftLife:
-			expired = append(expired, kv.Draft.Deletion(n.Name))
-		case old.Officer == c.Who.Officer:
+	for _, item := range items {
+		if item.Name == name { // it is being replaced
+			continue
+		}
+
+		saved, err := kv.Decode[draft](item)
+		isUnreadable := err != nil
+		switch {
+		case isUnreadable || c.At.Sub(saved.At) > draftLife:
+			expired = append(expired, kv.Draft.Deletion(item.Name))
+		case saved.Officer == c.Who.Officer:
 			own++
 		}
 	}
+
 	if own >= maxDrafts {
 		return nil, &Error{
-			Kind: ErrQuota, Message: i18n.T("one person can keep only %d drafts", maxDrafts),
-			Hint: i18n.T("send some of them; a draft is deleted after a week"),
+			Kind:    ErrQuota,
+			Message: i18n.T("one person can keep only %d drafts", maxDrafts),
+			Hint:    i18n.T("send some of them; a draft is deleted after a week"),
 		}
 	}
-	return expired, errmap.Wrap(err)
+	return expired, nil
 }
 
 // Draft returns the form that the caller has kept with [Client.SaveDraft], or nil.
 func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]string, error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
 	}
-	k, err := q.commands().findCaseToChange(ctx, ref) // most forms have no draft, and then their case is not read
+
+	// Most forms have no draft, so the case is not read until one is found.
+	key, err := call.commands().findCaseToChange(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
-	q.At, err = q.Now(ctx)
+	call.At, err = call.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
-	belongs, err := q.Rights.BelongsTo(ctx, k.District)
+
+	// Drafts are stored by officer id, and in another district the caller's id is somebody else's.
+	belongs, err := call.Rights.BelongsTo(ctx, key.District)
 	if err != nil {
 		return nil, err
 	}
-	if !belongs && !q.IsOperator { // in another district their id is somebody else's
+	if !belongs && !call.IsOperator {
 		return nil, nil
 	}
-	d, err := q.readDraft(ctx, k, event)
-	if d == nil || q.At.Sub(d.At) > draftLife {
+
+	saved, err := call.readDraft(ctx, key, event)
+	if err != nil {
 		return nil, err
 	}
-	if isHidden, err := q.Rights.Hides(ctx, k); err != nil || isHidden {
+	if saved == nil || call.At.Sub(saved.At) > draftLife {
+		return nil, nil
+	}
+
+	// The caller may have lost access to a confidential case since they saved the draft.
+	isHidden, err := call.Rights.Hides(ctx, key)
+	if err != nil {
 		return nil, err
 	}
-	return d.Form, nil
+	if isHidden {
+		return nil, nil
+	}
+	return saved.Form, nil
 }
 
 // readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
-func (c call) readDraft(ctx context.Context, k store.Key, event string) (*draft, error) {
-	value, err := kv.Draft.Bytes(ctx, c.Store, k.District, txn.DraftName(k.Case, c.Who.Officer, event))
+func (c call) readDraft(ctx context.Context, key store.Key, event string) (*draft, error) {
+	name := txn.DraftName(key.Case, c.Who.Officer, event)
+	value, err := kv.Draft.Bytes(ctx, c.Store, key.District, name)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	var d draft
-	if json.Unmarshal(value, &d) != nil {
-		return nil, nil
+
+	var saved draft
+	if err := json.Unmarshal(value, &saved); err != nil {
+		return nil, nil // there is no draft, or it is damaged
 	}
-	return &d, nil
+	return &saved, nil
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
@@ -23,58 +25,72 @@ import (
 // out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
-	ctx, x, err := c.admitDesks().beginCommand(ctx, core.CaseQuery)
+	ctx, exec, err := c.admitDesks().beginCommand(ctx, core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	r, err := x.newRequest(ctx, o.Command)
+	req, err := exec.newRequest(ctx, o.Command)
 	if err != nil {
 		return nil, err
 	}
-	self := r.id
-	r.id = [16]byte{} // the empty case is described, even if the id has opened one
-	d, err := x.caseToOpen(ctx, r, &o)
+
+	// Without an id the empty case is described, even if the command has opened a case already.
+	self := req.id
+	req.id = uuid.Nil
+	described, err := exec.caseToOpen(ctx, req, &o)
 	if err != nil {
 		return nil, err
 	}
+
+	// The case that this very opening has made is not its duplicate.
 	if o.Key != "" {
-		self = lookup.KeyedID(d.File.District, o.Key)
+		self = lookup.KeyedID(described.File.District, o.Key)
 	}
-	return x.applicants().duplicates(ctx, d, x.openingID(r, self).String(), r)
+	self = exec.openingID(req, self)
+	return exec.applicants().duplicates(ctx, described, self.String(), req)
 }
 
-// duplicates returns the numbers of the open cases, other than self, that have the procedure of d
-// and something in common with an opening.
-func (m applicantMatcher) duplicates(ctx context.Context, d *presenter.Case, self string, r *request) (numbers []string, err error) {
-	who := r.applicant(d)
-	scans := r.scans()
+// duplicates returns the sorted numbers of the open cases that have the procedure of described, and the applicant or a
+// file of an opening. It leaves out the case with the id self, and those whose personal values the caller may not read.
+func (m applicantMatcher) duplicates(
+	ctx context.Context, described *presenter.Case, self string, opening *request,
+) ([]string, error) {
+	district := described.File.District
+	who := opening.applicant(described)
+	scans := opening.scans()
+
 	texts := who.searchTexts()
 	for _, scan := range scans {
 		texts = append(texts, string(scan.Value))
 	}
-	ids, err := m.searchEach(ctx, d.File.District, texts, maxNamesakes)
+	ids, err := m.searchEach(ctx, district, texts, maxNamesakes)
 	if err != nil {
 		return nil, err
 	}
+
+	// The search matches the beginning of any value, so each case that it finds is compared exactly.
+	var numbers []string
 	for _, id := range ids {
 		if id.String() == self {
 			continue
 		}
-		other, err := m.LoadCase(ctx, store.Key{District: d.File.District, Case: id})
-		if errors.Is(err, ErrNotFound) { // it was opened after the client's time, and the error names it
-			continue
+
+		other, err := m.LoadCase(ctx, store.Key{District: district, Case: id})
+		if errors.Is(err, ErrNotFound) {
+			continue // it was opened after the client's time, and the error would reveal its number
 		}
 		if err != nil {
 			return nil, err
 		}
-		if other.Outcome != "" || other.Procedure != d.Machine.Name {
+		if other.Outcome != "" || other.Procedure != described.Machine.Name {
 			continue
 		}
-		may, err := m.Rights.MayRead(ctx, other.Machine, other.Case)
+
+		mayRead, err := m.Rights.MayRead(ctx, other.Machine, other.Case)
 		if err != nil {
 			return nil, err
 		}
-		private, err := m.Store.Private(ctx, d.File.District, id)
+		private, err := m.Store.Private(ctx, district, id)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -82,15 +98,27 @@ func (m applicantMatcher) duplicates(ctx context.Context, d *presenter.Case, sel
 		if err != nil {
 			return nil, err
 		}
-		isSameScan := func(p store.PrivateValue) bool {
-			return slices.ContainsFunc(scans, func(scan store.PrivateValue) bool { return p.Name == scan.Name && bytes.Equal(p.Value, scan.Value) })
-		}
-		if may && (who.is(theirs) || slices.ContainsFunc(private, isSameScan)) {
+
+		if mayRead && (who.is(theirs) || hasAnyScan(private, scans)) {
 			numbers = append(numbers, other.Number)
 		}
 	}
+
 	slices.Sort(numbers)
 	return numbers, nil
+}
+
+// hasAnyScan reports whether the private values of a case include one of the search values that [request.scans]
+// returned.
+func hasAnyScan(private, scans []store.PrivateValue) bool {
+	for _, value := range private {
+		for _, scan := range scans {
+			if value.Name == scan.Name && bytes.Equal(value.Value, scan.Value) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // scans returns the search values of the files of an opening.
@@ -104,12 +132,20 @@ func (r *request) scans() (wanted []store.PrivateValue) {
 
 // duplicateNotice adds the likely duplicates of a new case to the Notice of its response. The case is durable by now,
 // so a failure to look for them is not reported.
-func (m applicantMatcher) duplicateNotice(ctx context.Context, d *presenter.Case, opening *request, notice *string) *string {
-	numbers, err := m.duplicates(ctx, d, d.File.ID, opening)
-	if err != nil || len(numbers) == 0 {
+func (m applicantMatcher) duplicateNotice(
+	ctx context.Context, opened *presenter.Case, opening *request, notice *string,
+) *string {
+	numbers, err := m.duplicates(ctx, opened, opened.File.ID, opening)
+	if err != nil {
 		return notice
 	}
-	text := i18n.T("Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file", strings.Join(numbers, ", ")).In(m.Lang)
+	if len(numbers) == 0 {
+		return notice
+	}
+
+	list := strings.Join(numbers, ", ")
+	warning := i18n.T("Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file", list)
+	text := warning.In(m.Lang)
 	if notice != nil {
 		text = *notice + ". " + text
 	}

@@ -33,6 +33,7 @@ type engineHandle = core.Handle[*core.Engine]
 // errors of the configuration together, in one ErrInvalid. The error for an invalid file carries a *source.Error,
 // which lists the problems.
 func Open(ctx context.Context, config Config) (*Engine, error) {
+	// The files are read before the defaults are set, because their warnings must not go to the silent default log.
 	own, filesErr := readOwnFiles(&config)
 	config = config.withDefaults()
 	if err := config.validate(filesErr); err != nil {
@@ -44,24 +45,28 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Engine{
-		engineHandle: core.NewHandle(impl), core: impl,
-		poll: config.Poll, observe: config.Observe, uploadQuota: config.UploadQuota,
+	eng := &Engine{
+		engineHandle: core.NewHandle(impl),
+		core:         impl,
+		poll:         config.Poll,
+		observe:      config.Observe,
+		uploadQuota:  config.UploadQuota,
 	}
-	impl.OnDelivery = e.observeDelivery
+	impl.OnDelivery = eng.observeDelivery
+
 	if err := impl.Node.Epochs.Guard(ctx, config.guard()); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 
 	for _, plugin := range config.Plugins {
-		if err := plugin.Attach(ctx, e); err != nil {
+		if err := plugin.Attach(ctx, eng); err != nil {
 			return nil, err
 		}
 	}
-	if err := e.loadOwnFiles(ctx, own); err != nil {
+	if err := eng.loadOwnFiles(ctx, own); err != nil {
 		return nil, err
 	}
-	return e, nil
+	return eng, nil
 }
 
 // Language returns Config.Language, or its default.
@@ -69,8 +74,8 @@ func (e *Engine) Language() i18n.Lang { return e.core.Config.Language }
 
 // Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
 // wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
-// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. While the clock is
-// untrusted, it returns the last trusted time; see UntrustedClock of package admin.
+// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. While the clock
+// is untrusted, it returns the last trusted time; see UntrustedClock of package admin.
 func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.core.Now(ctx) }
 
 // Zone returns the time zone of a district. For "" it returns the zone of the first district

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -21,127 +20,170 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// erase executes a command that erases a personal value.
-func (x executor) erase(ctx context.Context, r *request) (Result, error) {
-	current, err := x.LoadCase(ctx, r.key)
+// erase executes a command that erases a personal value. It journals the erasure first, and then removes the value.
+func (x executor) erase(ctx context.Context, req *request) (Result, error) {
+	current, err := x.LoadCase(ctx, req.key)
 	if err != nil {
 		return Result{}, err
 	}
-	d, err := x.Read.DescribeFully(ctx, current)
+	described, err := x.Read.DescribeFully(ctx, current)
 	if err != nil {
 		return Result{}, err
 	}
-	erasable, err := x.selectErased(ctx, r, d)
+	erasable, err := x.selectErased(ctx, req, described)
 	if err != nil {
 		return Result{}, err
 	}
-	result, err := x.execute(ctx, r)
-	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
-		refused.Refusal.Reason = i18n.T("%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
-		refused.Detail.Reason = refused.Refusal.Reason.In(x.Lang)
-	}
+
+	result, err := x.execute(ctx, req)
 	if err != nil {
+		// If the command named nothing that can be erased, its refusal lists what can.
+		refused, isRefusal := errors.AsType[*RefusedError](err)
+		matchedNothing := isRefusal && refused.Refusal.Code == casefile.CodeNeeds && len(req.erase) == 0
+		if matchedNothing && len(erasable) > 0 {
+			refused.Refusal.Reason = i18n.T("%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
+			refused.Detail.Reason = refused.Refusal.Reason.In(x.Lang)
+		}
 		return result, err
 	}
-	// If this is interrupted, the delivery of the entry completes it.
-	return result, errmap.Wrap(x.Node.Cases.Erase(ctx, r.key, &result.Entry))
+
+	// If this is interrupted, the background work completes it when it delivers the entry.
+	err = x.Node.Cases.Erase(ctx, req.key, &result.Entry)
+	return result, errmap.Wrap(err)
 }
 
 // eraseExternal erases the applicant's name and telephone number from all lists of an external case, including lists
 // that are loaded later. An external case has no journal, so the register records the erasure. Whoever may read the
 // values may erase them.
-func (x executor) eraseExternal(ctx context.Context, ref string, r *request) (Result, error) {
+func (x executor) eraseExternal(ctx context.Context, ref string, req *request) (Result, error) {
 	found, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
-	d, erasable := found.External, match.Candidates{}
-	if may, err := x.Rights.MayReadExternalCase(ctx, d); err != nil || !may {
-		return Result{}, cmp.Or(err, x.Rights.Denied(auth.OpCasePersonal))
-	}
-	erasable.Add(Applicant, false, i18n.T("Applicant"))
-	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
-	if _, err := erasable.Find("", r.cmd.Field); err != nil {
-		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
-	}
-	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
-		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
-	}
-	by, err := x.Rights.AuthorIn(ctx, found.District)
+	mayRead, err := x.Rights.MayReadExternalCase(ctx, found.External)
 	if err != nil {
 		return Result{}, err
 	}
-	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
-	result.Entry = casefile.Entry{Kind: casefile.Erased, At: r.now, Actor: r.cmd.Actor}
-	err = x.Districts.AppendEvidence(ctx, found.District, by, func(s *register.State) ([]register.Record, error) {
-		if _, erased := s.Lists(); erased[d.Code()] {
+	if !mayRead {
+		return Result{}, x.Rights.Denied(auth.OpCasePersonal)
+	}
+
+	// The command may name either value, and erases both.
+	var erasable match.Candidates
+	erasable.Add(Applicant, false, i18n.T("Applicant"))
+	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
+	if _, err := erasable.Find("", req.cmd.Field); err != nil {
+		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
+	}
+
+	reason := req.cmd.Values[Reason]
+	if strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
+		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
+	}
+
+	author, err := x.Rights.AuthorIn(ctx, found.District)
+	if err != nil {
+		return Result{}, err
+	}
+
+	code := found.External.Code()
+	result := externalResult(req, found.District, code, casefile.Erased)
+	newRecords := func(state *register.State) ([]register.Record, error) {
+		if _, erased := state.Lists(); erased[code] {
 			result.Replayed = true
 			return nil, nil
 		}
-		return []register.Record{register.Evidence(register.ListErasureKind, d.Code(), register.Erasure{Reason: r.cmd.Values[Reason]})}, nil
-	})
-	if err != nil {
+		erasure := register.Erasure{Reason: reason}
+		return []register.Record{register.Evidence(register.ListErasureKind, code, erasure)}, nil
+	}
+	if err := x.Districts.AppendEvidence(ctx, found.District, author, newRecords); err != nil {
 		return result, err
 	}
+
+	// A repeated command prunes too, so it completes an erasure that was interrupted here.
 	err = x.Districts.PruneApplicants(ctx, found.District)
 	return result, err
 }
 
-// selectErased sets r.erase to the values of the command's field. It returns everything that
+// selectErased sets req.erase to the stored values that Command.Field names. It returns everything that
 // could be erased.
-func (x executor) selectErased(ctx context.Context, r *request, d *presenter.Case) (match.Candidates, error) {
-	private, err := x.Store.Private(ctx, r.key.District, r.key.Case)
+func (x executor) selectErased(ctx context.Context, req *request, described *presenter.Case) (match.Candidates, error) {
+	private, err := x.Store.Private(ctx, req.key.District, req.key.Case)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	field, nameField := r.cmd.Field, d.ApplicantField()
-	erasable := erasableValues(d.Machine, private, nameField)
-	if id, err := erasable.Find("", field); err == nil {
-		field = id
+
+	nameField := described.ApplicantField()
+	erasable := erasableValues(described.Machine, private, nameField)
+
+	// The command may give a title instead of a name.
+	field := req.cmd.Field
+	if name, err := erasable.Find("", field); err == nil {
+		field = name
 	}
-	_, isExtra := casefile.ExtraDocumentTitle(field)
-	r.erase = []casefile.Document{}
-	for _, p := range private {
-		isSelected := p.Name == field || isExtra && p.Name == record.ExtraDocumentWords(field) || field == Applicant && (p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone)
-		if isSelected && len(p.Value) > 0 {
-			r.erase = append(r.erase, erasedValue(d.Machine, p))
+	_, isExtraDocument := casefile.ExtraDocumentTitle(field)
+
+	req.erase = []casefile.Document{} // not nil, which would mean that the command is no erasure
+	for _, value := range private {
+		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
+		isPartOfApplicant := field == Applicant && identifiesApplicant(value.Name, nameField)
+		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
+		if isSelected && len(value.Value) > 0 {
+			req.erase = append(req.erase, erasedValue(described.Machine, value))
 		}
 	}
 	return erasable, nil
 }
 
+// identifiesApplicant reports whether the private value with a name is among those that erasing [Applicant] removes.
+// nameField is the field with the applicant's name.
+func identifiesApplicant(name, nameField string) bool {
+	return name == record.ApplicantName || name == nameField || name == procedure.Phone
+}
+
 // erasedValue returns what an erasure records of a private value. For a document, the record names its files.
-func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
-	erased := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
-	if _, isExtra := casefile.ExtraDocumentTitle(p.Name); isExtra || m.Document(p.Name) != nil {
-		_, erased.Files, _ = record.DecodeFiles(p.Value)
+func erasedValue(m *procedure.Machine, value store.PrivateValue) casefile.Document {
+	erased := casefile.Document{Name: value.Name, Commitment: record.Commitment(value.Salt, value.Value)}
+
+	_, isExtraDocument := casefile.ExtraDocumentTitle(value.Name)
+	if isExtraDocument || m.Document(value.Name) != nil {
+		_, erased.Files, _ = record.DecodeFiles(value.Value)
 	}
 	return erased
 }
 
 // erasableValues returns the remaining personal values of a case as candidates. nameField
 // is the field with the applicant's name.
-func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) (erasable match.Candidates) {
-	add := func(id string, title i18n.Text) {
+func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) match.Candidates {
+	var erasable match.Candidates
+	addOnce := func(id string, title i18n.Text) {
 		if !slices.ContainsFunc(erasable, func(c match.Candidate) bool { return c.ID == id }) {
 			erasable.Add(id, false, title)
 		}
 	}
-	for _, p := range private {
-		if len(p.Value) == 0 {
+
+	for _, value := range private {
+		if len(value.Value) == 0 { // it is erased already
 			continue
 		}
-		if p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone {
-			add(Applicant, i18n.T("Applicant"))
+		if identifiesApplicant(value.Name, nameField) {
+			addOnce(Applicant, i18n.T("Applicant"))
 		}
-		if f := m.Field(p.Name); f != nil {
-			add(p.Name, f.Title)
-		} else if d := m.Document(p.Name); d != nil {
-			add(p.Name, d.Title)
-		} else if title, isExtra := casefile.ExtraDocumentTitle(strings.TrimPrefix(p.Name, "@")); isExtra {
-			add(strings.TrimPrefix(p.Name, "@"), title)
-		} else if p.Name == Reason {
-			add(Reason, i18n.T("Reason"))
+
+		// The description of an extra document is stored under "@" and its name, and is erased together with it.
+		extraName := strings.TrimPrefix(value.Name, "@")
+		extraTitle, isExtraDocument := casefile.ExtraDocumentTitle(extraName)
+		field := m.Field(value.Name)
+		document := m.Document(value.Name)
+		switch {
+		case field != nil:
+			addOnce(value.Name, field.Title)
+		case document != nil:
+			addOnce(value.Name, document.Title)
+		case isExtraDocument:
+			addOnce(extraName, extraTitle)
+		case value.Name == Reason:
+			addOnce(Reason, i18n.T("Reason"))
 		}
 	}
 	return erasable

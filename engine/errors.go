@@ -15,13 +15,13 @@ var (
 	ErrQuota           = errs.ErrQuota           // the caller has too many uploads or drafts
 	ErrGone            = errs.ErrGone            // a position in a log was lost in a restore; see [LostError]
 	ErrCorrupt         = errs.ErrCorrupt         // the stored data is inconsistent or unreadable
-	ErrUnavailable     = errs.ErrUnavailable     // the store failed or the context ended; send the command again with the same id
+	ErrUnavailable     = errs.ErrUnavailable     // the store failed or the context ended; retry with the same id
 )
 
 // Error is any error other than a refusal. Get it with errors.As, as an *Error. Its method Text returns what happened
 // and what to do, for a person to read. [errs.Error] describes its fields.
 type Error = errs.Error
 
-// RefusedError reports that the procedure refused a command. Get it with errors.As, as a *RefusedError. Its field Detail
-// has the code, the reason and the events that would be allowed. [errs.RefusedError] describes the rest.
+// RefusedError reports that the procedure refused a command. Get it with errors.As, as a *RefusedError. Its field
+// Detail has the code, the reason and the events that would be allowed. [errs.RefusedError] describes the rest.
 type RefusedError = errs.RefusedError

@@ -14,70 +14,106 @@ import (
 )
 
 // externalOptions returns what the caller can do to an external case.
-func (c call) externalOptions(ctx context.Context, d *presenter.ExternalCase) ([]view.Option, error) {
-	reach, err := c.Rights.Reach(ctx, auth.OpCaseDo, d.Register.District)
-	if reach == auth.ReachNothing || slices.Contains(c.Config.DisabledBuiltins, Remind) { // without reach, their id means nobody here, or somebody else
+func (c call) externalOptions(ctx context.Context, external *presenter.ExternalCase) ([]view.Option, error) {
+	reach, err := c.Rights.Reach(ctx, auth.OpCaseDo, external.Register.District)
+	if err != nil {
 		return []view.Option{}, err
 	}
-	return d.Options(c.Who.Officer), err
+
+	// If the caller has no right in the case's district, their id means nobody there, or somebody else.
+	if reach == auth.ReachNothing || slices.Contains(c.Config.DisabledBuiltins, Remind) {
+		return []view.Option{}, nil
+	}
+	return external.Options(c.Who.Officer), nil
 }
 
 // describeExternal is [Client.Describe] for the result of a command on an external case.
-func (c call) describeExternal(ctx context.Context, r *Result) (view.Answer, error) {
-	found, err := c.Find.Case(ctx, r.Case, auth.OpCaseShow)
+func (c call) describeExternal(ctx context.Context, result *Result) (view.Answer, error) {
+	found, err := c.Find.Case(ctx, result.Case, auth.OpCaseShow)
 	if err != nil {
 		return view.Answer{}, err
 	}
+
 	notice := i18n.T("The reminder is recorded; the holder sees it until a list shows that the case has moved")
-	if r.Entry.Kind == casefile.Erased {
+	if result.Entry.Kind == casefile.Erased {
 		notice = i18n.T("The name and telephone number are erased from all lists here; the official system keeps its own")
 	}
 	return view.Answer{
-		Case: found.External.Summary(), Command: r.Command, Replayed: r.Replayed, Warning: new(notice.In(c.Lang)),
-		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
+		Case:     found.External.Summary(),
+		Command:  result.Command,
+		Replayed: result.Replayed,
+		Warning:  new(notice.In(c.Lang)),
+		Entry:    view.Entry{Kind: result.Entry.Kind, At: result.Entry.At},
 	}, nil
 }
 
-// externalSlip returns the apology for an external case. Its official system prints all other slips.
-func (c call) externalSlip(ctx context.Context, d *presenter.ExternalCase) (s view.Slip, ok bool, err error) {
-	if d.District, err = c.District(ctx, d.Register.District); err != nil { // in the language of the forms
-		return s, false, err
+// externalSlip returns the letter of apology for an external case, and reports whether the case has one. Its official
+// system prints all other slips.
+func (c call) externalSlip(ctx context.Context, external *presenter.ExternalCase) (slip view.Slip, ok bool, err error) {
+	// The district is read again, because a slip is in the language of the forms.
+	external.District, err = c.District(ctx, external.Register.District)
+	if err != nil {
+		return slip, false, err
 	}
-	if s, ok = d.Apology(c.At); !ok {
-		return s, false, nil
+
+	slip, ok = external.Apology(c.At)
+	if !ok {
+		return slip, false, nil
 	}
-	doc := d.Summary()
-	_, err = c.Read.AddExternalApplicant(ctx, &doc, d)
-	s.Applicant = doc.External.Applicant
-	return s, true, err
+
+	summary := external.Summary()
+	_, err = c.Read.AddExternalApplicant(ctx, &summary, external)
+	slip.Applicant = summary.External.Applicant
+	return slip, true, err
 }
 
 // remindExternal records a leader's reminder of an external case in the register, because the case has no journal.
 // While a reminder is open, another one on the same day changes nothing.
-func (x executor) remindExternal(ctx context.Context, ref string, r *request) (Result, error) {
+func (x executor) remindExternal(ctx context.Context, ref string, req *request) (Result, error) {
 	found, err := x.Find.Case(ctx, ref, auth.OpCaseDo)
 	if err != nil {
 		return Result{}, err
 	}
-	d := found.External
-	if refusal := d.RefuseReminder(r.cmd.Actor); refusal != nil {
-		return Result{}, x.Refused(found.District, d.Code(), refusal)
+	external := found.External
+	code := external.Code()
+
+	if refusal := external.RefuseReminder(req.cmd.Actor); refusal != nil {
+		return Result{}, x.Refused(found.District, code, refusal)
 	}
-	if r.cmd.Values[Reason] != "" {
+	if req.cmd.Values[Reason] != "" {
 		return Result{}, errs.New(ErrInvalid, "a reminder about an external case cannot have a text")
 	}
-	by, err := x.Rights.AuthorIn(ctx, found.District)
+
+	author, err := x.Rights.AuthorIn(ctx, found.District)
 	if err != nil {
 		return Result{}, err
 	}
-	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
-	result.Entry = casefile.Entry{Kind: casefile.Reminded, At: r.now, Actor: r.cmd.Actor}
-	err = x.Districts.AppendEvidence(ctx, d.Register.District, by, func(s *register.State) ([]register.Record, error) {
-		d.Reminder = s.Reminders()[d.Code()]
-		if result.Replayed = d.IsReminded() && d.Calendar().DateOf(d.Reminder.At) == d.Calendar().DateOf(r.now); result.Replayed {
+
+	result := externalResult(req, found.District, code, casefile.Reminded)
+	newRecords := func(state *register.State) ([]register.Record, error) {
+		cal := external.Calendar()
+		external.Reminder = state.Reminders()[code]
+		result.Replayed = external.IsReminded() && cal.DateOf(external.Reminder.At) == cal.DateOf(req.now)
+		if result.Replayed {
 			return nil, nil
 		}
-		return []register.Record{register.Evidence(register.ListReminderKind, d.Code(), register.Reminder{Leader: r.cmd.Actor, Listed: d.Last().Day})}, nil
-	})
+
+		reminder := register.Reminder{Leader: req.cmd.Actor, Listed: external.Last().Day}
+		return []register.Record{register.Evidence(register.ListReminderKind, code, reminder)}, nil
+	}
+	err = x.Districts.AppendEvidence(ctx, external.Register.District, author, newRecords)
 	return result, err
+}
+
+// externalResult returns the result of a command on the external case with a code. The code serves as both id and
+// number. The entry only describes the command, and is in no journal.
+func externalResult(req *request, district, code string, kind casefile.Kind) Result {
+	return Result{
+		Command:    req.cmd.ID,
+		District:   district,
+		Case:       code,
+		Number:     code,
+		Entry:      casefile.Entry{Kind: kind, At: req.now, Actor: req.cmd.Actor},
+		isExternal: true,
+	}
 }

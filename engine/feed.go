@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"math"
 
@@ -26,26 +25,30 @@ import (
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
-	ctx, q, err := c.begin(ctx, core.RegisterQuery) // what is only projected has no position yet
+	// An entry that is due but not stored has no position yet, so this query projects none.
+	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.Rights.DistrictFor(ctx, auth.OpFeed)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return nil, err
 	}
 	if limit < 1 {
 		return nil, errs.New(ErrInvalid, "the limit must be at least 1")
 	}
-	state, err := q.Districts.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
+
+	// The register is read before the log, so that no entry which a restore loses meanwhile gets the later epoch.
+	state, err := call.Districts.Register(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
+
 	cases := map[uuid.UUID]*presenter.Case{} // nil for a hidden case
-	for rec, err := range q.Store.Log(ctx, district, after.Position) {
+	for rec, err := range call.Store.Log(ctx, district, after.Position) {
 		if err != nil {
 			return events, errmap.Wrap(err)
 		}
@@ -53,62 +56,82 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		if err != nil {
 			return events, errmap.Wrap(err)
 		}
-		d, isKnown := cases[rec.Case]
+
+		described, isKnown := cases[rec.Case]
 		if !isKnown {
-			l, err := q.LoadCase(ctx, store.Key{District: district, Case: rec.Case})
+			described, err = call.describeUnlessHidden(ctx, store.Key{District: district, Case: rec.Case})
 			if err != nil {
 				return events, err
 			}
-			isHidden, err := q.Rights.IsHidden(ctx, l.Machine, l.Case)
-			if err != nil {
-				return events, err
-			}
-			if !isHidden {
-				if d, err = q.Read.DescribeFully(ctx, l); err != nil {
-					return events, err
-				}
-			}
-			cases[rec.Case] = d
+			cases[rec.Case] = described
 		}
-		if d == nil {
+		if described == nil {
 			continue
 		}
-		event := d.Event(&entry, rec.Position)
-		if event.ParentKey, err = q.ParentKey(ctx, d.File); err != nil {
+
+		event := described.Event(&entry, rec.Position)
+		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
+		event.ParentKey, err = call.ParentKey(ctx, described.File)
+		if err != nil {
 			return events, err
 		}
-		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
-		if events = append(events, event); len(events) == limit {
+
+		events = append(events, event)
+		if len(events) == limit {
 			break
 		}
 	}
 	return events, nil
 }
 
+// describeUnlessHidden reads a case with its journal. It returns nil if the case is hidden from the caller.
+func (c call) describeUnlessHidden(ctx context.Context, key store.Key) (*presenter.Case, error) {
+	stored, err := c.LoadCase(ctx, key)
+	if err != nil {
+		return nil, err
+	}
+
+	isHidden, err := c.Rights.IsHidden(ctx, stored.Machine, stored.Case)
+	if err != nil {
+		return nil, err
+	}
+	if isHidden {
+		return nil, nil
+	}
+	return c.Read.DescribeFully(ctx, stored)
+}
+
 // FeedStart returns the position from which to resume reading the log of the client's district:
 // the given position, in the current epoch. For nil it returns the end of the log. A position that
 // the log has lost, or has never had, is an ErrGone.
 func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	district, err := q.Rights.DistrictFor(ctx, auth.OpFeed)
+	district, err := call.Rights.DistrictFor(ctx, auth.OpFeed)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	state, err := q.Districts.Register(ctx, district)
+
+	state, err := call.Districts.Register(ctx, district)
 	if err != nil {
 		return view.FeedID{}, err
 	}
-	ends, err := q.Store.Districts(ctx, district)
-	if err != nil || len(ends) == 0 {
-		return view.FeedID{}, cmp.Or[error](errmap.Wrap(err), errmap.NoDistrict(district))
+	ends, err := call.Store.Districts(ctx, district)
+	if err != nil {
+		return view.FeedID{}, errmap.Wrap(err)
 	}
+	if len(ends) == 0 {
+		return view.FeedID{}, errmap.NoDistrict(district)
+	}
+
+	epoch := state.Epoch().ID
+	logEnd := ends[0].Log
 	if after == nil {
-		return view.FeedID{Epoch: state.Epoch().ID, Position: ends[0].Log}, nil
+		return view.FeedID{Epoch: epoch, Position: logEnd}, nil
 	}
-	return view.FeedID{Epoch: state.Epoch().ID, Position: after.Position}, checkFeedID(state, ends[0].Log, *after)
+	return view.FeedID{Epoch: epoch, Position: after.Position}, checkFeedID(state, logEnd, *after)
 }
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
@@ -127,6 +150,7 @@ func checkFeedID(state *register.State, end int64, id view.FeedID) error {
 	if id.Position <= shared {
 		return nil
 	}
+
 	lost := &LostError{Shared: view.FeedID{Epoch: state.Epoch().ID, Position: shared}}
 	return errs.New(ErrGone, "the database was rolled back, and this position was lost").
 		WithHint("discard what you have read after %s, and resume from there", lost.Shared.String()).

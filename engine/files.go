@@ -33,29 +33,39 @@ import (
 // File is a procedure file or a district file, with a way to find the files that it refers to.
 type File = source.File
 
-// LookupIn returns a function for Config.Procedures that finds the procedures among files. NAME is the first file that
-// declares it. The files are read once, on first use, because a folder may hold those of a
-// whole province.
+// LookupIn returns a function for Config.Procedures that finds the procedures among files, by NAME or NAME@VERSION.
+// NAME alone finds the first file that declares it. The files are read once, on first use, because a folder may hold
+// those of a whole province.
 func LookupIn(files iter.Seq[File]) source.Lookup {
-	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
-	read := sync.OnceFunc(func() {
-		for f := range files {
-			if source.KindOf(f.Text) != source.KindProcedure {
+	found := map[string]File{}       // by NAME and NAME@VERSION
+	duplicates := map[string]error{} // by NAME@VERSION
+
+	readFiles := sync.OnceFunc(func() {
+		for file := range files {
+			if source.KindOf(file.Text) != source.KindProcedure {
 				continue
 			}
-			d := source.Read(f.Text).Definition
-			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, exists := found[version]; exists {
-				duplicates[version] = &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
+
+			definition := source.Read(file.Text).Definition
+			versioned := definition.Name + "@" + strconv.Itoa(definition.Version)
+			if other, exists := found[versioned]; exists {
+				duplicates[versioned] = &source.DuplicateError{
+					Procedure: definition.Name,
+					Version:   definition.Version,
+					Files:     [2]string{other.Name, file.Name},
+				}
 			}
-			found[version] = f
-			if _, exists := found[d.Name]; !exists {
-				found[d.Name] = f
+
+			found[versioned] = file
+			if _, exists := found[definition.Name]; !exists {
+				found[definition.Name] = file
 			}
 		}
 	})
+
 	return func(name string) ([]byte, error) {
-		if read(); found[name].Text == nil {
+		readFiles()
+		if found[name].Text == nil {
 			return nil, fs.ErrNotExist
 		}
 		return found[name].Text, duplicates[name]
@@ -68,7 +78,8 @@ type ownFiles struct {
 	calendars             map[string]File
 	framework             *finding.Framework
 	declared              map[string]string // the names of files, by the kind and name that they declare
-	// log gets their warnings. It is never silent, so that a program without Config.Log learns why an edit has no effect.
+	// log gets their warnings. It is never silent, so that a program without Config.Log learns why an edit has
+	// no effect.
 	log *slog.Logger
 }
 
@@ -76,27 +87,37 @@ type ownFiles struct {
 // are loaded.
 func readOwnFiles(config *Config) (*ownFiles, error) {
 	own := &ownFiles{
-		calendars: map[string]File{}, declared: map[string]string{}, log: cmp.Or(config.Log, slog.Default()),
+		calendars: map[string]File{},
+		declared:  map[string]string{},
+		log:       cmp.Or(config.Log, slog.Default()),
 	}
-	for i, d := range config.Definitions {
-		name := "Definitions[" + strconv.Itoa(i) + "]"
-		if d != nil { // validate reports it
-			own.procedures = append(own.procedures, File{Name: name, Text: source.Format(d)})
+
+	for i, definition := range config.Definitions {
+		if definition == nil {
+			continue // Config.validate reports it
 		}
+		name := "Definitions[" + strconv.Itoa(i) + "]"
+		own.procedures = append(own.procedures, File{Name: name, Text: source.Format(definition)})
 	}
 	if config.Files == nil {
 		return own, nil
 	}
+
 	found := 0
 	err := fs.WalkDir(config.Files, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch ext := path.Ext(name); {
-		case err != nil:
+		if err != nil {
 			return err
-		case entry.IsDir() && name != "." && entry.Name()[0] == '.':
+		}
+
+		isHiddenFolder := entry.IsDir() && name != "." && entry.Name()[0] == '.'
+		if isHiddenFolder {
 			return fs.SkipDir
-		case entry.IsDir() || ext != ".yaml" && ext != ".yml":
+		}
+		isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+		if entry.IsDir() || !isYAML {
 			return nil
 		}
+
 		found++
 		text, err := fs.ReadFile(config.Files, name)
 		if err != nil {
@@ -107,32 +128,37 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 	if err != nil {
 		return nil, errs.Invalid(err)
 	}
+
 	if found == 0 {
 		return nil, errs.New(ErrInvalid, "Config.Files has no .yaml file")
 	}
 	return own, nil
 }
 
-func (own *ownFiles) add(f File) error {
-	switch source.KindOf(f.Text) {
+// add keeps a file with the others of its kind. It parses a calendar or a framework at once, and ignores a file of an
+// unknown kind.
+func (own *ownFiles) add(file File) error {
+	switch source.KindOf(file.Text) {
 	case source.KindProcedure:
-		own.procedures = append(own.procedures, f)
+		own.procedures = append(own.procedures, file)
 	case source.KindDistrict:
-		own.districts = append(own.districts, f)
+		own.districts = append(own.districts, file)
 	case source.KindCalendar:
-		cal, err := source.Calendar(f.Name, f.Text)
+		cal, err := source.Calendar(file.Name, file.Text)
 		if err != nil {
 			return err
 		}
-		own.calendars[cal.Data().Name] = f
-		return own.declare(source.KindCalendar, cal.Data().Name, f)
+		own.calendars[cal.Data().Name] = file
+		return own.declare(source.KindCalendar, cal.Data().Name, file)
 	case source.KindFramework:
-		framework, err := shipped.Read(f.Name, f.Text)
+		framework, err := shipped.Read(file.Name, file.Text)
 		if err != nil {
 			return err
 		}
 		own.framework = framework
-		return own.declare(source.KindFramework, "framework", f) // all districts have the same
+
+		// All districts have the same framework, so the fixed name makes any second one an error.
+		return own.declare(source.KindFramework, "framework", file)
 	}
 	return nil
 }
@@ -149,18 +175,19 @@ func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
 
 // offer makes a configuration find the calendars and the framework among the files before any other.
 func (own *ownFiles) offer(config *Config) {
-	calendars := config.Calendars
 	if len(own.calendars) > 0 {
+		fallback := config.Calendars
 		config.Calendars = func(name string) (*calendar.Calendar, error) {
-			if f, ok := own.calendars[name]; ok {
-				return source.Calendar(f.Name, f.Text)
+			if file, ok := own.calendars[name]; ok {
+				return source.Calendar(file.Name, file.Text)
 			}
-			if calendars == nil {
+			if fallback == nil {
 				return nil, i18n.NewError("there is no calendar «%s» among the files", name)
 			}
-			return calendars(name)
+			return fallback(name)
 		}
 	}
+
 	if own.framework != nil {
 		config.Indicators = func() (*finding.Framework, error) { return own.framework, nil }
 	}
@@ -170,32 +197,45 @@ func (own *ownFiles) offer(config *Config) {
 func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
 	var published []catalogue.Published
 	if len(own.procedures) > 0 {
-		if published, err = e.core.Districts.Publish(ctx, own.procedures); err != nil {
+		published, err = e.core.Districts.Publish(ctx, own.procedures)
+		if err != nil {
 			return err
 		}
 	}
-	var first, merged []ownDistrict // a district is loaded after those that it continues
-	var ids []string
-	for _, f := range own.districts {
-		d := ownDistrict{f, source.District(f.Name, f.Text), published}
-		if err := d.parsed.Faults().Err(); err != nil {
+
+	// A district that was formed by a merger is loaded after those that it continues.
+	var (
+		first, merged []ownDistrict
+		ids           []string
+	)
+	for _, file := range own.districts {
+		district := ownDistrict{File: file, parsed: source.District(file.Name, file.Text), procedures: published}
+		if err := district.parsed.Faults().Err(); err != nil {
 			return errs.Invalid(err)
 		}
-		if err := own.declare(source.KindDistrict, d.parsed.District, f); err != nil {
+		if err := own.declare(source.KindDistrict, district.parsed.District, file); err != nil {
 			return errs.Invalid(err)
 		}
-		if ids = append(ids, d.parsed.District); len(d.parsed.Continues) == 0 {
-			first = append(first, d)
+
+		ids = append(ids, district.parsed.District)
+		if len(district.parsed.Continues) == 0 {
+			first = append(first, district)
 		} else {
-			merged = append(merged, d)
+			merged = append(merged, district)
 		}
 	}
-	for _, d := range slices.Concat(first, merged) {
-		d.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
-		if err := districts.RetryConflicts(func() error { return e.loadOwnDistrict(ctx, d, ids, own.log) }); err != nil {
+
+	// Other replicas may be starting with the same files, so a conflict is retried.
+	for _, district := range slices.Concat(first, merged) {
+		district.Beside = func(name string) ([]byte, error) { return own.calendars[name].Text, nil }
+
+		load := func() error { return e.loadOwnDistrict(ctx, district, ids, own.log) }
+		if err := districts.RetryConflicts(load); err != nil {
 			return err
 		}
-		if err := districts.RetryConflicts(func() error { return e.followOwnVersions(ctx, d, own.log) }); err != nil {
+
+		followVersions := func() error { return e.followOwnVersions(ctx, district, own.log) }
+		if err := districts.RetryConflicts(followVersions); err != nil {
 			return err
 		}
 	}
@@ -210,26 +250,44 @@ type ownDistrict struct {
 }
 
 // newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
-// the district should now run, because its file names none. unused has any other that is newer.
-func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []catalogue.Published, err error) {
-	state, err := e.core.Districts.Register(ctx, d.parsed.District)
+// the district should now run, because its file names none. unused has any other that is newer. current is the
+// district as the store has it.
+func (e *Engine) newerVersions(
+	ctx context.Context, own ownDistrict, current *organisation.File,
+) (follow map[string]int, unused []catalogue.Published, err error) {
+	state, err := e.core.Districts.Register(ctx, own.parsed.District)
 	if err != nil {
 		return nil, nil, err
 	}
 	now, err := e.core.Node.Clock.Trusted(ctx)
-	org, follow := state.Timeline.Latest(), map[string]int{}
-	if err != nil || org.ContinuedBy() != "" || state.HasLeft() || max(d.parsed.Revision, 1) < state.Revision {
+	if err != nil {
 		return nil, nil, errmap.Wrap(err)
 	}
-	for _, p := range d.procedures {
-		isUnnamed := slices.ContainsFunc(d.parsed.Procedures, func(x organisation.Procedure) bool { return x.Name == p.Name && x.Version == 0 })
-		isAdopted := slices.ContainsFunc(current.Procedures, func(x organisation.Procedure) bool { return x.Name == p.Name && x.Version == 0 })
-		switch running := org.Version(p.Name); {
-		case running == 0 || p.Version <= running:
-		case isUnnamed && !isAdopted && p.Legal.From <= state.LatestCalendar().DateOf(now):
-			follow[p.Name] = max(follow[p.Name], p.Version)
-		default:
-			unused = append(unused, p)
+
+	// A district that was merged into another, or has moved to another database, opens no cases here. And a
+	// replica with an outdated file must not undo a change.
+	org := state.Timeline.Latest()
+	isClosed := org.ContinuedBy() != "" || state.HasLeft()
+	isFileOutdated := max(own.parsed.Revision, 1) < state.Revision
+	if isClosed || isFileOutdated {
+		return nil, nil, nil
+	}
+
+	follow = map[string]int{}
+	for _, published := range own.procedures {
+		running := org.Version(published.Name) // 0 if the district does not run the procedure
+		if running == 0 || published.Version <= running {
+			continue
+		}
+
+		// In the stored district, a procedure has no version if one was adopted with package admin.
+		hasNoVersion := func(p organisation.Procedure) bool { return p.Name == published.Name && p.Version == 0 }
+		followsFiles := slices.ContainsFunc(own.parsed.Procedures, hasNoVersion)
+		isAdopted := slices.ContainsFunc(current.Procedures, hasNoVersion)
+		if followsFiles && !isAdopted && published.Legal.From <= state.LatestCalendar().DateOf(now) {
+			follow[published.Name] = max(follow[published.Name], published.Version)
+		} else {
+			unused = append(unused, published)
 		}
 	}
 	return follow, unused, nil
@@ -244,123 +302,170 @@ func setVersions(f *organisation.File, versions map[string]int) {
 
 // followOwnVersions has a district run the newer versions that it should follow, and changes nothing else. It warns of
 // those that stay unused.
-func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog.Logger) error {
-	current, position, err := e.core.Districts.CurrentFile(ctx, d.parsed.District)
+func (e *Engine) followOwnVersions(ctx context.Context, own ownDistrict, log *slog.Logger) error {
+	current, position, err := e.core.Districts.CurrentFile(ctx, own.parsed.District)
 	if err != nil {
 		return err
 	}
-	follow, unused, err := e.newerVersions(ctx, d, current)
-	for _, p := range unused {
-		log.WarnContext(ctx, "new cases do not get this version: the district's file names another, another was adopted, or it has not taken effect",
-			"district", d.parsed.District, "procedure", p.Name, "version", p.Version)
-	}
-	if err != nil || len(follow) == 0 {
+	follow, unused, err := e.newerVersions(ctx, own, current)
+	if err != nil {
 		return err
 	}
+
+	for _, published := range unused {
+		log.WarnContext(ctx, "new cases do not get this version: the district's file names another, another was adopted, or it has not taken effect",
+			"district", own.parsed.District, "procedure", published.Name, "version", published.Version)
+	}
+	if len(follow) == 0 {
+		return nil
+	}
+
 	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
+
+	// The stored district is loaded again, and not the program's file, so that only the versions change.
 	setVersions(current, follow)
-	_, err = e.core.Districts.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, districts.LoadOptions{
-		By: register.CommandLine, Position: position, IgnoresBase: true, KeepsRules: true,
-		Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
+	file := File{Name: source.Generated, Text: source.FormatDistrict(current)}
+	_, err = e.core.Districts.Load(ctx, file, districts.LoadOptions{
+		By:          register.CommandLine,
+		Position:    position,
+		IgnoresBase: true,
+		KeepsRules:  true,
+		Amend:       func(f *source.DistrictFile) { f.AllowsVacancies = true },
 	})
 	return err
 }
 
-// loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if
-// an earlier attempt was interrupted.
-func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside []string, log *slog.Logger) error {
-	district := d.parsed.District
-	revision := max(d.parsed.Revision, 1)
-	base, _ := d.Beside(d.parsed.Calendar)
-	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(d.Text, base), []byte("\r\n"), []byte("\n")))
+// loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if an earlier
+// attempt was interrupted. alongside has the ids of all districts of Config.Files, which may not be loaded yet.
+func (e *Engine) loadOwnDistrict(ctx context.Context, own ownDistrict, alongside []string, log *slog.Logger) error {
+	district := own.parsed.District
+	revision := max(own.parsed.Revision, 1)
+	itemName := strconv.Itoa(revision)
+
+	// The digest shows an edit of the file or its calendar, whatever their line endings. It is stored under the
+	// revision, with a question mark until the load is complete.
+	calendarText, _ := own.Beside(own.parsed.Calendar)
+	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(own.Text, calendarText), []byte("\r\n"), []byte("\n")))
 	digest := hex.EncodeToString(sum[:])
-	name := strconv.Itoa(revision)
+	unfinished := digest + "?"
+	putDigest := func(value string) error {
+		return errmap.Wrap(kv.Revision.PutBytes(ctx, e.core.Store, district, itemName, []byte(value)))
+	}
+
 	state, err := e.core.Node.Registers.Refresh(ctx, district)
+	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
+		return errmap.Wrap(err)
+	}
 	isNew := errors.Is(err, directory.ErrNoDistrict)
-	if err != nil && !isNew {
-		return errmap.Wrap(err)
-	}
-	stored, err := kv.Revision.Bytes(ctx, e.core.Store, district, name)
+
+	stored, err := kv.Revision.Bytes(ctx, e.core.Store, district, itemName)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	switch {
-	case isNew || revision > max(state.Revision, 1):
-	case revision < state.Revision || string(stored) == digest:
-		return nil
-	case string(stored) != digest+"?" || revision != state.Revision:
-		log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+
-			strconv.Itoa(revision+1)+"»", "file", d.Name)
-		return nil
+
+	isNewer := isNew || revision > max(state.Revision, 1)
+	if !isNewer {
+		isOutdated := revision < state.Revision
+		isLoaded := string(stored) == digest
+		if isOutdated || isLoaded {
+			return nil
+		}
+
+		// Unless its load was interrupted, the file differs from the stored district without a higher revision.
+		wasInterrupted := string(stored) == unfinished && revision == state.Revision
+		if !wasInterrupted {
+			log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write «revision: "+
+				strconv.Itoa(revision+1)+"»", "file", own.Name)
+			return nil
+		}
 	}
-	putRevision := func(value string) error {
-		return errmap.Wrap(kv.Revision.PutBytes(ctx, e.core.Store, district, name, []byte(value)))
-	}
-	options, err := e.ownOptions(ctx, d, isNew)
-	if options.Alongside = alongside; err == nil {
-		err = putRevision(digest + "?")
-	}
+
+	options, err := e.ownOptions(ctx, own, isNew)
 	if err != nil {
+		return err
+	}
+	options.Alongside = alongside
+
+	if err := putDigest(unfinished); err != nil {
 		return err
 	}
 	if err := e.core.Districts.CheckClock(ctx); err != nil {
 		return err
 	}
-	result, err := e.core.Districts.Load(ctx, d.File, options)
+	loaded, err := e.core.Districts.Load(ctx, own.File, options)
 	if err != nil {
 		return err
 	}
-	if len(d.parsed.People()) == 0 { // SetStaff will return the others
-		result.Warnings = source.CalendarWarnings(d.parsed.Calendar+".yaml", base)
+
+	// A file without officers gets only the warnings about its calendar. SetStaff will return the others.
+	warnings := loaded.Warnings
+	if len(own.parsed.People()) == 0 {
+		warnings = source.CalendarWarnings(own.parsed.Calendar+".yaml", calendarText)
 	}
-	for _, warning := range result.Warnings {
+	for _, warning := range warnings {
 		log.WarnContext(ctx, warning.In(i18n.EN))
 	}
-	return putRevision(digest)
+	return putDigest(digest)
 }
 
 // ownOptions returns how a district file of Config.Files is loaded. A file that lists no officer leaves the staff to
 // SetStaff of package admin.
-func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o districts.LoadOptions, err error) {
-	hasStaff := len(d.parsed.People()) > 0
-	current := new(organisation.File)
-	var follow map[string]int
+func (e *Engine) ownOptions(ctx context.Context, own ownDistrict, isNew bool) (districts.LoadOptions, error) {
+	var (
+		current  = new(organisation.File)
+		position int64
+		follow   map[string]int
+		err      error
+	)
 	if !isNew {
-		if current, o.Position, err = e.core.Districts.CurrentFile(ctx, d.parsed.District); err != nil {
-			return o, err
+		current, position, err = e.core.Districts.CurrentFile(ctx, own.parsed.District)
+		if err != nil {
+			return districts.LoadOptions{}, err
 		}
-		follow, _, err = e.newerVersions(ctx, d, current)
-	}
-	o.By, o.IgnoresBase = register.CommandLine, true // its revision orders such a file, which may come from another database
-	o.Amend = func(f *source.DistrictFile) {
-		setVersions(f.File, follow)
-		if f.Revision = max(f.Revision, 1); !hasStaff {
-			f.AllowsVacancies = true
-			keepStaff(f.File, current)
+		follow, _, err = e.newerVersions(ctx, own, current)
+		if err != nil {
+			return districts.LoadOptions{}, err
 		}
 	}
-	return o, err
+
+	hasStaff := len(own.parsed.People()) > 0
+	amend := func(file *source.DistrictFile) {
+		setVersions(file.File, follow)
+		file.Revision = max(file.Revision, 1)
+		if !hasStaff {
+			file.AllowsVacancies = true
+			keepStaff(file.File, current)
+		}
+	}
+
+	// The file may have been exported from another database, so its revision orders it, and not the base it names.
+	return districts.LoadOptions{By: register.CommandLine, Position: position, IgnoresBase: true, Amend: amend}, nil
 }
 
 // keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
 // heads and leave, and the units and bindings that the file does not mention.
-func keepStaff(f, current *organisation.File) {
-	isSucceeded := func(id string) bool {
-		return slices.ContainsFunc(f.Units, func(u organisation.Unit) bool { return slices.Contains(u.Succeeds, id) })
+func keepStaff(file, current *organisation.File) {
+	hasSuccessor := func(id string) bool {
+		succeeds := func(unit organisation.Unit) bool { return slices.Contains(unit.Succeeds, id) }
+		return slices.ContainsFunc(file.Units, succeeds)
 	}
-	for _, u := range current.Units {
-		if own := f.Unit(u.ID); own != nil {
-			own.Officers, own.Head = u.Officers, u.Head
-		} else if !isSucceeded(u.ID) {
-			f.Units = append(f.Units, u)
+	for _, unit := range current.Units {
+		if listed := file.Unit(unit.ID); listed != nil {
+			listed.Officers = unit.Officers
+			listed.Head = unit.Head
+		} else if !hasSuccessor(unit.ID) {
+			file.Units = append(file.Units, unit)
 		}
 	}
-	for _, b := range current.Roles {
-		if !slices.ContainsFunc(f.Roles, func(own organisation.Binding) bool { return own.Role == b.Role }) {
-			f.Roles = append(f.Roles, b)
+
+	for _, binding := range current.Roles {
+		hasSameRole := func(listed organisation.Binding) bool { return listed.Role == binding.Role }
+		if !slices.ContainsFunc(file.Roles, hasSameRole) {
+			file.Roles = append(file.Roles, binding)
 		}
 	}
-	f.Leave = current.Leave
+
+	file.Leave = current.Leave
 }

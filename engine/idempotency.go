@@ -1,0 +1,100 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// replay answers a command whose id was accepted before with the entry made then, provided
+// that the content is the same.
+func (x executor) replay(ctx context.Context, req *request, first store.Record) (Result, error) {
+	entry, private, err := x.readCommand(ctx, req.key.District, first)
+	if err != nil {
+		return Result{}, err
+	}
+	if err := x.checkIsRetry(ctx, req, first.Case, &entry, private); err != nil {
+		return Result{}, err
+	}
+
+	// A refusal by the loop policy is journalled under the command's id, so its retry is refused again.
+	if entry.Kind == casefile.RefusedByPolicy {
+		return Result{}, x.loopPolicyError(ctx, req, &entry)
+	}
+
+	row, err := x.Node.Cases.CaseRow(ctx, store.Key{District: req.key.District, Case: first.Case})
+	if err != nil {
+		return Result{}, errmap.Wrap(err)
+	}
+	result := Result{
+		Command:  req.id.String(),
+		District: req.key.District,
+		Case:     first.Case.String(),
+		Number:   row.Number.String(),
+		Entry:    entry,
+		Replayed: true,
+	}
+
+	after, err := x.foldAfter(ctx, &result)
+	if err != nil {
+		return Result{}, err
+	}
+	result.Entry = x.entryToShow(entry)
+	result.BeyondCalendar = after.BeyondCalendar()
+	return result, nil
+}
+
+// checkIsRetry returns an ErrConflict unless a request repeats the command that was accepted under its id. That
+// command made the entry first in the case caseID, and stored the values private.
+func (x executor) checkIsRetry(
+	ctx context.Context, req *request, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
+) error {
+	// Two services may use the same id for different applicants, so equal content proves nothing between them.
+	hasKey := req.newCase != nil && req.newCase.Key != ""
+	if hasKey && x.Who.IsApplicant() && first.Service != req.service.Name {
+		return errKeyInUse(req.newCase.Key)
+	}
+
+	digest, salted := req.digest(private)
+	if digest == first.Digest {
+		return nil
+	}
+
+	// Once a value is erased with its salt, the two commands can no longer be compared, and the request passes as a
+	// retry. An opening with a key gets no benefit of that doubt, because the first may have been another person's.
+	if hasKey {
+		return errKeyInUse(req.newCase.Key)
+	}
+	if isPartlyErased := salted != len(record.Commitments(first)); isPartlyErased {
+		return nil
+	}
+
+	x.Config.Log.WarnContext(ctx, "a command id was reused with different content",
+		"district", req.key.District, "case", caseID.String(), "command", req.id.String())
+	return errs.New(ErrConflict, "this command id was already used for a different command").
+		WithHint("use a new id for a new command")
+}
+
+// readCommand returns the entry of an accepted command, and the private values that were stored with it.
+func (x executor) readCommand(
+	ctx context.Context, district string, rec store.Record,
+) (casefile.Entry, []store.PrivateValue, error) {
+	entry, err := record.DecodeEntry(rec)
+	if err != nil {
+		return entry, nil, errmap.Wrap(err)
+	}
+	private, err := x.Store.Private(ctx, district, rec.Case)
+	if err != nil {
+		return entry, nil, errmap.Wrap(err)
+	}
+
+	isOfOtherEntry := func(value store.PrivateValue) bool { return value.Seq != rec.Seq }
+	return entry, slices.DeleteFunc(private, isOfOtherEntry), nil
+}
