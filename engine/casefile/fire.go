@@ -19,11 +19,14 @@ const maxFired = 100_000
 // next one.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		if ch := d.c.doubtedChild(); ch != nil {
-			if err := d.askToReturn(ch); err != nil {
+		// A case has one request for a correction at a time. So the head is asked about a reopened
+		// child here, as soon as any entry has left the case without a request.
+		if child := d.c.doubtedChild(); child != nil {
+			if err := d.askToReturn(child); err != nil {
 				return err
 			}
 		}
+
 		d.setFacts(nil, "", d.c.At)
 		next, err := d.nextAlarm(true)
 		if err != nil {
@@ -33,6 +36,7 @@ func (d *decider) fireTimers(now time.Time) error {
 			d.out.Wake = next.at
 			return nil
 		}
+
 		if err := d.fire(&next); err != nil {
 			return err
 		}
@@ -64,66 +68,74 @@ func (d *decider) fire(a *alarm) error {
 	return d.recordDeadline(a)
 }
 
-// recordDeadline records that a due, a target or a warning has passed.
+// recordDeadline records that a due date, a target or a warning has passed.
 func (d *decider) recordDeadline(a *alarm) error {
 	e := d.draftAlarm(a, Expired)
-	e.Deadline = DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due, Class: Overdue}
+	e.Deadline = DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due}
+
 	switch {
 	case a.rank == rankTarget:
 		e.Kind = TargetMissed
 		e.Deadline.Due = a.timer.Target
-		e.Deadline.Class = ""
-	case a.rank == rankWarning && a.isReminder:
-		e.Kind = Warned
-		e.Deadline.Class = Reminder
-		e.Deadline.WarningIndex = a.warningIndex
 	case a.rank == rankWarning:
 		e.Kind = Warned
-		e.Deadline.Class = AdvanceWarning
 		e.Deadline.WarningIndex = a.warningIndex
+		e.Deadline.Class = AdvanceWarning
+		if a.isReminder {
+			e.Deadline.Class = Reminder
+		}
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
 		e.Deadline.Class = WaitOver
+	default:
+		e.Deadline.Class = Overdue
 	}
+
 	return d.emit(e)
 }
 
-// takeAutomatic takes a move that fell due, or uses it up if it cannot be taken.
-func (d *decider) takeAutomatic(a *alarm) error {
-	d.setView(calendar.Later(a.at, d.c.At))
+// takeAutomatic takes a move that fell due. A move that cannot be taken is used up, or its alarm would fire
+// again at once.
+func (d *decider) takeAutomatic(trigger *alarm) error {
+	d.setView(calendar.Later(trigger.at, d.c.At))
 	if d.waive&WaiveTimed != 0 {
-		return d.skipMove(a, Unobserved)
+		return d.skipMove(trigger, Unobserved)
 	}
-	err := d.chooseBranch(a.move, nil, a.at)
-	if err == nil && d.endsUnanswerable(a) {
-		return d.skipMove(a, Vacant)
+
+	if err := d.chooseBranch(trigger.move, nil, trigger.at); err != nil {
+		return d.skipIfRefused(trigger, err)
 	}
-	d.plan.isAutomatic = true
-	if err != nil {
-		return d.skipIfRefused(a, err)
+	if d.endsUnanswerable(trigger) {
+		return d.skipMove(trigger, Vacant)
 	}
+
+	d.plan.isAutomatic = true // no person makes the move that a parent's end calls for, either
 	if d.plan.to != nil {
 		d.planDeparture(Engine, "", nil)
-		if err = d.assignHolder(""); err == nil {
-			err = d.liftAfter(a.at)
+		if err := d.assignHolder(""); err != nil {
+			return d.skipIfRefused(trigger, err)
+		}
+		if err := d.liftAfter(trigger.at); err != nil {
+			return d.skipIfRefused(trigger, err)
 		}
 	}
-	if err != nil {
-		return d.skipIfRefused(a, err)
-	}
-	e := d.draftAlarm(a, Moved)
-	d.describeTrigger(e, a)
-	e.IsSilence = d.endsInSilence(a)
-	if err = d.takeMove(e); err != nil {
+
+	e := d.draftAlarm(trigger, Moved)
+	d.describeTrigger(e, trigger)
+	e.IsSilence = d.endsInSilence(trigger)
+	if err := d.takeMove(e); err != nil {
 		d.drop()
-		return d.skipIfRefused(a, err)
+		return d.skipIfRefused(trigger, err)
 	}
 	return nil
 }
 
-// endsInSilence reports whether the planned move is a timeout that ends a child case. The end of a wait for a date is none.
+// endsInSilence reports whether the planned move is a timeout that ends a child case. The end of a wait for a date
+// is not such a timeout.
 func (d *decider) endsInSilence(a *alarm) bool {
 	isTimeout := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
-	return isTimeout && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForDate && d.plan.to != nil && d.plan.to.Final()
+	isChild := d.c.Parent.Case != ""
+	endsCase := d.plan.to != nil && d.plan.to.Final()
+	return isTimeout && isChild && endsCase && d.c.Wait != procedure.WaitsForDate
 }
 
 // endsUnanswerable reports whether a timeout would end a child case that no officer could work on, or
@@ -133,24 +145,32 @@ func (d *decider) endsUnanswerable(a *alarm) bool {
 	if !d.endsInSilence(a) {
 		return false
 	}
-	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
-	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
+
+	// If this very decision has reopened the case, it was closed when the time ran out.
+	isReopeningByParent := func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent }
+	if slices.ContainsFunc(d.out.Entries, isReopeningByParent) {
+		return true
+	}
+
+	// An applicant can answer although the unit has no officer.
+	return d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
 func (d *decider) skipIfRefused(a *alarm, err error) error {
-	r, ok := errors.AsType[*Refusal](err)
+	refusal, ok := errors.AsType[*Refusal](err)
 	if !ok {
 		return err
 	}
-	reason := GuardFalse
-	switch r.Code {
+
+	switch refusal.Code {
 	case CodeGuardError:
-		reason = GuardFailed
+		return d.skipMove(a, GuardFailed)
 	case CodeNameTheUnit:
-		reason = Unbound
+		return d.skipMove(a, Unbound)
+	default:
+		return d.skipMove(a, GuardFalse)
 	}
-	return d.skipMove(a, reason)
 }
 
 // liftAfter lifts the deadlines that passed after a late move took effect, because the
@@ -162,6 +182,8 @@ func (d *decider) liftAfter(from time.Time) error {
 			i++
 			continue
 		}
+
+		// Lifting removes the deadline from the list, so i is then the index of the next one.
 		if err := d.liftDeadline(passed); err != nil {
 			return err
 		}
@@ -246,42 +268,50 @@ func (a *alarm) before(b *alarm) bool {
 	return a.warningIndex < b.warningIndex
 }
 
-// nextAlarm returns the earliest alarm, optionally ignoring warnings. Its rank is
-// rankNone if there is none.
-func (d *decider) nextAlarm(warnings bool) (alarm, error) {
+// nextAlarm returns the earliest alarm. Its rank is rankNone if there is none.
+func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	first := alarm{}
 	if !d.c.Started() || d.c.Ended() {
 		return first, nil
 	}
+
 	state := d.m.State(d.c.State)
-	timer := func(t *Timer, list []procedure.Warning) error {
-		if !warnings {
-			list = nil
+	offerTimer := func(t *Timer, warnings []procedure.Warning) error {
+		if !withWarnings {
+			warnings = nil
 		}
-		return d.offerTimerAlarms(&first, t, list)
+		return d.offerTimerAlarms(&first, t, warnings)
 	}
-	if err := timer(&d.c.Visit, state.WarnAt); err != nil {
+
+	if err := offerTimer(&d.c.Visit, state.WarnAt); err != nil {
 		return first, err
 	}
 	for i := range d.c.Clocks {
-		t := &d.c.Clocks[i]
-		if !t.Active {
+		clock := &d.c.Clocks[i]
+		if !clock.Active {
 			continue
 		}
-		if err := timer(t, d.m.Clock(t.Name).WarnAt); err != nil {
+		if err := offerTimer(clock, d.m.Clock(clock.Name).WarnAt); err != nil {
 			return first, err
 		}
 	}
-	if s := &d.c.Suspension; d.c.Suspended() {
-		if !s.Due.IsZero() {
-			d.offer(&first, alarm{at: s.Due.Add(calendar.Tick), rank: rankResume, name: EventResume})
+
+	// A suspended case makes no move. It can only resume, if the suspension has a limit.
+	if d.c.Suspended() {
+		if due := d.c.Suspension.Due; !due.IsZero() {
+			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: EventResume})
 		}
 		return first, nil
 	}
-	if f := &d.c.fold; f.awaitsDocuments && !d.c.Supplied && len(d.c.Lacks) == 0 && d.m.SupplementMove(state) != nil {
-		d.offer(&first, alarm{at: f.notBefore, rank: rankSupplied})
+
+	// The wait ends with the last requested document, and not when an officer notices it.
+	hasAllDocuments := d.c.fold.awaitsDocuments && len(d.c.Lacks) == 0
+	if hasAllDocuments && !d.c.Supplied && d.m.SupplementMove(state) != nil {
+		d.offer(&first, alarm{at: d.c.fold.notBefore, rank: rankSupplied})
 	}
-	return first, d.offerMoveAlarms(&first, state)
+
+	err := d.offerMoveAlarms(&first, state)
+	return first, err
 }
 
 // offer replaces first by a if a is earlier. No alarm takes effect before
@@ -302,72 +332,120 @@ func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.
 	if !t.Target.IsZero() && !t.TargetMissed {
 		d.offer(first, alarm{at: t.Target.Add(calendar.Tick), rank: rankTarget, name: t.Name, timer: t})
 	}
+
 	for i := range warnings {
 		at, err := d.warningAt(t, &warnings[i], i)
 		if err != nil {
 			return err
 		}
-		if !at.IsZero() {
-			d.offer(first, alarm{at: at, rank: rankWarning, name: t.Name, timer: t, warningIndex: i, isReminder: warnings[i].After})
+		if at.IsZero() {
+			continue
 		}
+
+		d.offer(first, alarm{
+			at:           at,
+			rank:         rankWarning,
+			name:         t.Name,
+			timer:        t,
+			warningIndex: i,
+			isReminder:   warnings[i].After,
+		})
 	}
 	return nil
 }
 
 // warningAt returns when a warning is to be given, or zero if it is not pending. Each
-// warning is given once for each due in force: an advance warning only
-// before expiry, a reminder only while late. Warnings are moved into office hours: an
-// advance warning back to the last close, a reminder on to the next opening. A warning
-// whose instant had already passed when the due was set is given then, unless this run
-// has had it before.
+// warning is given once for each due date in force: an advance warning only before expiry,
+// and a reminder only while the timer is late.
 func (d *decider) warningAt(t *Timer, w *procedure.Warning, index int) (time.Time, error) {
-	forDue, inRun := d.c.fold.hasWarned(t, index)
-	if forDue || t.Expired != w.After || w.After && t.Due.IsZero() {
+	isReminder := w.After
+	givenForDue, givenInRun := d.c.fold.hasWarned(t, index)
+	if givenForDue || t.Expired != isReminder {
 		return time.Time{}, nil
 	}
-	var at time.Time
-	var err error
-	if w.After {
-		if at, err = ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t))); !at.IsZero() {
-			at = d.cal.NextOpen(at)
-		}
-	} else if at, err = d.advanceWarningAt(t, w); !at.IsZero() {
-		at = d.cal.LastOpen(at)
-	}
-	if err != nil || inRun && at.Before(d.c.fold.notBefore) {
+
+	at, err := d.warningInOfficeHours(t, w)
+	if err != nil {
 		return time.Time{}, err
+	}
+
+	// A warning whose time had already passed when the due date was set is given at once,
+	// unless this run has had it before.
+	if givenInRun && at.Before(d.c.fold.notBefore) {
+		return time.Time{}, nil
 	}
 	return at, nil
 }
 
-// advanceWarningAt returns the instant of a warning before the due, not yet moved into
-// office hours. A warning in another kind of unit than the limit counts back from the due.
+// warningInOfficeHours returns the instant of a warning, or zero if it has none. Outside office hours, an advance
+// warning moves back to the last close, and a reminder on to the next opening.
+func (d *decider) warningInOfficeHours(t *Timer, w *procedure.Warning) (time.Time, error) {
+	if isReminder := w.After; isReminder {
+		return d.reminderAt(t, w)
+	}
+
+	at, err := d.advanceWarningAt(t, w)
+	if err != nil {
+		return time.Time{}, err
+	}
+	if at.IsZero() {
+		return time.Time{}, nil
+	}
+	return d.cal.LastOpen(at), nil
+}
+
+// reminderAt returns the instant, in office hours, of a warning after the due date, or zero if it has none.
+func (d *decider) reminderAt(t *Timer, w *procedure.Warning) (time.Time, error) {
+	if t.Due.IsZero() {
+		return time.Time{}, nil
+	}
+
+	at, err := ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t)))
+	if err != nil {
+		return time.Time{}, err
+	}
+	if at.IsZero() {
+		return time.Time{}, nil
+	}
+	return d.cal.NextOpen(at), nil
+}
+
+// advanceWarningAt returns the instant of a warning before the due date, not yet moved into
+// office hours. It returns zero if the timer gives the warning nothing to count from.
 func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, error) {
-	switch {
-	case t.Limit.Until != "", w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind():
+	// A warning cannot be subtracted from a date, or from a limit in another kind of unit.
+	// It then counts back from the due date.
+	isUntilDate := t.Limit.Until != ""
+	hasOtherUnit := w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind()
+	if isUntilDate || hasOtherUnit {
 		due := t.Due
 		if due.IsZero() {
 			return time.Time{}, nil
 		}
-		if t.Limit.Until == "" && w.Limit.Unit != calendar.Minute && w.Limit.Unit != calendar.WorkingMinute {
-			due = due.Add(-calendar.Tick) // a due at 24:00 belongs to the date that it ends
+		countsMinutes := w.Limit.Unit == calendar.Minute || w.Limit.Unit == calendar.WorkingMinute
+		if !isUntilDate && !countsMinutes {
+			due = due.Add(-calendar.Tick) // a due time of 24:00 belongs to the date that it ends
 		}
 		return ignoreRange(d.cal.BeforeDue(w.Limit, due))
-	case t.Limit.N == 0:
+	}
+
+	if t.Limit.N == 0 {
 		return time.Time{}, nil
-	case w.Percent > 0:
+	}
+	if w.Percent > 0 {
 		return ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
 	}
-	base, n := splitLimit(t.Limit.Limit)
-	return ignoreRange(d.cal.AtCount(base, n-w.Limit.N, t.Started, t.Pauses))
+	base, units := splitLimit(t.Limit.Limit)
+	return ignoreRange(d.cal.AtCount(base, units-w.Limit.N, t.Started, t.Pauses))
 }
 
-// hasWarned reports whether a warning was given for the due in force, and whether it was
+// hasWarned reports whether a warning was given for the due date in force, and whether it was
 // given at all in the current run.
 func (f *foldState) hasWarned(t *Timer, index int) (forDue, inRun bool) {
 	for i := range f.deadlines {
 		passed := &f.deadlines[i]
-		if passed.kind == Warned && passed.Timer == t.Name && passed.Run == t.Run && passed.WarningIndex == index {
+		isWarningOfRun := passed.kind == Warned && passed.Timer == t.Name && passed.Run == t.Run
+		if isWarningOfRun && passed.WarningIndex == index {
 			inRun = true
 			forDue = forDue || passed.Due.Equal(t.Due)
 		}
@@ -387,15 +465,19 @@ func pausesAfter(t *Timer) []calendar.Pause {
 // offerMoveAlarms offers the automatic moves of the current state and the move that the
 // parent's end calls for.
 func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
+	asSoonAsPossible := d.c.fold.notBefore
 	if event := d.c.fold.parentMove; event != "" {
-		d.offer(first, alarm{at: d.c.fold.notBefore, rank: rankMove, name: event, move: state.Move(event), byParent: true})
+		move := state.Move(event)
+		d.offer(first, alarm{at: asSoonAsPossible, rank: rankMove, name: event, move: move, byParent: true})
 	}
+
 	for _, mv := range state.Moves {
 		if !mv.Automatic() {
 			continue
 		}
+
+		// The time stays zero if the move is not pending.
 		a := alarm{rank: rankMove, name: mv.Event, move: mv}
-		var err error
 		switch mv.After.Kind {
 		case procedure.TriggerAnyChild:
 			a.at, a.child = d.nextEndedChild(mv.Event)
@@ -403,17 +485,18 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 			a.at, a.child = d.allChildrenEndedAt(state, mv)
 		case procedure.TriggerSupplied:
 			if d.c.Supplied && !d.isUsed(mv.Event, "", time.Time{}) {
-				a.at = d.c.fold.notBefore
+				a.at = asSoonAsPossible
 			}
 		case procedure.TriggerLimit:
-			a.at, err = d.afterLimit(mv)
-			a.at = d.afterTimeToAnswer(a.at)
-		default:
+			timeout, err := d.afterLimit(mv)
+			if err != nil {
+				return err
+			}
+			a.at = d.afterTimeToAnswer(timeout)
+		default: // the expiry of the visit or of a clock
 			a.at = d.afterTimeToAnswer(d.afterExpiry(mv))
 		}
-		if err != nil {
-			return err
-		}
+
 		if !a.at.IsZero() {
 			d.offer(first, a)
 		}
@@ -424,13 +507,14 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 // answerWithin is how long an office has to answer a request that it has reopened, before a timeout applies again.
 var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
-// afterTimeToAnswer postpones a timeout, unless it is zero, until the office that has reopened a request could answer it.
-// Its answer may have been lost in a restore, or cut off by a closure that was entered late.
+// afterTimeToAnswer postpones a timeout, unless it is zero, until the office that has reopened a request could
+// answer it. Its answer may have been lost in a restore, or cut off by a closure that was entered late.
 func (d *decider) afterTimeToAnswer(timeout time.Time) time.Time {
 	reopened := d.c.fold.requestReopened
 	if timeout.IsZero() || reopened.IsZero() {
 		return timeout
 	}
+
 	due, _, err := d.cal.Due(answerWithin, reopened, nil)
 	if err != nil { // the calendar ends sooner
 		return time.Time{}
@@ -439,10 +523,10 @@ func (d *decider) afterTimeToAnswer(timeout time.Time) time.Time {
 }
 
 // isUsed reports whether an automatic move was used up in this visit for the given child
-// and due.
+// and due date. Both are zero for a move that does not depend on them.
 func (d *decider) isUsed(event, child string, due time.Time) bool {
-	for _, f := range d.c.fold.usedMoves {
-		if f.event == event && f.child == child && f.due.Equal(due) {
+	for _, used := range d.c.fold.usedMoves {
+		if used.event == event && used.child == child && used.due.Equal(due) {
 			return true
 		}
 	}
@@ -453,9 +537,10 @@ func (d *decider) isUsed(event, child string, due time.Time) bool {
 // yet triggered the move, and when it ended.
 func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	for i := range d.c.Children {
-		ch := &d.c.Children[i]
-		if ch.EndedSeq > d.c.fold.visitSeq && d.takesAnswerOf(ch) && !d.isUsed(event, ch.ID, time.Time{}) {
-			return ch.EndedAt, ch
+		child := &d.c.Children[i]
+		endedInThisVisit := child.EndedSeq > d.c.fold.visitSeq
+		if endedInThisVisit && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
+			return child.EndedAt, child
 		}
 	}
 	return time.Time{}, nil
@@ -464,25 +549,33 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 // allChildrenEndedAt returns when the last child ended. It returns zero if a child is open, the move relies on an
 // answer that is in doubt, or the move is used up. If reopened children have ended again, the move is used up for
 // the last of them, which is returned too.
-func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, again *Child) {
-	last, id := d.c.fold.notBefore, ""
+func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, endedAgain *Child) {
+	last = d.c.fold.notBefore
 	for i := range d.c.Children {
-		ch := &d.c.Children[i]
-		awaitsHead := ch.IsInDoubt() && reliesOn(state, mv, ch)
-		if d.c.IsCurrent(ch) && (ch.Open() || awaitsHead) {
+		child := &d.c.Children[i]
+		awaitsHead := child.IsInDoubt() && reliesOn(state, mv, child)
+		if d.c.IsCurrent(child) && (child.Open() || awaitsHead) {
 			return time.Time{}, nil
 		}
-		if !d.takesAnswerOf(ch) {
+		if !d.takesAnswerOf(child) {
 			continue
 		}
-		if last = calendar.Later(last, ch.EndedAt); ch.wasReopened && (again == nil || ch.EndedSeq > again.EndedSeq) {
-			again, id = ch, ch.ID
+
+		last = calendar.Later(last, child.EndedAt)
+		if child.wasReopened && (endedAgain == nil || child.EndedSeq > endedAgain.EndedSeq) {
+			endedAgain = child
 		}
 	}
-	if d.isUsed(mv.Event, id, time.Time{}) {
+
+	// A move that was used up on the first answers gets another chance with a reopened child's new one.
+	usedFor := ""
+	if endedAgain != nil {
+		usedFor = endedAgain.ID
+	}
+	if d.isUsed(mv.Event, usedFor, time.Time{}) {
 		return time.Time{}, nil
 	}
-	return last, again
+	return last, endedAgain
 }
 
 // afterExpiry returns the instant 1 microsecond after the due that triggers the move,
@@ -501,9 +594,13 @@ func (d *decider) afterLimit(mv *procedure.Move) (time.Time, error) {
 	if d.isUsed(mv.Event, "", time.Time{}) {
 		return time.Time{}, nil
 	}
+
 	due, err := d.limitDue(mv.After.Limit, d.c.Visit.Started, d.c.Visit.Pauses)
-	if err != nil || due.IsZero() {
+	if err != nil {
 		return time.Time{}, err
+	}
+	if due.IsZero() {
+		return time.Time{}, nil
 	}
 	return due.Add(calendar.Tick), nil
 }

@@ -11,11 +11,16 @@ import (
 // Holder is who holds a case: a unit in a role and, once the case is claimed, assigned or returned, one of its
 // officers. Division and Level are the unit's at the time of the entry. An ended case has the zero Holder.
 type Holder struct {
-	Unit     string
+	// Unit is the id of the unit that has the case.
+	Unit string
+	// Division is the group of units to which that unit belongs, for findings.
 	Division string
-	Level    string
-	Role     string
-	Officer  string
+	// Level is the level of that unit, as the register gives it.
+	Level string
+	// Role is the role in which the unit has the case.
+	Role string
+	// Officer is the id of the officer who has the case, or "" while the unit as a whole has it.
+	Officer string
 	// Returned reports that the case came back to Officer because they held it last. Nobody chose that, so their
 	// colleagues in the role may still claim, move or forward it.
 	Returned bool
@@ -24,7 +29,8 @@ type Holder struct {
 // IsZero reports whether nobody holds the case.
 func (h Holder) IsZero() bool { return h == Holder{} }
 
-// IsLocked reports whether an officer has claimed the case or was assigned it, so that their colleagues cannot work on it.
+// IsLocked reports whether an officer has claimed the case or was assigned it, so that their colleagues cannot
+// work on it.
 func (h Holder) IsLocked() bool { return h.Officer != "" && !h.Returned }
 
 // withOfficer returns h locked to an officer, or held by its unit if officer is "".
@@ -44,15 +50,14 @@ func (d *decider) holderRoleTitle() i18n.Text {
 
 // withUnitDetails returns h with its unit's current division and level.
 func (d *decider) withUnitDetails(h Holder) Holder {
-	if u := d.view.Unit(h.Unit); u != nil {
-		h.Division, h.Level = u.Division, u.Level
+	if unit := d.view.Unit(h.Unit); unit != nil {
+		h.Division = unit.Division
+		h.Level = unit.Level
 	}
 	return h
 }
 
-// assignHolder plans who holds the case in the planned state. It picks the only unit
-// bound to the owner role, else the named unit, else the unit that last held the case in
-// that role, else, if no person is there to choose, the first bound unit.
+// assignHolder plans who holds the case in the planned state. named is the unit that the command names, or "".
 func (d *decider) assignHolder(named string) error {
 	to := d.plan.to
 	if to.Final() {
@@ -65,31 +70,41 @@ func (d *decider) assignHolder(named string) error {
 	if d.isAskedFromElsewhere() {
 		return d.assignAskedUnit(named)
 	}
+
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
 	named = d.view.CurrentUnit(named)
 	if d.plan.isAutomatic && !slices.Contains(bound, named) {
 		named = "" // the parent named a unit that is not bound here
 	}
-	unit, err := d.pickUnit(bound, named, d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner)), to.Owner)
+	last := d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))
+	unit, err := d.pickUnit(bound, named, last, to.Owner)
 	if err != nil {
 		return err
 	}
+
 	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner})
 	d.returnToOfficer(to)
+
+	// A confidential case needs a reader in its next unit. Only a person can act on a refusal that says so.
 	if d.plan.isAutomatic {
 		return nil
 	}
 	return d.checkSomebodyIsLeft(d.plan.holder, "")
 }
 
-// pickUnit chooses among the units bound to a role.
+// pickUnit chooses among the units bound to a role. It picks the only one, else the named unit, else the unit that
+// last held the case in that role, else, if no person is there to choose, the first.
 func (d *decider) pickUnit(bound []string, named, last, role string) (string, error) {
 	title := d.m.Role(role).Title
+	refuse := func(reason i18n.Text) error {
+		return withArg(d.refuse(CodeNameTheUnit, reason, bound...), "role", role)
+	}
+
 	switch {
 	case len(bound) == 0:
-		return "", withArg(d.refuse(CodeNameTheUnit, textUnbound(title)), "role", role)
+		return "", refuse(textUnbound(title))
 	case named != "" && !slices.Contains(bound, named):
-		return "", withArg(d.refuse(CodeNameTheUnit, textNotBound(d.unitTitle(named), title), bound...), "role", role)
+		return "", refuse(textNotBound(d.unitTitle(named), title))
 	case len(bound) == 1:
 		return bound[0], nil
 	case named != "":
@@ -99,7 +114,7 @@ func (d *decider) pickUnit(bound []string, named, last, role string) (string, er
 	case d.plan.isAutomatic:
 		return bound[0], nil
 	}
-	return "", withArg(d.refuse(CodeNameTheUnit, textNameOne(title), bound...), "role", role)
+	return "", refuse(textNameOne(title))
 }
 
 // lastUnit returns the unit that last held the case in a role, or "".
@@ -141,10 +156,12 @@ type unitReturn struct {
 }
 
 // lastHandoverOf returns the latest handover between two units, or nil.
-func (f *foldState) lastHandoverOf(org *organisation.View, p unitPair) (last *lastHandover) {
+func (f *foldState) lastHandoverOf(org *organisation.View, pair unitPair) (last *lastHandover) {
+	// Several recorded pairs can match, because dissolved units count as their successors.
 	for i := range f.handovers {
-		if l := &f.handovers[i]; l.unitPair.current(org) == p && (last == nil || l.seq > last.seq) {
-			last = l
+		handover := &f.handovers[i]
+		if handover.unitPair.current(org) == pair && (last == nil || handover.seq > last.seq) {
+			last = handover
 		}
 	}
 	return last
@@ -161,35 +178,41 @@ func (f *foldState) countReturns(org *organisation.View, p unitPair) int {
 	return n
 }
 
+// recordHandover makes the handover of entry seq the latest between its two units, and counts it if it is a return.
 func (f *foldState) recordHandover(h Handover, seq int64) {
-	p := pairOf(h.From, h.To)
+	pair := pairOf(h.From, h.To)
 	if h.ReturnNumber > 0 {
-		f.returns = append(f.returns, unitReturn{p, seq})
+		f.returns = append(f.returns, unitReturn{pair, seq})
 	}
+
 	for i := range f.handovers {
-		if l := &f.handovers[i]; l.unitPair == p {
-			l.from, l.seq = h.From, seq
+		if last := &f.handovers[i]; last.unitPair == pair {
+			last.from = h.From
+			last.seq = seq
 			return
 		}
 	}
-	f.handovers = append(f.handovers, lastHandover{p, h.From, seq})
+	f.handovers = append(f.handovers, lastHandover{pair, h.From, seq})
 }
 
 // newHandover describes the change from the holding unit to another. It is a return if
 // the move is marked sends_back and the last handover between the two units, of any
 // kind, went the other way.
 func (d *decider) newHandover(to string, sendsBack bool) Handover {
-	from, f := d.c.Holder.Unit, &d.c.fold
+	from := d.c.Holder.Unit
 	if from == "" || to == "" || from == to {
 		return Handover{}
 	}
-	h := Handover{From: from, To: to}
-	p := pairOf(from, to)
-	if l := f.lastHandoverOf(d.view, p); sendsBack && l != nil && d.view.CurrentUnit(l.from) == to {
-		h.ReturnNumber = f.countReturns(d.view, p) + 1
-		h.Reverses = l.seq
+
+	handover := Handover{From: from, To: to}
+	pair := pairOf(from, to)
+	last := d.c.fold.lastHandoverOf(d.view, pair)
+	isReturn := sendsBack && last != nil && d.view.CurrentUnit(last.from) == to
+	if isReturn {
+		handover.ReturnNumber = d.c.fold.countReturns(d.view, pair) + 1
+		handover.Reverses = last.seq
 	}
-	return h
+	return handover
 }
 
 // checkLoopPolicy refuses a return that exceeds the loop policy. It plans to journal the
@@ -199,25 +222,31 @@ func (d *decider) checkLoopPolicy() error {
 	if policy == nil {
 		return nil
 	}
-	h := d.newHandover(d.plan.holder.Unit, d.plan.branch.SendsBack)
-	if h.ReturnNumber <= policy.AtMost {
+	handover := d.newHandover(d.plan.holder.Unit, d.plan.branch.SendsBack)
+	if handover.ReturnNumber <= policy.AtMost {
 		return nil
 	}
-	p := pairOf(h.From, h.To)
-	if !slices.ContainsFunc(d.c.fold.refusedPairs, func(o unitPair) bool { return o.current(d.view) == p }) {
-		d.plan.refusedReturn = h
+
+	pair := pairOf(handover.From, handover.To)
+	isSamePair := func(refused unitPair) bool { return refused.current(d.view) == pair }
+	if !slices.ContainsFunc(d.c.fold.refusedPairs, isSamePair) {
+		d.plan.refusedReturn = handover
 	}
-	return withArg(d.refuse(CodeLoopPolicy, policy.Refuse, p.a, p.b), "limit", strconv.Itoa(policy.AtMost))
+
+	refusal := d.refuse(CodeLoopPolicy, policy.Refuse, pair.a, pair.b)
+	return withArg(refusal, "limit", strconv.Itoa(policy.AtMost))
 }
 
 // recordPolicyRefusal turns the draft, which so far holds only the command's input, into
 // a RefusedByPolicy entry that cites the earlier returns, and emits it.
 func (d *decider) recordPolicyRefusal(e *Entry) error {
-	e.Kind, e.Handover = RefusedByPolicy, d.plan.refusedReturn
-	p := pairOf(e.Handover.From, e.Handover.To)
-	for i := range d.c.fold.returns {
-		if d.c.fold.returns[i].unitPair.current(d.view) == p {
-			e.Cites = append(e.Cites, d.c.fold.returns[i].seq)
+	e.Kind = RefusedByPolicy
+	e.Handover = d.plan.refusedReturn
+
+	pair := pairOf(e.Handover.From, e.Handover.To)
+	for _, earlier := range d.c.fold.returns {
+		if earlier.unitPair.current(d.view) == pair {
+			e.Cites = append(e.Cites, earlier.seq)
 		}
 	}
 	return d.emit(e)

@@ -56,7 +56,9 @@ func (l *Ledger) Step(e *Entry) {
 	case Reopened:
 		l.cut(e.Gap.From)
 		l.spans = append(l.spans, spanOf(&e.Gap, e.Seq))
-		if wait, l.wait = string(e.Wait), string(e.Wait); e.Gap.Wait == WaitSuspended {
+		wait = string(e.Wait)
+		l.wait = wait
+		if e.Gap.Wait == WaitSuspended {
 			wait = WaitSuspended
 		}
 	case Opened, Moved, Observed, Supplied, HandedBack:
@@ -86,7 +88,8 @@ func (l *Ledger) cut(at time.Time) {
 	for n > 0 && l.spans[n-1].from.After(at) {
 		n--
 	}
-	if l.spans = l.spans[:n]; n > 0 && (l.spans[n-1].to.IsZero() || l.spans[n-1].to.After(at)) {
+	l.spans = l.spans[:n]
+	if n > 0 && (l.spans[n-1].to.IsZero() || l.spans[n-1].to.After(at)) {
 		l.spans[n-1].to = at
 	}
 }
@@ -101,7 +104,8 @@ func (l *Ledger) takeBack(e *Entry) {
 	for ; n > 0 && l.spans[n-1].seq >= e.TakesBack; n-- {
 		l.spans[n-1] = span{}
 	}
-	if l.spans = l.spans[:n]; n > 0 {
+	l.spans = l.spans[:n]
+	if n > 0 {
 		l.spans[n-1].to = time.Time{}
 	}
 	l.wait = string(e.Wait)
@@ -179,7 +183,7 @@ func AccountOf(shares []Share, unit, officer string) (a Account) {
 	for i := range shares {
 		s := &shares[i]
 		switch {
-		case unit != "" && s.Unit != unit || officer != "" && s.Officer != officer:
+		case (unit != "" && s.Unit != unit) || (officer != "" && s.Officer != officer):
 			a.Others += s.Work
 		case s.Wait != "":
 			a.Watched += s.Work
