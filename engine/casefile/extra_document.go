@@ -30,6 +30,8 @@ func extraDocumentNumber(name string) int {
 	if !ok {
 		return 0
 	}
+
+	// The comparison rejects every other spelling of a number, such as "01" or "+1".
 	if n, _ := strconv.Atoi(digits); n > 0 && ExtraDocumentName(n) == name {
 		return n
 	}
@@ -46,10 +48,13 @@ func (c *Case) hasExtraDocument(name string) bool {
 // the case, and be among what the command asks for.
 func (d *decider) copyExtraDocuments(e *Entry) error {
 	for i, extra := range d.cmd.ExtraDocuments {
-		if extra.Name != ExtraDocumentName(d.c.ExtraDocuments+i+1) || extra.Commitment.IsZero() || !slices.Contains(d.cmd.Lacks, extra.Name) {
+		hasNextNumber := extra.Name == ExtraDocumentName(d.c.ExtraDocuments+i+1)
+		isRequested := slices.Contains(d.cmd.Lacks, extra.Name)
+		if !hasNextNumber || !isRequested || extra.Commitment.IsZero() {
 			return d.refuseUnwanted(textNoDocument(d.m, extra.Name), extra.Name)
 		}
 	}
+
 	e.ExtraDocuments = slices.Clone(d.cmd.ExtraDocuments)
 	return nil
 }
@@ -60,15 +65,28 @@ func takesExtraDocuments(m *procedure.Machine, c *Case, mv *procedure.Move) bool
 	if c.ExtraDocuments == 0 || c.Wait != procedure.WaitsForApplicant || len(mv.Branches) == 0 {
 		return false
 	}
+	if mv == m.SupplementMove(m.State(c.State)) {
+		return true
+	}
+
 	staysOpen := mv.Branches[0].To == "" || m.NextOpenState(mv) != nil
-	return mv == m.SupplementMove(m.State(c.State)) ||
-		staysOpen && slices.ContainsFunc(m.Documents, func(doc procedure.Document) bool { return acceptsInput(mv, doc.Name) })
+	isAccepted := func(doc procedure.Document) bool { return acceptsInput(mv, doc.Name) }
+	return staysOpen && slices.ContainsFunc(m.Documents, isAccepted)
+}
+
+// acceptsInputOrExtra is acceptsInput, except that name may also be an extra document of the case.
+func acceptsInputOrExtra(m *procedure.Machine, c *Case, mv *procedure.Move, name string) bool {
+	if acceptsInput(mv, name) {
+		return true
+	}
+	return c.hasExtraDocument(name) && takesExtraDocuments(m, c, mv)
 }
 
 // isSpared reports whether a move can do without a document that it needs. It can if the case has
 // the document and waits for extra documents, so that nobody must bring again what was not asked for.
 func (d *decider) isSpared(name string) bool {
-	return slices.ContainsFunc(d.c.Lacks, d.c.hasExtraDocument) && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil
+	awaitsExtraDocuments := slices.ContainsFunc(d.c.Lacks, d.c.hasExtraDocument)
+	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && findDocument(d.c.Documents, name) != nil
 }
 
 // isOfficesOwn reports whether a document is one that only the office adds to a case, such as a
@@ -78,13 +96,18 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	if acceptsInput(m.Open, name) {
 		return false
 	}
-	for _, s := range m.States {
-		for _, mv := range s.Moves {
+
+	for _, state := range m.States {
+		awaitsApplicant := state.WaitsFor == procedure.WaitsForApplicant
+		for _, mv := range state.Moves {
 			if !acceptsInput(mv, name) {
 				continue
 			}
-			isSupply := s.WaitsFor == procedure.WaitsForApplicant && (mv == m.SupplementMove(s) || mv.Branches[0].To == "")
-			if isSupply || slices.Contains(mv.By, procedure.ByApplicant) || slices.Contains(mv.Issues, procedure.Receipt) {
+
+			isSupply := awaitsApplicant && (mv == m.SupplementMove(state) || mv.Branches[0].To == "")
+			isByApplicant := slices.Contains(mv.By, procedure.ByApplicant)
+			isReception := slices.Contains(mv.Issues, procedure.Receipt)
+			if isSupply || isByApplicant || isReception {
 				return false
 			}
 			isOwn = true
@@ -99,24 +122,40 @@ func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
 		return nil
 	}
-	d := decider{m: m, c: c}
+
 	for _, mv := range m.State(c.State).Moves {
-		if !slices.Contains(mv.By, procedure.ByApplicant) || mv.Automatic() || len(mv.Branches) == 0 || isUsedUp(c, mv) {
+		isByApplicant := slices.Contains(mv.By, procedure.ByApplicant) && !mv.Automatic()
+		if !isByApplicant || len(mv.Branches) == 0 || isUsedUp(c, mv) {
 			continue
 		}
-		refuses := func(name string) bool {
-			return !acceptsInput(mv, name) && !(c.hasExtraDocument(name) && takesExtraDocuments(m, c, mv))
+		if !takesJustWhatIsLacking(m, c, mv) {
+			continue
 		}
-		needsMore := func(n procedure.Need) bool {
-			return !n.Optional && !slices.Contains(c.Lacks, n.Name) && !d.isSpared(n.Name)
-		}
-		switch {
-		case slices.ContainsFunc(c.Lacks, refuses) || slices.ContainsFunc(mv.Needs, needsMore):
-		case mv.Branches[0].To == "":
+
+		if mv.Branches[0].To == "" {
 			return mv
-		case found == nil && m.NextOpenState(mv) != nil:
+		}
+		if found == nil && m.NextOpenState(mv) != nil {
 			found = mv
 		}
 	}
 	return found
+}
+
+// takesJustWhatIsLacking reports whether a move accepts every document that the case waits for, and requires
+// nothing else.
+func takesJustWhatIsLacking(m *procedure.Machine, c *Case, mv *procedure.Move) bool {
+	for _, name := range c.Lacks {
+		if !acceptsInputOrExtra(m, c, mv, name) {
+			return false
+		}
+	}
+
+	d := decider{m: m, c: c}
+	for _, need := range mv.Needs {
+		if !need.Optional && !slices.Contains(c.Lacks, need.Name) && !d.isSpared(need.Name) {
+			return false
+		}
+	}
+	return true
 }

@@ -16,15 +16,19 @@ import (
 type Field struct {
 	// Name is the name of the value, document or clock, or of the child for a
 	// ChildUnitField.
-	Name  string
+	Name string
+	// Title is the label that people read.
 	Title i18n.Text
-	Kind  FieldKind
+	// Kind says which part of a Command takes the value.
+	Kind FieldKind
 	// Type is set for a ValueField.
 	Type procedure.Type
+	// Need says whether the field must be filled in.
 	Need FieldNeed
 	// Filled means that the command has a value for the field. A unit must also be one of
 	// the choices.
 	Filled bool
+
 	// Choices are the only possible values. They are nil if any value will do.
 	Choices []Choice
 	// Min and Max are inclusive bounds of a date, an instant or an amount, written like the value
@@ -34,9 +38,11 @@ type Field struct {
 	MaxBytes int
 }
 
-// Choice is a possible value of a field. Title may be zero.
+// Choice is a possible value of a field.
 type Choice struct {
+	// Value is what the command must carry.
 	Value string
+	// Title is what people read instead of Value. It may be zero.
 	Title i18n.Text
 }
 
@@ -79,34 +85,26 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 // actor Engine means anybody, and skips the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
-func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time) ([]Option, error) {
-	f := formBuilder{m: m, calendars: calendars, org: org, c: c, now: calendar.Truncate(now)}
+func Forms(
+	m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time,
+) ([]Option, error) {
+	// The forms are for the case as a command would find it, after its due timers have fired.
+	builder := formBuilder{m: m, calendars: calendars, org: org, c: c}
 	if c.Started() {
-		if err := DecideIn(m, calendars, org, c, nil, now, &f.buf); err != nil {
+		if err := DecideIn(m, calendars, org, c, nil, now, &builder.buf); err != nil {
 			return nil, err
 		}
-		f.c = f.buf.After().Clone()
+		builder.c = builder.buf.After().Clone()
 	}
-	f.now = calendar.Later(f.now, f.c.At)
-	list := slices.Concat(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now),
-		supervisionOptions(m, org, f.c, cmd, f.now), correctionOptions(m, f.c))
-	list = slices.DeleteFunc(list, cmd.disables)
-	if cmd.Event != "" {
-		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
-		if len(list) == 0 {
-			list = []Option{builtinOption(cmd.Event)}
-			list[0].By = nil // nobody can do it now
-			if e := m.Event(cmd.Event); e != nil {
-				list[0].Title = e.Title
-			}
-		}
-	}
-	for i := range list {
-		if err := f.fill(&list[i], cmd); err != nil {
+	builder.now = calendar.Later(calendar.Truncate(now), builder.c.At)
+
+	options := builder.options(cmd)
+	for i := range options {
+		if err := builder.fill(&options[i], cmd); err != nil {
 			return nil, err
 		}
 	}
-	return list, nil
+	return options, nil
 }
 
 // formBuilder builds the forms of one case.
@@ -119,83 +117,149 @@ type formBuilder struct {
 	buf       Decision
 }
 
-// fill sets the option's Fields and Refusal. If the form is complete, DecideIn has the
-// last word.
-func (f *formBuilder) fill(o *Option, cmd *Command) error {
-	d := f.buf.begin(f.c)
-	d.m = f.m
-	d.calendars = f.calendars
-	d.org = f.org
-	d.waive = WaiveNeeds
-	d.plan = plan{}
-	if d.cal = calendarOf(f.calendars, f.c, f.now); d.cal == nil {
-		return errCalendar
+// options returns the options that get a form: all of them, or the one whose event cmd names.
+func (f *formBuilder) options(cmd *Command) []Option {
+	options := slices.Concat(
+		Options(f.m, f.org.At(f.now), f.c, f.now),
+		exhaustedOptions(f.m, f.c, cmd.Actor, f.now),
+		supervisionOptions(f.m, f.org, f.c, cmd, f.now),
+		correctionOptions(f.m, f.c),
+	)
+	options = slices.DeleteFunc(options, cmd.disables)
+	if cmd.Event == "" {
+		return options
 	}
-	d.cmd = f.commandFor(o, cmd)
-	d.setView(f.now)
-	err := d.buildForm(o, f.now)
-	if errors.As(err, &o.Refusal) {
-		d.listAllowed(o.Refusal, f.now)
+
+	options = slices.DeleteFunc(options, func(o Option) bool { return o.Event != cmd.Event })
+	if len(options) > 0 {
+		return options
+	}
+
+	// Nobody can do it now. The event still gets an option, whose refusal will say why.
+	impossible := builtinOption(cmd.Event)
+	impossible.By = nil
+	if event := f.m.Event(cmd.Event); event != nil {
+		impossible.Title = event.Title
+	}
+	return []Option{impossible}
+}
+
+// fill sets the option's Fields and Refusal. If the form is complete, DecideIn has the
+// last word, so that the form and the command cannot disagree.
+func (f *formBuilder) fill(option *Option, cmd *Command) error {
+	d, err := f.deciderFor(option, cmd)
+	if err != nil {
+		return err
+	}
+
+	err = d.buildForm(option, f.now)
+	if errors.As(err, &option.Refusal) {
+		d.listAllowed(option.Refusal, f.now)
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if cmd.Actor == Engine || slices.ContainsFunc(o.Fields, func(x Field) bool { return x.isMissing() }) {
+
+	// A trial needs a real actor and every required field.
+	isIncomplete := slices.ContainsFunc(option.Fields, func(field Field) bool { return field.isMissing() })
+	if cmd.Actor == Engine || isIncomplete {
 		return nil
 	}
-	trial := trimToForm(o, d.cmd)
-	if o.Event == EventErase {
+
+	trial := trimToForm(option, d.cmd)
+	if option.Event == EventErase {
 		trial.Documents = cmd.Documents // the values to erase, which are not form fields
 	}
 	err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
-	if errors.As(err, &o.Refusal) {
+	if errors.As(err, &option.Refusal) {
 		return nil
 	}
 	return err
 }
 
+// deciderFor returns a decider that builds the form of one option. It works in f.buf, on a fresh copy of the case.
+func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
+	d := f.buf.begin(f.c)
+	d.m = f.m
+	d.calendars = f.calendars
+	d.org = f.org
+	d.waive = WaiveNeeds // missing input is a field to fill in, and no refusal
+	d.plan = plan{}
+	d.cal = calendarOf(f.calendars, f.c, f.now)
+	if d.cal == nil {
+		return nil, errCalendar
+	}
+
+	d.cmd = f.commandFor(o, cmd)
+	d.setView(f.now)
+	return d, nil
+}
+
 // commandFor returns a copy of cmd for one option, without the input meant for other
 // options. Names that the procedure does not declare are kept, so that they are refused.
-func (f *formBuilder) commandFor(o *Option, cmd *Command) *Command {
-	out := *cmd
-	out.Event = o.Event
-	mv := o.Move
+func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
+	mv := option.Move
 	if mv == nil {
-		mv = &procedure.Move{Needs: o.Needs}
+		mv = &procedure.Move{Needs: option.Needs}
 	}
-	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool {
-		return !acceptsInput(mv, in.Name) && (in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil)
-	})
-	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool {
-		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil || f.c.hasExtraDocument(x.Name) && o.Move != nil && !takesExtraDocuments(f.m, f.c, mv)
-	})
-	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return findExtension(mv, a.Clock) == nil })
-	if o.Move != nil && cmd.Event == "" { // the officer is meant for an assignment or a question
+
+	isOtherInput := func(in Input) bool {
+		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
+		return isDeclared && !acceptsInput(mv, in.Name)
+	}
+	isOtherDocument := func(doc Document) bool {
+		if f.m.Document(doc.Name) != nil && !acceptsInput(mv, doc.Name) {
+			return true
+		}
+		return f.c.hasExtraDocument(doc.Name) && option.Move != nil && !takesExtraDocuments(f.m, f.c, mv)
+	}
+	isOtherAmount := func(amount Amount) bool { return findExtension(mv, amount.Clock) == nil }
+
+	out := *cmd
+	out.Event = option.Event
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), isOtherInput)
+	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), isOtherDocument)
+	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), isOtherAmount)
+
+	// Unless the command names this move, its officer is meant for an assignment or a question.
+	if option.Move != nil && cmd.Event == "" {
 		out.Officer = ""
 	}
 	if !acceptsInput(mv, procedure.NeedLacks) {
-		out.Lacks, out.ExtraDocuments = nil, nil
+		out.Lacks = nil
+		out.ExtraDocuments = nil
 	}
 	return &out
 }
 
 // trimToForm returns a copy of cmd with only the input that the option's form asks for.
-func trimToForm(o *Option, cmd *Command) *Command {
-	has := func(name string, kinds ...FieldKind) bool {
-		return slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Name == name && slices.Contains(kinds, f.Kind) })
+func trimToForm(option *Option, cmd *Command) *Command {
+	isFilled := func(name string, kinds ...FieldKind) bool {
+		return slices.ContainsFunc(option.Fields, func(f Field) bool {
+			return f.Filled && f.Name == name && slices.Contains(kinds, f.Kind)
+		})
 	}
+
 	out := *cmd
-	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool { return !has(in.Name, ValueField, ReasonField) })
-	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool { return !has(x.Name, DocumentField) })
-	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(u ChildUnit) bool { return !has(u.Child, ChildUnitField) })
-	if !has(procedure.NeedLacks, LacksField) {
-		out.Lacks, out.ExtraDocuments = nil, nil
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool {
+		return !isFilled(in.Name, ValueField, ReasonField)
+	})
+	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(doc Document) bool {
+		return !isFilled(doc.Name, DocumentField)
+	})
+	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(unit ChildUnit) bool {
+		return !isFilled(unit.Child, ChildUnitField)
+	})
+
+	if !isFilled(procedure.NeedLacks, LacksField) {
+		out.Lacks = nil
+		out.ExtraDocuments = nil
 	}
-	if !has(unitName, UnitField) {
+	if !isFilled(unitName, UnitField) {
 		out.Unit = ""
 	}
-	if o.Move != nil && !has(StatedName, ValueField) {
+	if option.Move != nil && !isFilled(StatedName, ValueField) {
 		out.Stated = time.Time{}
 	}
 	return &out
@@ -209,43 +273,75 @@ const (
 )
 
 // buildForm lists the option's fields. It returns a refusal if one is certain before the
-// form is complete.
-func (d *decider) buildForm(o *Option, now time.Time) error {
+// form is complete. The form of a declared move has its fields even then.
+func (d *decider) buildForm(option *Option, now time.Time) error {
+	mv := option.Move
+	if mv == nil {
+		return d.buildBuiltinForm(option, now)
+	}
+
+	_, refused := d.resolveEvent(now)
+	if refused == nil {
+		refused = d.checkActorMayChoose(option, now)
+	}
+
+	d.addNeedFields(option, now)
+	for _, need := range mv.Contact {
+		option.Fields = append(option.Fields, d.needField(mv, need, now))
+	}
+	for _, name := range d.c.Lacks {
+		if d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, mv) {
+			option.Fields = append(option.Fields, d.needField(mv, procedure.Need{Name: name, Optional: true}, now))
+		}
+	}
+
+	tooEarly := d.checkWaitBeforeInput(mv, now)
+	badInput := d.addMoveFields(option, d.draft(now, Moved))
+	if d.takesStatedSupply(mv) {
+		option.Fields = append(option.Fields, d.supplyField(now))
+	}
+
+	// Of several refusals, report the one that the command would meet first.
+	return cmp.Or(refused, tooEarly, badInput)
+}
+
+// buildBuiltinForm is buildForm for an option that has no declared move.
+func (d *decider) buildBuiltinForm(o *Option, now time.Time) error {
 	mv, err := d.resolveEvent(now)
-	if o.Move == nil && (err != nil || mv != nil) { // a move without an option is one that only the parent makes
+	if err != nil {
 		return err
 	}
-	switch {
-	case err != nil:
-	case d.cmd.Actor != Engine:
-		err = d.authoriseOption(o, now)
-	case o.Move != nil && isUsedUp(d.c, o.Move):
-		err = d.refuseAtMost(o.Move)
+	if mv != nil { // a move without an option is one that only the parent makes
+		return nil
 	}
-	for _, n := range o.Needs {
-		if !d.isForParent(n.Name) {
-			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
-		}
-	}
-	if o.Move != nil {
-		for _, n := range o.Move.Contact {
-			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
-		}
-		for _, name := range d.c.Lacks {
-			if d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, o.Move) {
-				o.Fields = append(o.Fields, d.needField(o.Move, procedure.Need{Name: name, Optional: true}, now))
-			}
-		}
-		err = cmp.Or(err, d.checkWaitBeforeInput(o.Move, now), d.addMoveFields(o, d.draft(now, Moved)))
-		if d.takesStatedSupply(o.Move) {
-			o.Fields = append(o.Fields, d.supplyField(now))
-		}
-		return err
-	}
+
+	refused := d.checkActorMayChoose(o, now)
+	d.addNeedFields(o, now)
 	if form := d.builtin().form; form != nil {
-		return form(d, o, err, now)
+		return form(d, o, refused, now)
 	}
-	return err
+	return refused
+}
+
+// checkActorMayChoose refuses an option that the actor may not choose. The actor Engine stands for anybody, and
+// is refused only a move that is used up.
+func (d *decider) checkActorMayChoose(o *Option, now time.Time) error {
+	if d.cmd.Actor != Engine {
+		return d.authoriseOption(o, now)
+	}
+	if o.Move != nil && isUsedUp(d.c, o.Move) {
+		return d.refuseAtMost(o.Move)
+	}
+	return nil
+}
+
+// addNeedFields adds a field for each need of the option, except those that only a parent case gives.
+func (d *decider) addNeedFields(o *Option, now time.Time) {
+	for _, need := range o.Needs {
+		if !d.isForParent(need.Name) {
+			o.Fields = append(o.Fields, d.needField(o.Move, need, now))
+		}
+	}
 }
 
 // officerField returns the required choice of Command.Officer.
@@ -257,145 +353,204 @@ func (d *decider) officerField(title i18n.Text, officers []string) Field {
 	return f
 }
 
-// addMoveFields adds the fields of the move's extensions and of the branch it will take.
-// If a guard reads a field that is still missing, the fields of every branch are added
-// as Conditional.
-func (d *decider) addMoveFields(o *Option, e *Entry) error {
-	mv := o.Move
+// addMoveFields adds the fields of the move's extensions, of the branch that it will take, and of the state to
+// which that leads. It stops at the first refusal.
+func (d *decider) addMoveFields(option *Option, draft *Entry) error {
+	mv := option.Move
 	for i := range mv.Extends {
-		x := &mv.Extends[i]
-		most := x.Limit
-		most.CutOff = 0
-		f := Field{Name: x.Clock, Title: labelVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
-		if clock := d.m.Clock(x.Clock); clock != nil {
-			f.Title = clock.Title
-		}
-		f.Filled = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == x.Clock })
-		o.Fields = append(o.Fields, f)
+		option.Fields = append(option.Fields, d.amountField(&mv.Extends[i]))
 	}
-	err := d.checkInput(e, mv)
-	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.isMissing() && guardsRead(mv, f.Name) }) {
-		for i := range mv.Branches {
-			for _, n := range mv.Branches[i].Needs {
-				if !d.isForParent(n.Name) && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
-					f := d.needField(mv, n, e.At)
-					f.Need = Conditional
-					o.Fields = append(o.Fields, f)
-				}
+
+	// The branch is unknown while the input is faulty, or lacks a field that a guard reads.
+	if err := d.checkInput(draft, mv); err != nil {
+		d.addConditionalFields(option, draft.At)
+		return err
+	}
+	isMissedByGuard := func(f Field) bool { return f.isMissing() && guardsRead(mv, f.Name) }
+	if slices.ContainsFunc(option.Fields, isMissedByGuard) {
+		d.addConditionalFields(option, draft.At)
+		return nil
+	}
+
+	if err := d.chooseBranch(mv, draft, draft.At); err != nil {
+		return err
+	}
+	for _, need := range d.plan.branch.Needs {
+		if !hasNeed(mv.Needs, need.Name) && !d.isForParent(need.Name) {
+			option.Fields = append(option.Fields, d.needField(mv, need, draft.At))
+		}
+	}
+	if err := d.checkWait(draft); err != nil {
+		return err
+	}
+
+	hasNextStep := d.plan.to != nil && !d.plan.to.Final()
+	if !hasNextStep {
+		return nil
+	}
+	return d.addUnitFields(option, draft.At)
+}
+
+// amountField returns the field that says by how much a move extends a timer.
+func (d *decider) amountField(extension *procedure.Extension) Field {
+	most := extension.Limit
+	most.CutOff = 0 // checkAmounts refuses an amount that has one
+
+	field := Field{Name: extension.Clock, Title: labelVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
+	if clock := d.m.Clock(extension.Clock); clock != nil {
+		field.Title = clock.Title
+	}
+	field.Filled = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == extension.Clock })
+	return field
+}
+
+// addConditionalFields adds, as Conditional, the needs of every branch that the form does not have yet.
+func (d *decider) addConditionalFields(o *Option, now time.Time) {
+	for i := range o.Move.Branches {
+		for _, need := range o.Move.Branches[i].Needs {
+			isListed := slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == need.Name })
+			if isListed || d.isForParent(need.Name) {
+				continue
 			}
-		}
-		return err
-	}
-	if err := d.chooseBranch(mv, e, e.At); err != nil {
-		return err
-	}
-	for _, n := range d.plan.branch.Needs {
-		if !hasNeed(mv.Needs, n.Name) && !d.isForParent(n.Name) {
-			o.Fields = append(o.Fields, d.needField(mv, n, e.At))
+
+			field := d.needField(o.Move, need, now)
+			field.Need = Conditional
+			o.Fields = append(o.Fields, field)
 		}
 	}
-	if err := d.checkWait(e); err != nil || d.plan.to == nil || d.plan.to.Final() {
-		return err
-	}
-	return d.addUnitFields(o, e.At)
 }
 
 // addUnitFields adds a field for each unit that must be chosen, checks the unit that
 // would hold the case, and offers its officers.
-func (d *decider) addUnitFields(o *Option, now time.Time) error {
+func (d *decider) addUnitFields(option *Option, now time.Time) error {
 	to := d.plan.to
 	for i := range to.Opens {
-		ch := &to.Opens[i]
-		bound := d.unitsToAsk(ch)
-		if ok, err := d.asks(ch); ch.At != "" && len(bound) > 1 && ok && err == nil {
-			d.plan.units = d.cmd.Units
-			title := i18n.T("Unit for «%s»", ch.Name)
-			o.Fields = append(o.Fields, d.unitField(ch.Name, title, ChildUnitField, bound, d.namedChildUnit(ch.Name)))
-		}
+		d.addChildUnitField(option, &to.Opens[i])
 	}
-	named, bound := "", d.view.BoundUnits(d.m.Name, to.Owner)
+
+	named := ""
+	bound := d.view.BoundUnits(d.m.Name, to.Owner)
 	if len(bound) > 1 {
-		f := d.unitField(unitName, labelUnit, UnitField, bound, d.cmd.Unit)
+		field := d.unitField(unitName, labelUnit, UnitField, bound, d.cmd.Unit)
+		// By default, the case returns to the unit that last held it in this role.
 		if slices.Contains(bound, d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))) {
-			f.Need = Optional
+			field.Need = Optional
 		}
-		o.Fields = append(o.Fields, f)
-		if f.isMissing() {
+		option.Fields = append(option.Fields, field)
+
+		if field.isMissing() { // everything below depends on the unit
 			return nil
 		}
-		if f.Filled {
+		if field.Filled {
 			named = d.cmd.Unit
 		}
 	}
-	d.planDeparture(d.cmd.Actor, o.For, o.By)
+
+	d.planDeparture(d.cmd.Actor, option.For, option.By)
 	if err := d.assignHolder(named); err != nil {
 		return err
 	}
-	d.addOfficerField(o, now)
+	d.addOfficerField(option, now)
 	return d.checkLoopPolicy()
+}
+
+// addChildUnitField adds the choice of a child case's unit, if the planned move requests that child and several
+// units can be asked.
+func (d *decider) addChildUnitField(o *Option, child *procedure.Child) {
+	units := d.unitsToAsk(child)
+	isRequested, err := d.asks(child)
+	if err != nil {
+		return // the trial of the completed form reports a guard that fails
+	}
+	if !isRequested || child.At == "" || len(units) <= 1 {
+		return
+	}
+
+	d.plan.units = d.cmd.Units
+	title := i18n.T("Unit for «%s»", child.Name)
+	o.Fields = append(o.Fields, d.unitField(child.Name, title, ChildUnitField, units, d.namedChildUnit(child.Name)))
 }
 
 // guardsRead reports whether a guard of the move reads the field.
 func guardsRead(mv *procedure.Move, field string) bool {
-	return mv.When.Reads(field) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.When.Reads(field) })
+	branchReads := func(b procedure.Branch) bool { return b.When.Reads(field) }
+	return mv.When.Reads(field) || slices.ContainsFunc(mv.Branches, branchReads)
 }
 
 // unitField returns a field that chooses among the bound units. Another field may have
 // changed the choices, so a named unit counts as filled in only while it is among them.
 func (d *decider) unitField(name string, title i18n.Text, kind FieldKind, bound []string, named string) Field {
-	f := Field{Name: name, Title: title, Kind: kind, Need: Required, Filled: slices.Contains(bound, d.view.CurrentUnit(named))}
+	field := Field{Name: name, Title: title, Kind: kind, Need: Required}
+	field.Filled = slices.Contains(bound, d.view.CurrentUnit(named))
+
 	for _, id := range bound {
-		c := Choice{Value: id}
-		if u := d.view.Unit(id); u != nil {
-			c.Title = u.Title
+		choice := Choice{Value: id}
+		if unit := d.view.Unit(id); unit != nil {
+			choice.Title = unit.Title
 		}
-		f.Choices = append(f.Choices, c)
+		field.Choices = append(field.Choices, choice)
 	}
-	return f
+	return field
 }
 
 // needField returns the field for one need. mv is nil for a built-in event.
-func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time) Field {
-	f := Field{Name: n.Name, Need: Required, Filled: d.hasInput(n.Name)}
-	if n.Optional || d.isSpared(n.Name) {
-		f.Need = Optional
+func (d *decider) needField(mv *procedure.Move, need procedure.Need, now time.Time) Field {
+	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
+	if need.Optional || d.isSpared(need.Name) {
+		field.Need = Optional
 	}
-	def := d.m.Field(n.Name)
+
+	declared := d.m.Field(need.Name)
 	switch {
-	case n.Name == procedure.NeedReason:
-		f.Kind, f.Title = ReasonField, labelReason
-		return f
-	case n.Name == procedure.NeedLacks:
-		f.Kind, f.Title = LacksField, labelLacks
-		for _, doc := range d.m.Documents {
-			if !isOfficesOwn(d.m, doc.Name) {
-				f.Choices = append(f.Choices, Choice{doc.Name, doc.Title})
-			}
-		}
-		for _, doc := range d.c.Documents {
-			if d.c.hasExtraDocument(doc.Name) {
-				f.Choices = append(f.Choices, Choice{doc.Name, d.titleOf(doc.Name)})
-			}
-		}
-		return f
-	case def == nil:
-		f.Kind, f.Title = DocumentField, d.titleOf(n.Name)
-		return f
+	case need.Name == procedure.NeedReason:
+		field.Kind = ReasonField
+		field.Title = labelReason
+	case need.Name == procedure.NeedLacks:
+		field.Kind = LacksField
+		field.Title = labelLacks
+		field.Choices = d.requestableDocuments()
+	case declared == nil: // any other need that is not a field is a document
+		field.Kind = DocumentField
+		field.Title = d.titleOf(need.Name)
+	default:
+		onlyFuture := mv != nil && needsFutureDates(mv)
+		d.describeValue(&field, declared, onlyFuture, now)
 	}
-	f.Kind = ValueField
-	f.Title = def.Title
-	f.Type = def.Type
-	for _, v := range def.Values {
-		f.Choices = append(f.Choices, Choice{v, def.Titles[v]})
+	return field
+}
+
+// requestableDocuments returns the documents that the applicant can be asked for: the declared ones that are not
+// the office's own, and the extra documents that the case has received.
+func (d *decider) requestableDocuments() (choices []Choice) {
+	for _, doc := range d.m.Documents {
+		if !isOfficesOwn(d.m, doc.Name) {
+			choices = append(choices, Choice{doc.Name, doc.Title})
+		}
 	}
-	ahead := mv != nil && needsFutureDates(mv)
+	for _, doc := range d.c.Documents {
+		if d.c.hasExtraDocument(doc.Name) {
+			choices = append(choices, Choice{doc.Name, d.titleOf(doc.Name)})
+		}
+	}
+	return choices
+}
+
+// describeValue makes field a ValueField, with the type, choices and bounds of a declared field. With onlyFuture,
+// a date or an instant has the lower bound that checkFutureDates enforces.
+func (d *decider) describeValue(field *Field, declared *procedure.Field, onlyFuture bool, now time.Time) {
+	field.Kind = ValueField
+	field.Title = declared.Title
+	field.Type = declared.Type
+	for _, value := range declared.Values {
+		field.Choices = append(field.Choices, Choice{value, declared.Titles[value]})
+	}
+
 	switch {
-	case def.Type == procedure.String:
-		f.MaxBytes = maxTextBytes
-	case def.Type == procedure.Date && ahead:
-		f.Min = d.cal.DateOf(now).String()
-	case def.Type == procedure.Instant && ahead:
-		f.Min = now.Add(calendar.Tick).Format(time.RFC3339Nano)
+	case declared.Type == procedure.String:
+		field.MaxBytes = maxTextBytes
+	case declared.Type == procedure.Date && onlyFuture:
+		field.Min = d.cal.DateOf(now).String()
+	case declared.Type == procedure.Instant && onlyFuture:
+		field.Min = now.Add(calendar.Tick).Format(time.RFC3339Nano)
 	}
-	return f
 }

@@ -21,8 +21,11 @@ func (c Commitment) IsZero() bool { return c == Commitment{} }
 // Datum is a field with its value or, for a personal field, the commitment to its value.
 // Exactly one of the two is set.
 type Datum struct {
-	Name       string
-	Value      procedure.Value
+	// Name is the name of the field.
+	Name string
+	// Value is the value of a field that is not personal.
+	Value procedure.Value
+	// Commitment stands for the value of a personal field, which is stored outside the journal (law 8).
 	Commitment Commitment
 }
 
@@ -40,12 +43,14 @@ func (d *Datum) Input() Input {
 	return in
 }
 
-// Document is a document that a case has received. Commitment commits to the private list of its
-// files and their names. A document without Files was received on paper.
+// Document is a document that a case has received.
 type Document struct {
-	Name       string
+	// Name is the name of a declared document, or an [ExtraDocumentName].
+	Name string
+	// Commitment commits to the private list of the document's files and their names.
 	Commitment Commitment
-	Files      Files
+	// Files is empty if the document was received on paper.
+	Files Files
 }
 
 // Files holds the commitments to the bytes of a document's files, in order. It is a string so that
@@ -93,14 +98,16 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	if err := d.copyInput(e); err != nil {
 		return err
 	}
+
 	if err := d.checkRequired(mv.Needs); err != nil {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
-		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) && !(d.c.hasExtraDocument(name) && takesExtraDocuments(d.m, d.c, mv)) {
-			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
+		if d.waive&WaiveNeeds == 0 && !acceptsInputOrExtra(d.m, d.c, mv, name) {
+			return d.refuseNotNeeded(name)
 		}
 	}
+
 	if needsFutureDates(mv) {
 		if err := d.checkFutureDates(e); err != nil {
 			return err
@@ -109,62 +116,100 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	return d.checkAmounts(mv)
 }
 
+// refuseNotNeeded refuses input that the command should not have carried.
+func (d *decider) refuseNotNeeded(name string) error {
+	return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
+}
+
 // copyInput parses the command's values and copies them, its documents and its Lacks
 // into the draft.
 func (d *decider) copyInput(e *Entry) error {
 	for i := range d.cmd.Inputs {
-		in := &d.cmd.Inputs[i]
-		if in.Name == procedure.NeedReason {
-			if in.Commitment.IsZero() || !e.Reason.IsZero() {
-				return d.refuseUnwanted(textNotNeeded(d.titleOf(in.Name)), in.Name)
-			}
-			e.Reason = in.Commitment
-			continue
+		if err := d.copyValue(e, &d.cmd.Inputs[i]); err != nil {
+			return err
 		}
-		f := d.m.Field(in.Name)
-		switch {
-		case f == nil:
-			return d.refuseUnwanted(textNoField(d.m, in.Name), in.Name)
-		case findDatum(e.Data, in.Name) != nil:
-			return d.refuse(CodeNeeds, textGivenTwice(f.Title), in.Name)
-		case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
-			return d.refuseUnwanted(textNotNeeded(d.titleOf(in.Name)), in.Name)
-		}
-		datum, ok := parseInput(f, in)
-		if !in.Fault.IsZero() {
-			return d.refuse(CodeNeeds, textFault(f, in.Fault), in.Name)
-		}
-		if in.IsUnreadable {
-			return d.refuse(CodeNeeds, textUnreadable(f), in.Name)
-		}
-		if !ok {
-			return d.refuse(CodeNeeds, textIllTyped(f), in.Name)
-		}
-		e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
 	}
+	if err := d.copyDocuments(e); err != nil {
+		return err
+	}
+
+	// The new extra documents come first, because Lacks names them.
+	if err := d.copyExtraDocuments(e); err != nil {
+		return err
+	}
+	return d.copyLacks(e)
+}
+
+// copyValue parses one input, which is the reason or the value of a field, and adds it to the draft.
+func (d *decider) copyValue(draft *Entry, in *Input) error {
+	if in.Name == procedure.NeedReason {
+		isRepeated := !draft.Reason.IsZero()
+		if isRepeated || in.Commitment.IsZero() {
+			return d.refuseNotNeeded(in.Name)
+		}
+		draft.Reason = in.Commitment
+		return nil
+	}
+
+	field := d.m.Field(in.Name)
+	switch {
+	case field == nil:
+		return d.refuseUnwanted(textNoField(d.m, in.Name), in.Name)
+	case findDatum(draft.Data, in.Name) != nil:
+		return d.refuse(CodeNeeds, textGivenTwice(field.Title), in.Name)
+	case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
+		return d.refuseNotNeeded(in.Name)
+	}
+
+	// What the caller has found wrong with the text says more than that it has the wrong type.
+	if !in.Fault.IsZero() {
+		return d.refuse(CodeNeeds, textFault(field, in.Fault), in.Name)
+	}
+	if in.IsUnreadable {
+		return d.refuse(CodeNeeds, textUnreadable(field), in.Name)
+	}
+
+	datum, ok := parseInput(field, in)
+	if !ok {
+		return d.refuse(CodeNeeds, textIllTyped(field), in.Name)
+	}
+	draft.Data = upsert(draft.Data, datum.Name, datum, nameOfDatum)
+	return nil
+}
+
+// copyDocuments adds to the draft the documents that the command hands in.
+func (d *decider) copyDocuments(e *Entry) error {
 	for _, doc := range d.cmd.Documents {
 		switch {
-		case d.m.Document(doc.Name) == nil && !d.c.hasExtraDocument(doc.Name):
+		case !d.isKnownDocument(doc.Name):
 			return d.refuseUnwanted(textNoDocument(d.m, doc.Name), doc.Name)
 		case findDocument(e.Documents, doc.Name) != nil:
 			return d.refuse(CodeNeeds, textGivenTwice(d.titleOf(doc.Name)), doc.Name)
 		case doc.Commitment.IsZero():
-			return d.refuseUnwanted(textNotNeeded(d.titleOf(doc.Name)), doc.Name)
+			return d.refuseNotNeeded(doc.Name)
 		}
 		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
 	}
-	if err := d.copyExtraDocuments(e); err != nil {
-		return err
-	}
+	return nil
+}
+
+// copyLacks adds to the draft the names of the documents that the command requests, sorted and each once.
+func (d *decider) copyLacks(e *Entry) error {
 	for _, name := range d.cmd.Lacks {
-		if d.m.Document(name) == nil && !d.c.hasExtraDocument(name) && findDocument(e.ExtraDocuments, name) == nil {
+		if !d.isKnownDocument(name) && findDocument(e.ExtraDocuments, name) == nil {
 			return d.refuseUnwanted(textNoDocument(d.m, name), name)
 		}
 	}
+
 	e.Lacks = append(e.Lacks, d.cmd.Lacks...)
 	slices.Sort(e.Lacks)
 	e.Lacks = slices.Compact(e.Lacks)
 	return nil
+}
+
+// isKnownDocument reports whether the procedure declares a document, or an earlier request added it to the case.
+func (d *decider) isKnownDocument(name string) bool {
+	return d.m.Document(name) != nil || d.c.hasExtraDocument(name)
 }
 
 // isForParent reports whether only a parent case may give a field, and the actor is none.
@@ -178,10 +223,11 @@ func (d *decider) checkRequired(needs []procedure.Need) error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
 	}
+
 	var missing []string
-	for _, n := range needs {
-		if !n.Optional && !d.hasInput(n.Name) && !d.isSpared(n.Name) {
-			missing = append(missing, n.Name)
+	for _, need := range needs {
+		if !need.Optional && !d.hasInput(need.Name) && !d.isSpared(need.Name) {
+			missing = append(missing, need.Name)
 		}
 	}
 	if len(missing) > 0 {
@@ -205,6 +251,7 @@ func (d *decider) inputNames(e *Entry) []string {
 	if len(e.Data)+len(e.Documents)+len(e.Lacks) == 0 && e.Reason.IsZero() {
 		return nil
 	}
+
 	var names []string
 	for i := range d.cmd.Inputs {
 		names = append(names, d.cmd.Inputs[i].Name)
@@ -237,10 +284,11 @@ func (d *decider) checkBranchNeeds() error {
 	if err := d.checkRequired(d.plan.branch.Needs); err != nil {
 		return err
 	}
+
 	for i := range d.plan.move.Branches {
-		for _, n := range d.plan.move.Branches[i].Needs {
-			if d.hasInput(n.Name) && !d.plan.needs(n.Name) {
-				return d.refuseUnwanted(textNotNeeded(d.titleOf(n.Name)), n.Name)
+		for _, need := range d.plan.move.Branches[i].Needs {
+			if d.hasInput(need.Name) && !d.plan.needs(need.Name) {
+				return d.refuseNotNeeded(need.Name)
 			}
 		}
 	}
@@ -263,15 +311,16 @@ func mayIssue(mv *procedure.Move, document procedure.IssuedDocument) bool {
 func (d *decider) checkFutureDates(e *Entry) error {
 	for i := range e.Data {
 		datum := &e.Data[i]
-		past := false
+		isPast := false
 		switch datum.Value.Type {
 		case procedure.Date:
-			date, _ := calendar.ParseDate(datum.Value.Text)
-			past = date < d.cal.DateOf(e.At)
+			date, _ := calendar.ParseDate(datum.Value.Text) // parseValue has checked the text
+			isPast = date < d.cal.DateOf(e.At)
 		case procedure.Instant:
-			past = !datum.Value.Time.After(e.At)
+			isPast = !datum.Value.Time.After(e.At)
 		}
-		if past {
+
+		if isPast {
 			return d.refuse(CodePastDate, textPastDate(d.titleOf(datum.Name)), datum.Name)
 		}
 	}
@@ -282,23 +331,28 @@ func (d *decider) checkFutureDates(e *Entry) error {
 // extends, be of the declared kind and not exceed the declared amount. All extended
 // timers must be active.
 func (d *decider) checkAmounts(mv *procedure.Move) error {
-	for _, a := range d.cmd.Amounts {
-		x := findExtension(mv, a.Clock)
-		if x != nil && a.Until != 0 {
-			continue // see amountUntil
+	for _, amount := range d.cmd.Amounts {
+		extension := findExtension(mv, amount.Clock)
+		if extension == nil {
+			return d.refuse(CodeClock, textBadAmount(d.titleOf(amount.Clock), nil), amount.Clock)
 		}
-		if x == nil || a.Limit.Check() != nil || a.Limit.CutOff != 0 ||
-			a.Limit.Unit.Kind() != x.Limit.Unit.Kind() || a.Limit.N > x.Limit.N {
-			refusal := d.refuse(CodeClock, textBadAmount(d.titleOf(a.Clock), x), a.Clock)
-			if x == nil {
-				return refusal
-			}
-			return withArg(refusal, "limit", x.Limit.String())
+		if amount.Until != 0 {
+			continue // amountUntil checks a date
+		}
+
+		allowed := extension.Limit
+		isWellFormed := amount.Limit.Check() == nil && amount.Limit.CutOff == 0
+		isAllowed := isWellFormed && amount.Limit.Unit.Kind() == allowed.Unit.Kind() && amount.Limit.N <= allowed.N
+		if !isAllowed {
+			refusal := d.refuse(CodeClock, textBadAmount(d.titleOf(amount.Clock), extension), amount.Clock)
+			return withArg(refusal, "limit", allowed.String())
 		}
 	}
+
 	for i := range mv.Extends {
-		if t := d.c.Timer(mv.Extends[i].Clock); t == nil || !t.Active {
-			return d.refuse(CodeClock, textClockInactive(d.titleOf(mv.Extends[i].Clock)), mv.Extends[i].Clock)
+		clock := mv.Extends[i].Clock
+		if t := d.c.Timer(clock); t == nil || !t.Active {
+			return d.refuse(CodeClock, textClockInactive(d.titleOf(clock)), clock)
 		}
 	}
 	return nil
@@ -319,56 +373,65 @@ const maxTextBytes = 4096
 // personalNumberDigits is the length of a personal identification number (Luật Căn cước 2023, art. 12).
 const personalNumberDigits = 12
 
-// parseInput converts an input to its field's type. A personal value becomes its
-// commitment, and its text is checked if present.
+// parseInput converts an input to its field's type. A personal value becomes its commitment.
 func parseInput(f *procedure.Field, in *Input) (Datum, bool) {
-	datum := Datum{Name: f.Name}
-	if f.Personal {
-		datum.Commitment = in.Commitment
-		if in.Text != "" {
-			_, ok := parseValue(f, in.Text)
-			return datum, ok && !datum.Commitment.IsZero()
-		}
-		return datum, !datum.Commitment.IsZero()
+	if !f.Personal {
+		value, ok := parseValue(f, in.Text)
+		return Datum{Name: f.Name, Value: value}, ok
 	}
-	v, ok := parseValue(f, in.Text)
-	datum.Value = v
-	return datum, ok
+
+	// The text is not in the journal, so an auditor repeats the decision without it.
+	datum := Datum{Name: f.Name, Commitment: in.Commitment}
+	if in.Text != "" {
+		if _, ok := parseValue(f, in.Text); !ok {
+			return datum, false
+		}
+	}
+	return datum, !datum.Commitment.IsZero()
 }
 
 // parseValue parses text as a value of the field's type.
-func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
-	v := procedure.Value{Type: f.Type}
+func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
+	value := procedure.Value{Type: field.Type}
 	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
-		return v, false
+		return value, false
 	}
+
 	ok := true
-	switch f.Type {
+	switch field.Type {
 	case procedure.Integer, procedure.Money:
 		n, err := strconv.ParseInt(text, 10, 64)
-		isNegativeFee := n < 0 && f.Name == procedure.FeePaid && f.Type == procedure.Money
-		v.Int = n
-		ok = err == nil && strconv.FormatInt(n, 10) == text && !isNegativeFee
+		if err != nil {
+			return value, false
+		}
+		value.Int = n
+		isCanonical := strconv.FormatInt(n, 10) == text // not "+1" or "01"
+		isNegativeFee := n < 0 && field.Name == procedure.FeePaid && field.Type == procedure.Money
+		ok = isCanonical && !isNegativeFee
 	case procedure.Decimal:
-		v.Text, ok = procedure.ParseDecimal(text)
+		value.Text, ok = procedure.ParseDecimal(text)
 	case procedure.PersonalNumber:
-		v.Text = text
+		value.Text = text
 		ok = len(text) == personalNumberDigits && strings.Trim(text, "0123456789") == ""
 	case procedure.Boolean:
 		ok = text == "true" || text == "false"
 		if text == "true" {
-			v.Int = 1
+			value.Int = 1
 		}
 	case procedure.Date:
+		value.Text = text
 		_, ok = calendar.ParseDate(text)
-		v.Text = text
 	case procedure.Instant:
 		at, err := time.Parse(time.RFC3339Nano, text)
-		v.Time, ok = calendar.Truncate(at), err == nil
+		if err != nil {
+			return value, false
+		}
+		value.Time = calendar.Truncate(at)
 	case procedure.Enum:
-		v.Text, ok = text, slices.Contains(f.Values, text)
+		value.Text = text
+		ok = slices.Contains(field.Values, text)
 	default:
-		v.Text = text
+		value.Text = text
 	}
-	return v, ok
+	return value, ok
 }

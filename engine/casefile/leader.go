@@ -33,10 +33,14 @@ const (
 // reminder ends when an officer acts on the case or it changes hands, and a request when the
 // officer explains.
 type Prompt struct {
-	Seq  int64 // of the entry that made it
-	At   time.Time
-	Kind Kind   // Reminded or Asked
-	By   string // the leader
+	// Seq is the sequence number of the entry that made the prompt.
+	Seq int64
+	// At is the time of that entry.
+	At time.Time
+	// Kind is Reminded or Asked.
+	Kind Kind
+	// By is the id of the leader.
+	By string
 	// Officer is whom it addresses. It is "" for a reminder to a unit in which nobody has claimed
 	// the case.
 	Officer string
@@ -52,51 +56,82 @@ type openAnswer struct {
 
 // applySupervision keeps track of the open prompts and answers, and of who is excluded.
 func (c *Case) applySupervision(e *Entry) {
-	f, author := &c.fold, cmp.Or(e.For, e.Actor)
-	endPrompts := func(kind Kind, officer string) {
-		c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Kind == kind && (kind == Reminded || p.Officer == officer) })
-	}
-	prompt := func(kind Kind, officer string) {
-		endPrompts(kind, officer)
-		c.Prompts = append(c.Prompts, Prompt{Seq: e.Seq, At: e.At, Kind: kind, By: e.Actor, Officer: officer})
-	}
 	switch e.Kind {
 	case Reminded, Asked:
-		prompt(e.Kind, e.Officer)
+		c.addPrompt(e, e.Kind, e.Officer)
 	case Excluded:
-		f.excluded = append(f.excluded, e.Officer)
-		c.Holder.Officer = e.Holder.Officer
-		c.Holder.Returned = e.Holder.Returned
-		c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
+		c.applyExclusion(e)
 	case Answered, Explained:
-		people := []string{author, e.Actor}
-		if e.Kind == Explained {
-			endPrompts(Asked, author)
-		}
-		for i := range e.Questions {
-			for _, party := range e.Questions[i].Parties {
-				people = append(people, cmp.Or(party.Officer, author))
-			}
-		}
-		for _, person := range people {
-			if a := (openAnswer{e.Seq, e.Kind, person}); !slices.Contains(f.answers, a) {
-				f.answers = append(f.answers, a)
-			}
-		}
+		c.addOpenAnswer(e)
 	case AnswerAccepted, AnswerReturned:
-		if a := f.openAnswer(e.Answer); e.Kind == AnswerReturned && a != nil && a.kind == Explained {
-			prompt(Asked, a.person)
-		}
-		f.answers = slices.DeleteFunc(f.answers, func(a openAnswer) bool { return a.seq == e.Answer })
+		c.closeAnswer(e)
 	default:
-		if len(c.Prompts) == 0 {
-			return
-		}
-		changesHands := e.Kind.ChangesState() || e.Holder.Unit != c.Holder.Unit || e.Holder.Officer != c.Holder.Officer
-		if changesHands || e.ByOfficer() && !e.Kind.IsAnnotation() {
-			endPrompts(Reminded, "")
+		if len(c.Prompts) > 0 && c.endsReminder(e) {
+			c.endPrompts(Reminded, "")
 		}
 	}
+}
+
+// addPrompt adds the prompt that an entry makes. It replaces an earlier reminder, or an earlier request to the
+// same officer.
+func (c *Case) addPrompt(e *Entry, kind Kind, officer string) {
+	c.endPrompts(kind, officer)
+	c.Prompts = append(c.Prompts, Prompt{Seq: e.Seq, At: e.At, Kind: kind, By: e.Actor, Officer: officer})
+}
+
+// endPrompts removes the request to an officer or, for the kind Reminded, the reminder, whomever it addresses.
+func (c *Case) endPrompts(kind Kind, officer string) {
+	c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool {
+		return p.Kind == kind && (kind == Reminded || p.Officer == officer)
+	})
+}
+
+// endsReminder reports whether an entry, which the case does not reflect yet, is an officer's work on the case or
+// gives the case to somebody else.
+func (c *Case) endsReminder(e *Entry) bool {
+	changesHands := e.Kind.ChangesState() || e.Holder.Unit != c.Holder.Unit || e.Holder.Officer != c.Holder.Officer
+	isWork := e.ByOfficer() && !e.Kind.IsAnnotation()
+	return changesHands || isWork
+}
+
+// applyExclusion closes the case to the entry's officer, who may have held it and can respond to no prompt now.
+func (c *Case) applyExclusion(e *Entry) {
+	c.fold.excluded = append(c.fold.excluded, e.Officer)
+	c.Holder.Officer = e.Holder.Officer
+	c.Holder.Returned = e.Holder.Returned
+	c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
+}
+
+// addOpenAnswer records that the answer in an entry awaits review, with everybody who may not review it.
+func (c *Case) addOpenAnswer(e *Entry) {
+	author := cmp.Or(e.For, e.Actor)
+	if e.Kind == Explained {
+		c.endPrompts(Asked, author)
+	}
+
+	people := []string{author, e.Actor} // the author must come first; see openAnswer
+	for i := range e.Questions {
+		for _, party := range e.Questions[i].Parties {
+			people = append(people, cmp.Or(party.Officer, author))
+		}
+	}
+
+	for _, person := range people {
+		answer := openAnswer{e.Seq, e.Kind, person}
+		if !slices.Contains(c.fold.answers, answer) {
+			c.fold.answers = append(c.fold.answers, answer)
+		}
+	}
+}
+
+// closeAnswer ends the review of the answer that an entry accepts or returns. The author of a returned explanation
+// is asked again.
+func (c *Case) closeAnswer(e *Entry) {
+	answer := c.fold.openAnswer(e.Answer)
+	if e.Kind == AnswerReturned && answer != nil && answer.kind == Explained {
+		c.addPrompt(e, Asked, answer.person)
+	}
+	c.fold.answers = slices.DeleteFunc(c.fold.answers, func(a openAnswer) bool { return a.seq == e.Answer })
 }
 
 // openAnswer returns the open answer of an entry with its author, or nil.
@@ -126,7 +161,8 @@ func (d *decider) heldUnits() []string {
 
 // isLeader reports whether an officer is a leader of the case.
 func (d *decider) isLeader(officer string) bool {
-	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), func(unit string) bool { return d.view.Oversees(officer, unit) })
+	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
+	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), oversees)
 }
 
 // checkRemindable refuses a reminder unless the holder owes work.
@@ -177,33 +213,43 @@ func (d *decider) authoriseReview(now time.Time) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	if len(d.c.fold.answers) == 0 {
 		return "", d.refuse(CodeNoSuchMove, textNoOpenAnswer)
 	}
-	if len(d.judgeable(whom)) == 0 {
+	if len(d.reviewable(whom)) == 0 {
 		return "", d.refuse(CodeSeparation, textOwnAnswer)
 	}
 	return whom, nil
 }
 
-// askable returns whom the actor, who acts for whom, may ask for an explanation: those under them
-// who hold the case, made one of its moves, or head a unit that held it.
+// askable returns the officers whom the actor may ask for an explanation: those under them who hold the case, made
+// one of its moves, or head a unit that held it. whom is as in Entry.For.
 func (d *decider) askable(whom string) []string {
 	people := []string{d.c.Holder.Officer}
-	for _, a := range d.c.fold.actions {
-		people = append(people, a.person)
+	for _, made := range d.c.fold.actions {
+		people = append(people, made.person)
 	}
 	for _, id := range d.heldUnits() {
-		if u := d.view.Unit(d.view.CurrentUnit(id)); u != nil {
-			people = append(people, u.Head)
+		if unit := d.view.Unit(d.view.CurrentUnit(id)); unit != nil {
+			people = append(people, unit.Head)
 		}
 	}
 	slices.Sort(people)
-	return slices.DeleteFunc(slices.Compact(people), func(person string) bool {
-		isOther := isOfficer(person) && person != d.cmd.Actor && person != whom
-		return !isOther || !d.isOpenTo(person) || !slices.ContainsFunc(d.view.Units(), func(u organisation.Unit) bool {
-			return u.HasMember(person) && d.view.Oversees(cmp.Or(whom, d.cmd.Actor), u.ID)
-		})
+	people = slices.Compact(people)
+
+	leader := cmp.Or(whom, d.cmd.Actor)
+	return slices.DeleteFunc(people, func(person string) bool {
+		isOtherOfficer := isOfficer(person) && person != d.cmd.Actor && person != whom
+		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
+		return !mayBeAsked
+	})
+}
+
+// worksUnder reports whether an officer belongs to a unit that the leader oversees.
+func (d *decider) worksUnder(officer, leader string) bool {
+	return slices.ContainsFunc(d.view.Units(), func(unit organisation.Unit) bool {
+		return unit.HasMember(officer) && d.view.Oversees(leader, unit.ID)
 	})
 }
 
@@ -216,16 +262,19 @@ func (d *decider) defaultAsked() string {
 	return ""
 }
 
-// judgeable returns the open answers that the actor, who acts for whom, may accept or return.
-func (d *decider) judgeable(whom string) (seqs []int64) {
-	all := d.c.fold.answers
-	for _, a := range all {
-		isOwn := slices.ContainsFunc(all, func(x openAnswer) bool { return x.seq == a.seq && (x.person == d.cmd.Actor || x.person == whom) })
+// reviewable returns the open answers that the actor may accept or return: those which are tied neither to the
+// actor, nor to the person for whom the actor acts.
+func (d *decider) reviewable(whom string) (seqs []int64) {
+	answers := d.c.fold.answers
+	for _, answer := range answers {
+		isOwn := slices.ContainsFunc(answers, func(other openAnswer) bool {
+			return other.seq == answer.seq && (other.person == d.cmd.Actor || other.person == whom)
+		})
 		if !isOwn {
-			seqs = append(seqs, a.seq)
+			seqs = append(seqs, answer.seq)
 		}
 	}
-	return slices.Compact(seqs)
+	return slices.Compact(seqs) // an answer is listed once for each person who is tied to it
 }
 
 func (d *decider) remind(e *Entry) error {
@@ -255,13 +304,14 @@ func (d *decider) returnAnswer(e *Entry) error { return d.review(e, AnswerReturn
 func (d *decider) review(e *Entry, verdict Kind) error {
 	e.Kind = verdict
 	e.Answer = d.cmd.Answer
-	open := d.judgeable(e.For)
+
+	reviewable := d.reviewable(e.For)
 	switch {
-	case e.Answer == 0 && len(open) == 1:
-		e.Answer = open[0]
+	case e.Answer == 0 && len(reviewable) == 1: // the only answer need not be named
+		e.Answer = reviewable[0]
 	case d.c.fold.openAnswer(e.Answer) == nil:
 		return d.refuse(CodeNeeds, textNameTheAnswer, answerName)
-	case !slices.Contains(open, e.Answer):
+	case !slices.Contains(reviewable, e.Answer):
 		return d.refuse(CodeSeparation, textOwnAnswer)
 	}
 	return d.emit(e)
@@ -269,46 +319,57 @@ func (d *decider) review(e *Entry, verdict Kind) error {
 
 // supervisionOptions returns the supervising commands that the actor of cmd can give now. They
 // are listed for nobody else, because most officers never can.
-func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Case, cmd *Command, now time.Time) (list []Option) {
+func supervisionOptions(
+	m *procedure.Machine, org *organisation.Timeline, c *Case, cmd *Command, now time.Time,
+) (list []Option) {
 	if !c.Started() {
 		return nil
 	}
+
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For, Channel: cmd.Channel}}
 	d.setView(now)
 	for i := range builtins {
 		d.cmd.Event = builtins[i].event
-		b := d.builtin()
-		if b == nil || b.group != supervising || d.checkBuiltin(b, now) != nil {
+		command := d.builtin() // nil if the state has a move of that name
+		if command == nil || command.group != supervising {
 			continue
 		}
-		if _, err := b.authorise(&d, now); err != nil {
+
+		if err := d.checkBuiltin(command, now); err != nil {
 			continue
 		}
-		list = append(list, builtinOption(b.event))
+		if _, err := command.authorise(&d, now); err != nil {
+			continue
+		}
+		list = append(list, builtinOption(command.event))
 	}
 	return list
 }
 
+// askForm puts the choice of the officer at the top of the form of EventAsk. It passes refused on.
 func (d *decider) askForm(o *Option, refused error, _ time.Time) error {
 	askable := d.askable(o.For)
-	f := d.officerField(labelAsked, askable)
+	field := d.officerField(labelAsked, askable)
 	if slices.Contains(askable, d.defaultAsked()) {
-		f.Need = Optional
+		field.Need = Optional
 	}
-	o.Fields = slices.Insert(o.Fields, 0, f)
+
+	o.Fields = slices.Insert(o.Fields, 0, field)
 	return refused
 }
 
+// reviewForm puts the choice of the answer at the top of the form that accepts or returns one. It passes refused on.
 func (d *decider) reviewForm(o *Option, refused error, _ time.Time) error {
-	f := Field{Name: answerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
-	for _, seq := range d.judgeable(o.For) {
+	field := Field{Name: answerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
+	for _, seq := range d.reviewable(o.For) {
 		value := strconv.FormatInt(seq, 10)
-		f.Choices = append(f.Choices, Choice{value, i18n.T("entry %s", value)})
+		field.Choices = append(field.Choices, Choice{value, i18n.T("entry %s", value)})
 	}
-	if len(f.Choices) == 1 {
-		f.Need = Optional
+	if len(field.Choices) == 1 {
+		field.Need = Optional
 	}
-	o.Fields = slices.Insert(o.Fields, 0, f)
+
+	o.Fields = slices.Insert(o.Fields, 0, field)
 	return refused
 }
 

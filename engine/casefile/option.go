@@ -13,7 +13,9 @@ import (
 // Option is something that can be done to a case now. Its guards are not evaluated yet,
 // because they may read the command's input.
 type Option struct {
+	// Event is the Command.Event that chooses the option.
 	Event string
+	// Title is what people call the event.
 	Title i18n.Text
 	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
 	// use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByReceiver and ByRespondent.
@@ -26,9 +28,10 @@ type Option struct {
 	IsSpent bool
 	// For is whom the person would act for, or "" if they act in their own right.
 	For string
-	// Fields is the option's form, and Refusal is set if the option is impossible. Only
-	// Forms fills them in.
-	Fields  []Field
+
+	// Fields is the option's form. Only Forms fills it in.
+	Fields []Field
+	// Refusal is set by Forms if the option is impossible.
 	Refusal *Refusal
 	// Preview is set by Forms for a correction, once nothing but its reason is missing, and for
 	// EventConfirm.
@@ -53,44 +56,58 @@ const (
 // Options lists what anybody can do to a case: the moves of its state, then the built-in events.
 // Only [Forms] offers corrections.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
-	builtin := func(event string) { list = append(list, builtinOption(event)) }
 	switch {
 	case !c.Started():
 		return []Option{optionOf(m.Open)}
 	case c.Ended():
 		return nil
 	case c.Suspended():
-		if c.mayTakeBack(now) {
-			builtin(EventTakeBack)
-		}
-		builtin(EventNote)
-		resume := builtinOption(EventResume)
-		resume.By = m.State(c.State).Move(c.Suspension.Event).By
-		return append(list, resume)
+		return optionsWhileSuspended(m, c, now)
 	}
-	state := m.State(c.State)
-	for _, mv := range state.Moves {
+
+	for _, mv := range m.State(c.State).Moves {
 		if isManual(mv) && !isUsedUp(c, mv) {
 			list = append(list, optionOf(mv))
 		}
 	}
+	return appendBuiltins(list, m, org, c, now)
+}
+
+// optionsWhileSuspended is Options for a suspended case, which can make no move.
+func optionsWhileSuspended(m *procedure.Machine, c *Case, now time.Time) (list []Option) {
 	if c.mayTakeBack(now) {
-		builtin(EventTakeBack)
+		list = append(list, builtinOption(EventTakeBack))
 	}
+
+	// Whoever may suspend the case may also resume it.
+	resume := builtinOption(EventResume)
+	resume.By = m.State(c.State).Move(c.Suspension.Event).By
+	return append(list, builtinOption(EventNote), resume)
+}
+
+// appendBuiltins appends the built-in events that apply to an open case which is not suspended.
+func appendBuiltins(list []Option, m *procedure.Machine, org *organisation.View, c *Case, now time.Time) []Option {
+	add := func(event string) { list = append(list, builtinOption(event)) }
+	if c.mayTakeBack(now) {
+		add(EventTakeBack)
+	}
+
+	// A case that has returned to an officer is not locked, so it can be both claimed and released.
 	if !c.Holder.IsLocked() {
-		builtin(EventClaim)
+		add(EventClaim)
 	}
 	if c.Holder.Officer != "" {
-		builtin(EventRelease)
+		add(EventRelease)
 	}
-	builtin(EventAssign)
+	add(EventAssign)
+
 	if c.Supplied {
-		builtin(EventHandBack)
+		add(EventHandBack)
 	}
-	if len(forwardTargets(m, org, state, c)) > 0 {
-		builtin(EventForward)
+	if len(forwardTargets(m, org, m.State(c.State), c)) > 0 {
+		add(EventForward)
 	}
-	builtin(EventNote)
+	add(EventNote)
 	return list
 }
 
@@ -112,12 +129,14 @@ func isManual(mv *procedure.Move) bool {
 	return !mv.Automatic() && !slices.Equal(mv.By, []string{procedure.ByParent})
 }
 
-// isUsedUp reports whether the move has been made as often as allowed. What gave more time to a voided case
-// that it replaces counts too, except for an extension on the way to another state, which the replacement may have to repeat.
+// isUsedUp reports whether the move has been made as often as allowed.
 func isUsedUp(c *Case, mv *procedure.Move) bool {
 	if mv.AtMost == 0 {
 		return false
 	}
+
+	// If the case replaces a voided one, the moves that gave that case more time count too. An extension
+	// on the way to another state does not, because the replacement may have to repeat it.
 	inherited := countOf(c.Predecessor.Stops, mv.Event)
 	if staysInState(mv) {
 		inherited = max(inherited, c.inheritedExtensions(mv.Event))
@@ -131,17 +150,21 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 	if !c.Started() || c.Ended() || c.Suspended() {
 		return nil
 	}
+
 	for _, mv := range m.State(c.State).Moves {
 		if isManual(mv) && isUsedUp(c, mv) {
-			o := optionOf(mv)
-			o.IsSpent = true
-			list = append(list, o)
+			option := optionOf(mv)
+			option.IsSpent = true
+			list = append(list, option)
 		}
 	}
-	if last := &c.fold.lastMove; last.seq > 0 && last.actor == actor && last.isFinal && !now.After(last.at.Add(TakeBackWithin)) {
-		o := builtinOption(EventTakeBack)
-		o.IsSpent = true
-		list = append(list, o)
+
+	last := &c.fold.lastMove
+	isOwnRecentMove := last.seq > 0 && last.actor == actor && !now.After(last.at.Add(TakeBackWithin))
+	if isOwnRecentMove && last.isFinal {
+		option := builtinOption(EventTakeBack)
+		option.IsSpent = true
+		list = append(list, option)
 	}
 	return list
 }
@@ -156,13 +179,15 @@ func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor
 func optionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, sender Command, now time.Time) []Option {
 	d := decider{m: m, org: org, c: c, cmd: &sender}
 	d.setView(now)
+
 	var allowed []Option
-	for _, o := range Options(m, d.view, c, now) {
-		d.cmd.Event = o.Event
-		if d.authoriseOption(&o, now) == nil {
-			allowed = append(allowed, o)
+	for _, option := range Options(m, d.view, c, now) {
+		d.cmd.Event = option.Event
+		if d.authoriseOption(&option, now) == nil {
+			allowed = append(allowed, option)
 		}
 	}
+
 	slices.SortFunc(allowed, func(a, b Option) int { return strings.Compare(a.Event, b.Event) })
 	return allowed
 }
@@ -173,7 +198,9 @@ func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
 		o.For, err = d.builtin().authorise(d, now)
 		return err
 	}
-	if o.For, err = d.authorise(o.By, now); err != nil {
+
+	o.For, err = d.authorise(o.By, now)
+	if err != nil {
 		return err
 	}
 	return d.checkRestrictions(o.Move, o.For)
