@@ -25,12 +25,17 @@ type MigrationRequest struct {
 // Migration holds the fields that only a Migrated entry has. The entry also has one TimerMigrate for
 // every timer of the case.
 type Migration struct {
-	// From is the version before. The next four fields replace those of the Opening.
-	From      int
-	Version   int
+	// From is the version that the case was on before.
+	From int
+	// Version is the new version. It and the next three fields replace those of the Opening.
+	Version int
+	// RulesHash is the hash of the new version's rules, to which the case is now pinned.
 	RulesHash string
+	// TextsHash is the hash of the new version's texts, as they read at the migration.
 	TextsHash string
+	// Tightened holds the district's shorter limits that apply to the case from now on.
 	Tightened []TightenedLimit
+
 	// By is as in MigrationRequest.
 	By string
 	// NewWarnings names the timers whose warnings differ in the new version, and so are given afresh.
@@ -38,9 +43,11 @@ type Migration struct {
 	// ForReceipt means that the previous entry determined the time of receipt, and that this
 	// version was in force then. By is then the actor of that entry.
 	ForReceipt bool
-	// States is the map of the request. Waived names, as the old version does, the steps that were ahead of the case,
-	// and that the new version removes, bypasses or gives to somebody else.
+
+	// States is the map of the request.
 	States StateMap
+	// Waived names, as the old version does, the steps that were ahead of the case, and that the new version
+	// removes, bypasses or gives to somebody else.
 	Waived []string
 }
 
@@ -58,82 +65,117 @@ func (cmd *Command) Target(e *Entry) *procedure.Machine {
 // migrate decides a migration. Afterwards the decider works under the new version.
 func (d *decider) migrate(now time.Time) error {
 	d.setView(now)
-	r := d.cmd.Migration
-	var reason Commitment
-	if len(d.cmd.Inputs) == 1 && d.cmd.Inputs[0].Name == procedure.NeedReason {
-		reason = d.cmd.Inputs[0].Commitment
+	req := d.cmd.Migration
+	if err := d.checkMigrationRequest(req); err != nil {
+		return err
 	}
-	switch {
-	case !d.c.Started() || d.c.Ended():
-		return d.refuse(CodeClosed, textNotOpen)
-	case d.c.Version != r.From || r.To.Version == r.From || r.To.Name != d.c.Procedure:
-		return d.refuse(CodeStale, textOtherVersion)
-	case !d.administers(r.By):
-		return d.refuse(CodeNotYours, textNoAdministrator)
-	case reason.IsZero():
-		return d.refuseMissing(procedure.NeedReason)
-	}
-	if d.view.Version(r.To.Name) != r.To.Version {
-		return d.refuseMigration("not_in_force", textNotInForce(r.To.Version))
-	}
-	if why := CheckStateMap(d.m, r.To, r.States); !why.IsZero() {
-		return d.refuseMigration("state_map", why)
-	}
-	renamed := d.fork() // every check and count runs under the new names
-	renamed.m = d.m.WithStatesRenamed(r.States.Rename)
-	renamed.c.renameStates(r.States)
-	if obstacle, why := renamed.obstacle(r.To); obstacle != "" {
+
+	// Every check and count runs on copies of the case and the old version that have the new names of the states.
+	renamed := d.fork()
+	renamed.m = d.m.WithStatesRenamed(req.States.Rename)
+	renamed.c.renameStates(req.States)
+	if obstacle, why := renamed.obstacle(req.To); obstacle != "" {
 		return d.refuseMigration(obstacle, why)
 	}
+	waived := renamed.waivedSteps(req.To)
+
 	e := d.draft(now, Migrated)
 	e.Command = d.cmd.ID
 	e.Digest = d.cmd.Digest
 	e.Channel = d.cmd.Channel
-	e.Reason = reason
-	from, waived := renamed.m, renamed.waivedSteps(r.To)
-	renamed.m = r.To
-	if err := renamed.migrateTimers(e, from, r.By); err != nil {
+	e.Reason = d.migrationReason()
+
+	from := renamed.m
+	renamed.m = req.To
+	if err := renamed.migrateTimers(e, from, req.By); err != nil {
 		d.drop()
 		return err
 	}
-	e.Migration.States = r.States
+	e.Migration.States = req.States
 	e.Migration.Waived = waived
-	if err := d.checkNothingFollows(e, r.To); err != nil {
+
+	if err := d.checkNothingFollows(e, req.To); err != nil {
 		d.drop()
 		return err
 	}
-	d.m = r.To
+	d.m = req.To
 	return d.emit(e)
 }
 
-// administers reports whether the register lets by migrate cases. It does not know the officers of
-// other districts, only whether the role is delegated.
-func (d *decider) administers(by string) bool {
-	if strings.Contains(by, ":") {
-		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Administrator), func(unit string) bool { return strings.Contains(unit, ":") })
+// checkMigrationRequest refuses a request that is stale, unauthorised or malformed. Whether the case fits the new
+// version is checked afterwards; see [decider.obstacle].
+func (d *decider) checkMigrationRequest(req *MigrationRequest) error {
+	switch {
+	case !d.c.Started() || d.c.Ended():
+		return d.refuse(CodeClosed, textNotOpen)
+	case d.c.Version != req.From || req.To.Version == req.From || req.To.Name != d.c.Procedure:
+		return d.refuse(CodeStale, textOtherVersion)
+	case !d.administers(req.By):
+		return d.refuse(CodeNotYours, textNoAdministrator)
+	case d.migrationReason().IsZero():
+		return d.refuseMissing(procedure.NeedReason)
+	case d.view.Version(req.To.Name) != req.To.Version:
+		return d.refuseMigration("not_in_force", textNotInForce(req.To.Version))
 	}
-	return by == "" || slices.ContainsFunc(d.view.Units(), func(u organisation.Unit) bool { return d.view.HasRole(by, u.ID, organisation.Administrator) })
+
+	if why := CheckStateMap(d.m, req.To, req.States); !why.IsZero() {
+		return d.refuseMigration("state_map", why)
+	}
+	return nil
 }
 
-// migrateTimers completes the draft with the new version, which d.m is by now, and its effect on every timer.
+// migrationReason returns the reason of a migration. It is zero unless the reason is the command's only input.
+func (d *decider) migrationReason() Commitment {
+	if len(d.cmd.Inputs) != 1 || d.cmd.Inputs[0].Name != procedure.NeedReason {
+		return Commitment{}
+	}
+	return d.cmd.Inputs[0].Commitment
+}
+
+// administers reports whether the register lets a person migrate cases. by is as in MigrationRequest.
+func (d *decider) administers(by string) bool {
+	if isOperator := by == ""; isOperator {
+		return true
+	}
+
+	// The register does not know the officers of other districts, only whether the role is delegated to one.
+	isOfOtherDistrict := func(id string) bool { return strings.Contains(id, ":") }
+	if isOfOtherDistrict(by) {
+		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Administrator), isOfOtherDistrict)
+	}
+
+	return slices.ContainsFunc(d.view.Units(), func(unit organisation.Unit) bool {
+		return d.view.HasRole(by, unit.ID, organisation.Administrator)
+	})
+}
+
+// migrateTimers completes the draft with the new version and its effect on every timer. d.m must already be the
+// new version, and from is the old one.
 func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) error {
 	e.Migration = &Migration{
-		From: from.Version, Version: d.m.Version, RulesHash: d.m.RulesHash, TextsHash: d.m.TextsHash, Tightened: d.tightenedLimits(), By: by,
+		From:      from.Version,
+		Version:   d.m.Version,
+		RulesHash: d.m.RulesHash,
+		TextsHash: d.m.TextsHash,
+		Tightened: d.tightenedLimits(),
+		By:        by,
 	}
-	d.draftLimits = &e.Migration.Tightened
+	d.draftLimits = &e.Migration.Tightened // the new targets are computed before the case has these limits
 	d.setFacts(nil, "", e.At)
+
 	was := decider{m: from, c: d.c}
-	for _, t := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
-		change, err := d.migrateLimit(&t, &was)
+	for _, timer := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
+		change, err := d.migrateLimit(&timer, &was)
 		if err != nil {
 			return err
 		}
-		if err := d.migrateTarget(e, &t, &change); err != nil {
+		if err := d.migrateTarget(e, &timer, &change); err != nil {
 			return err
 		}
 		e.TimerChanges = append(e.TimerChanges, change)
-		if t.Active && !slices.Equal(was.warnings(t.Name), d.warnings(t.Name)) {
-			e.Migration.NewWarnings = append(e.Migration.NewWarnings, t.Name)
+
+		if timer.Active && !slices.Equal(was.warnings(timer.Name), d.warnings(timer.Name)) {
+			e.Migration.NewWarnings = append(e.Migration.NewWarnings, timer.Name)
 		}
 	}
 	return nil
@@ -148,50 +190,84 @@ func (d *decider) warnings(name string) []procedure.Warning {
 }
 
 // migrateLimit counts the new limit of a timer from the same start, with the same pauses and
-// extensions. A timer that has stopped or run out keeps its limit, and so does an applicant's wait
-// that would get shorter. was is a decider under the old version.
-func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
-	a := d.allowance(t.Name)
+// extensions. was is a decider under the old version.
+func (d *decider) migrateLimit(timer *Timer, was *decider) (TimerChange, error) {
+	allowance := d.allowance(timer.Name)
 	kept := TimerChange{
-		Timer: t.Name, Kind: TimerMigrate, Limit: t.Limit, LimitIndex: max(0, min(t.LimitIndex, len(a.Limits)-1)),
-		BaseLimit: was.baseLimit(t), FirstLimit: was.firstLimit(t), OldDue: t.Due, OldTarget: t.Target, Due: t.Due, Target: t.Target,
+		Timer:      timer.Name,
+		Kind:       TimerMigrate,
+		Limit:      timer.Limit,
+		LimitIndex: max(0, min(timer.LimitIndex, len(allowance.Limits)-1)), // the new list may be shorter
+		BaseLimit:  was.baseLimit(timer),
+		FirstLimit: was.firstLimit(timer),
+		OldDue:     timer.Due,
+		OldTarget:  timer.Target,
+		Due:        timer.Due,
+		Target:     timer.Target,
 	}
-	if !t.Active || t.Expired || a.Equal(*was.allowance(t.Name)) {
+
+	// A migration neither hides nor creates lateness, so a timer that has stopped or run out keeps its limit.
+	if !timer.Active || timer.Expired || allowance.Equal(*was.allowance(timer.Name)) {
 		return kept, nil
 	}
-	change := kept
-	var err error
-	if change.LimitIndex, change.BaseLimit, err = d.chooseLimit(a); err != nil {
-		return kept, err
-	}
-	if change.BaseLimit.IsShare() {
-		total, err := d.migratedTotal(was)
-		if err != nil {
-			return kept, err
-		}
-		change.BaseLimit = d.allowedOf(change.BaseLimit, &total, t.Started)
-	}
-	old, next := kept.BaseLimit, change.BaseLimit
-	switch isExtended := t.Limit != old; {
-	case next == old:
-		return change, nil
-	case next.Unit == 0 || old.Until != "" || isExtended && next.Unit != old.Unit:
-		return kept, d.refuseMigration("clock", textOtherKindOfLimit(d.timerTitle(t.Name)))
-	}
-	change.Limit = next
-	change.Limit.N += t.Limit.N - old.N
-	before, err := d.limitDue(t.Limit, t.Started, nil)
+
+	index, newBase, err := d.migratedBaseLimit(timer, was)
 	if err != nil {
 		return kept, err
 	}
-	after, err := d.limitDue(change.Limit, t.Started, nil)
-	if err != nil || t.Name == procedure.VisitClock && d.c.Wait == procedure.WaitsForApplicant && isLater(before, after) {
+	change := kept
+	change.LimitIndex = index
+	change.BaseLimit = newBase
+	oldBase := kept.BaseLimit
+	if newBase == oldBase {
+		return change, nil
+	}
+
+	// Only an amount can be counted again from the start, and extensions carry over only in their own unit.
+	isCountable := newBase.Unit != 0 && oldBase.Until == ""
+	isExtended := timer.Limit != oldBase
+	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
+		return kept, d.refuseMigration("clock", textOtherKindOfLimit(d.timerTitle(timer.Name)))
+	}
+	change.Limit = newBase
+	change.Limit.N += timer.Limit.N - oldBase.N
+
+	// The limits are compared without pauses, because an open pause would leave both without a due date.
+	oldDue, err := d.limitDue(timer.Limit, timer.Started, nil)
+	if err != nil {
 		return kept, err
 	}
-	change.Later = isLater(after, before)
-	dates, err := d.recountMigrated(t, &change)
+	newDue, err := d.limitDue(change.Limit, timer.Started, nil)
+	if err != nil {
+		return kept, err
+	}
+	isApplicantsWait := timer.Name == procedure.VisitClock && d.c.Wait == procedure.WaitsForApplicant
+	if isApplicantsWait && isLater(oldDue, newDue) { // an applicant keeps the time that they were given
+		return kept, nil
+	}
+	change.Later = isLater(newDue, oldDue)
+
+	dates, err := d.recountMigrated(timer, &change)
 	change.Due = dates.due
 	return change, err
+}
+
+// migratedBaseLimit returns the limit that the new version chooses for a timer, without extensions, and its index.
+// A share of the total becomes working minutes.
+func (d *decider) migratedBaseLimit(t *Timer, was *decider) (int, procedure.Limit, error) {
+	index, limit, err := d.chooseLimit(d.allowance(t.Name))
+	if err != nil {
+		return 0, procedure.Limit{}, err
+	}
+	if !limit.IsShare() {
+		return index, limit, nil
+	}
+
+	total, err := d.migratedTotal(was)
+	if err != nil {
+		return 0, procedure.Limit{}, err
+	}
+	return index, d.allowedOf(limit, &total, t.Started), nil
 }
 
 // recountMigrated returns the dates of a timer under the limits that a migration gives it.
@@ -202,38 +278,57 @@ func (d *decider) recountMigrated(t *Timer, change *TimerChange) (dueDates, erro
 }
 
 // migratedTotal returns the only clock of the new version as the migration leaves it, or zero if it has not started.
-func (d *decider) migratedTotal(was *decider) (total Timer, err error) {
-	if k := d.c.Clock(d.m.Clocks[0].Name); k != nil {
-		var change TimerChange
-		change, err = d.migrateLimit(k, was)
-		total = *k
-		total.Limit, total.Due = change.Limit, change.Due
+func (d *decider) migratedTotal(was *decider) (Timer, error) {
+	clock := d.c.Clock(d.m.Clocks[0].Name)
+	if clock == nil {
+		return Timer{}, nil
 	}
-	return total, err
+	change, err := d.migrateLimit(clock, was)
+	if err != nil {
+		return Timer{}, err
+	}
+
+	total := *clock
+	total.Limit = change.Limit
+	total.Due = change.Due
+	return total, nil
 }
 
-// migrateTarget counts the district's tighter limit for the new version. The old one stays in force
-// if the timer has stopped or missed it, or if the new one has passed.
+// migrateTarget counts the district's tighter limit for the new version. The old limit stays in force
+// if the timer has stopped or missed it, or if the new target has passed.
 func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) error {
-	name, list := t.Name, &e.Migration.Tightened
+	if t.Active && !t.TargetMissed && !t.Expired {
+		dates, err := d.recountMigrated(t, change)
+		if err != nil {
+			return err
+		}
+		hasPassed := !dates.target.IsZero() && dates.target.Before(e.At)
+		if !hasPassed {
+			change.Target = dates.target
+			return nil
+		}
+	}
+
+	d.keepTightenedLimit(e.Migration, t, change.LimitIndex)
+	return nil
+}
+
+// keepTightenedLimit replaces the district's new limit for a timer by the one that the case had, if any, so that a
+// later recount gives the old target. newIndex is the timer's LimitIndex after the migration.
+func (d *decider) keepTightenedLimit(migration *Migration, t *Timer, newIndex int) {
+	name := t.Name
 	if name == procedure.VisitClock {
 		name = d.c.State
 	}
-	matches := func(index int) func(TightenedLimit) bool {
+	hasIndex := func(index int) func(TightenedLimit) bool {
 		return func(l TightenedLimit) bool { return l.Name == name && l.LimitIndex == index }
 	}
-	if t.Active && !t.TargetMissed && !t.Expired {
-		dates, err := d.recountMigrated(t, change)
-		if err != nil || dates.target.IsZero() || !dates.target.Before(e.At) {
-			change.Target = dates.target
-			return err
-		}
+
+	migration.Tightened = slices.DeleteFunc(migration.Tightened, hasIndex(newIndex))
+	if i := slices.IndexFunc(d.c.Tightened, hasIndex(t.LimitIndex)); i >= 0 {
+		old := TightenedLimit{Name: name, LimitIndex: newIndex, Limit: d.c.Tightened[i].Limit}
+		migration.Tightened = append(migration.Tightened, old)
 	}
-	*list = slices.DeleteFunc(*list, matches(change.LimitIndex))
-	if i := slices.IndexFunc(d.c.Tightened, matches(t.LimitIndex)); i >= 0 {
-		*list = append(*list, TightenedLimit{Name: name, LimitIndex: change.LimitIndex, Limit: d.c.Tightened[i].Limit})
-	}
-	return nil
 }
 
 // checkNothingFollows refuses a migration after which a limit would expire, or the engine move the
@@ -243,29 +338,39 @@ func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 	if err := Apply(trial.c, e); err != nil {
 		return err
 	}
+
 	trial.setFacts(nil, "", e.At)
-	switch next, err := trial.nextAlarm(false); {
-	case err != nil || next.rank == rankNone || next.at.After(e.At):
+	next, err := trial.nextAlarm(false) // a warning does no harm
+	if err != nil {
 		return err
+	}
+	if next.rank == rankNone || next.at.After(e.At) {
+		return nil
+	}
+
+	switch {
 	case next.timer != nil:
 		return d.refuseMigration("due_passed", textNewDuePassed(trial.timerTitle(next.name)))
 	case next.move != nil:
 		return d.refuseMigration("moves_at_once", textMovesAtOnce(next.move.Title))
+	default:
+		return d.refuseMigration("moves_at_once", textWaitIsOver)
 	}
-	return d.refuseMigration("moves_at_once", textWaitIsOver)
 }
 
 // applyMigration pins the case to the entry's version.
 func (c *Case) applyMigration(e *Entry) {
-	x := e.Migration
-	c.renameStates(x.States)
+	migration := e.Migration
+	c.renameStates(migration.States)
 	c.Former = append(c.Former, c.RulesHash)
-	c.Version = x.Version
-	c.RulesHash = x.RulesHash
-	c.TextsHash = x.TextsHash
-	c.Tightened = append(c.Tightened[:0], x.Tightened...)
+	c.Version = migration.Version
+	c.RulesHash = migration.RulesHash
+	c.TextsHash = migration.TextsHash
+	c.Tightened = append(c.Tightened[:0], migration.Tightened...)
+
+	// A given warning is known by its index, which means something else in a list that has changed.
 	c.fold.deadlines = slices.DeleteFunc(c.fold.deadlines, func(p passedDeadline) bool {
-		return p.kind == Warned && slices.Contains(x.NewWarnings, p.Timer)
+		return p.kind == Warned && slices.Contains(migration.NewWarnings, p.Timer)
 	})
 }
 
@@ -276,23 +381,47 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 	if isMigration != (e.Migration != nil) {
 		return "a migration must have the kind migrated, and no other entry may"
 	}
+
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
-		t := c.Timer(change.Timer)
 		if isMigration != (change.Kind == TimerMigrate) {
 			return "migrates a timer without its case, or changes one otherwise in a migration"
 		}
-		if isMigration && t != nil && (change.DueAhead || (t.Expired || !t.Active) && (change.Limit != t.Limit || !change.Due.Equal(t.Due))) {
+		if isMigration && movesSettledDue(c.Timer(change.Timer), change) {
 			return "moves a due date that has passed or was met"
 		}
 	}
-	switch h := e.Holder; {
+
+	switch {
 	case !isMigration:
+		return ""
 	case e.Migration.From != c.Version:
 		return "migrates from a version that the case is not on"
-	case e.To != "" || e.Outcome != "" || len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil ||
-		h.Unit != c.Holder.Unit || h.Role != c.Holder.Role || h.Officer != c.Holder.Officer || h.Returned != c.Holder.Returned:
+	case changesMoreThanVersion(c, e):
 		return "a migration changes the state, the holder, a value or a document"
 	}
 	return ""
+}
+
+// movesSettledDue reports whether a change would clear an expiry, or alter a timer that has run out or stopped.
+// t is nil if the case has no such timer.
+func movesSettledDue(t *Timer, change *TimerChange) bool {
+	if t == nil {
+		return false
+	}
+
+	isSettled := t.Expired || !t.Active
+	isAltered := change.Limit != t.Limit || !change.Due.Equal(t.Due)
+	return change.DueAhead || (isSettled && isAltered)
+}
+
+// changesMoreThanVersion reports whether a Migrated entry also changes the state, the holder or what the case has.
+func changesMoreThanVersion(c *Case, e *Entry) bool {
+	changesState := e.To != "" || e.Outcome != ""
+	changesContents := len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
+
+	// Division and Level are left out, because every entry refreshes them.
+	changesPost := e.Holder.Unit != c.Holder.Unit || e.Holder.Role != c.Holder.Role
+	changesOfficer := e.Holder.Officer != c.Holder.Officer || e.Holder.Returned != c.Holder.Returned
+	return changesState || changesContents || changesPost || changesOfficer
 }

@@ -9,32 +9,40 @@ import (
 
 // obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
 func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
-	c := d.c
+	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
+	isAwaited := func(child Child) bool { return child.Open() && !child.IsDropped }
 	switch {
-	case to.Confidential != d.m.Confidential || to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By):
+	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
-	case c.Suspended():
+	case d.c.Suspended():
 		return "suspended", textIsSuspended
-	case slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() && !ch.IsDropped }):
+	case slices.ContainsFunc(d.c.Children, isAwaited):
 		return "open_child", textOpenChild
-	case c.Pending != nil:
+	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
-	case c.Supplied:
+	case d.c.Supplied:
 		return "moves_at_once", textWaitIsOver
 	}
-	for _, check := range []struct {
+
+	// Each of these returns why the case cannot migrate, or the zero text. The first obstacle is reported.
+	checks := []struct {
 		code string
 		find func(*procedure.Machine) i18n.Text
 	}{
 		{"objection", d.objectionObstacle},
-		{"current_step", d.stepObstacle}, {"earlier_step", d.pastObstacle}, {"later_step", d.futureObstacle},
-		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle},
-	} {
+		{"current_step", d.stepObstacle},
+		{"earlier_step", d.pastObstacle},
+		{"later_step", d.futureObstacle},
+		{"clock", d.clockObstacle},
+		{"data", d.dataObstacle},
+		{"move", d.moveObstacle},
+	}
+	for _, check := range checks {
 		if why := check.find(to); !why.IsZero() {
 			return check.code, why
 		}
 	}
-	return "", why
+	return "", i18n.Text{}
 }
 
 // refuseMigration refuses to migrate the case because of an obstacle.
@@ -45,11 +53,14 @@ func (d *decider) refuseMigration(obstacle string, why i18n.Text) error {
 // stepObstacle requires the case's state to be the same step in both versions. That step cannot be waived,
 // so a case in a removed step must complete it.
 func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
-	was, is := d.m.State(d.c.State), to.State(d.c.State)
-	switch {
-	case is == nil || is.Final():
+	was := d.m.State(d.c.State)
+	is := to.State(d.c.State)
+	if is == nil || is.Final() {
 		return i18n.T("the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
-	case is.Owner != was.Owner || is.WaitsFor != was.WaitsFor || is.Task != was.Task || opensMore(is, was):
+	}
+
+	isSameStep := is.Owner == was.Owner && is.WaitsFor == was.WaitsFor && is.Task == was.Task
+	if !isSameStep || opensMore(is, was) {
 		return i18n.T("in the new version, «%s» has another holder or waits for something else", was.Title)
 	}
 	return i18n.Text{}
@@ -64,16 +75,24 @@ func opensMore(is, was *procedure.State) bool {
 
 // pastObstacle requires that the new version can reach the case's state through steps that the case
 // has been in, with the same owners and children, and by moves that it has made. So the case skips no
-// step that the new version puts before it. A move may have a new name, unless it bars its maker from
-// another.
+// step that the new version puts before it.
 func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
-	wasMade := func(s *procedure.State, mv *procedure.Move) bool {
-		was := d.m.State(s.Name)
-		if countOf(d.c.StateCounts, s.Name) == 0 || was == nil || was.Owner != s.Owner || opensMore(s, was) {
+	wasMade := func(state *procedure.State, mv *procedure.Move) bool {
+		was := d.m.State(state.Name)
+		wasEntered := countOf(d.c.StateCounts, state.Name) > 0
+		if !wasEntered || was == nil || was.Owner != state.Owner || opensMore(state, was) {
 			return false
 		}
-		return countOf(d.c.EventCounts, mv.Event) > 0 || was.Move(mv.Event) == nil && !to.Separates(mv.Event)
+		if countOf(d.c.EventCounts, mv.Event) > 0 {
+			return true
+		}
+
+		// A move may have a new name, unless it bars its maker from another move. The case knows that
+		// maker only under the old name.
+		hasNewName := was.Move(mv.Event) == nil
+		return hasNewName && !to.Separates(mv.Event)
 	}
+
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
 	}
@@ -90,38 +109,53 @@ func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// lostSteps returns the steps ahead of the case that the new version lacks or gives to another owner, and those round
-// which it opens a way although the case could not avoid them.
+// lostSteps returns the steps ahead of the case that the new version lacks or gives to another owner, and those
+// that it lets the case bypass although the old version did not.
 func (d *decider) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
-	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
+	for _, was := range d.statesAhead() {
+		if was.Final() {
+			continue
+		}
+
 		is := to.State(was.Name)
-		if !was.Final() && (is == nil || is.Owner != was.Owner || canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was)) {
+		isKept := is != nil && is.Owner == was.Owner
+		isBypassed := isKept && canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was)
+		if !isKept || isBypassed {
 			lost = append(lost, was)
 		}
 	}
 	return lost
 }
 
+// statesAhead returns the states that the case can still reach under its present version, by any move.
+func (d *decider) statesAhead() []*procedure.State {
+	anyMove := func(*procedure.State, *procedure.Move) bool { return true }
+	return d.m.Ahead(d.c.State, anyMove)
+}
+
 // canAvoid reports whether a case can get from a state to the outcome done without the owner of a step
 // making a move there.
 func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
-	isOthers := func(by string) bool { return by != procedure.ByHolder && by != step.Owner }
-	ahead := m.Ahead(from, func(s *procedure.State, mv *procedure.Move) bool {
-		return s != step || len(mv.By) == 0 || slices.ContainsFunc(mv.By, isOthers)
-	})
-	return slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
+	isSomebodyElse := func(by string) bool { return by != procedure.ByHolder && by != step.Owner }
+	needsNoOwner := func(s *procedure.State, mv *procedure.Move) bool {
+		return s != step || len(mv.By) == 0 || slices.ContainsFunc(mv.By, isSomebodyElse)
+	}
+	isDone := func(s *procedure.State) bool { return s.Outcome == procedure.Done }
+	return slices.ContainsFunc(m.Ahead(from, needsNoOwner), isDone)
 }
 
 // moveObstacle requires the moves that are ahead of the case to keep their conditions, and to bar
 // whom they barred. A move may gain a condition, and may bar more people.
 func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
-	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
+	for _, was := range d.statesAhead() {
 		for _, mv := range slices.Concat(movesOf(to, was.Name), d.relocatedMoves(to, was)) {
 			former := d.formerMoves(to, was, mv)
-			isKept := func(old *procedure.Move) bool {
-				return d.keepsConditions(old, mv) && !slices.ContainsFunc(old.NotBy, func(event string) bool { return !d.stillBars(to, mv, event) })
+			if len(former) == 0 {
+				continue // an entirely new move has nothing to keep
 			}
-			if len(former) > 0 && !slices.ContainsFunc(former, isKept) {
+
+			isKept := func(old *procedure.Move) bool { return d.keepsConditions(old, mv) && d.keepsBars(to, old, mv) }
+			if !slices.ContainsFunc(former, isKept) {
 				return i18n.T("«%s» is still ahead of the case, and the new version changes its condition or no longer requires another person", former[0].Title)
 			}
 		}
@@ -129,24 +163,50 @@ func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// relocatedMoves returns the moves with a not_by that the new version takes from a waived step, and has in another one.
+// keepsBars reports whether a move of the new version bars everybody whom the not_by of its earlier form barred.
+func (d *decider) keepsBars(to *procedure.Machine, old, mv *procedure.Move) bool {
+	for _, event := range old.NotBy {
+		if !d.stillBars(to, mv, event) {
+			return false
+		}
+	}
+	return true
+}
+
+// relocatedMoves returns the moves that the new version takes from a waived step and has in another step. Only
+// moves that had a not_by are returned, because waiving a step does not waive the separation of duties.
 func (d *decider) relocatedMoves(to *procedure.Machine, was *procedure.State) (moves []*procedure.Move) {
 	if d.stateMap().waived(was.Name) == "" {
 		return nil
 	}
-	for _, s := range to.States {
-		for _, mv := range s.Moves {
-			isNew := !slices.ContainsFunc(movesOf(d.m, s.Name), func(o *procedure.Move) bool { return o.Event == mv.Event })
-			old := was.Move(mv.Event)
-			if i := slices.IndexFunc(was.Moves, func(o *procedure.Move) bool { return o.Branches[0].To == mv.Branches[0].To }); old == nil && i >= 0 && d.m.State(s.Name) == nil {
-				old = was.Moves[i] // both the step and the move have new names
+
+	for _, state := range to.States {
+		oldState := d.m.State(state.Name)
+		for _, mv := range state.Moves {
+			if oldState != nil && oldState.Move(mv.Event) != nil {
+				continue // it was in that step already
 			}
-			if old != nil && len(old.NotBy) > 0 && isNew {
+
+			old := was.Move(mv.Event)
+			if old == nil && oldState == nil { // both the step and the move may have new names
+				old = moveLeadingTo(was, mv.Branches[0].To)
+			}
+			if old != nil && len(old.NotBy) > 0 {
 				moves = append(moves, mv)
 			}
 		}
 	}
 	return moves
+}
+
+// moveLeadingTo returns the first move of a state whose first branch has the given destination, or nil.
+func moveLeadingTo(state *procedure.State, destination string) *procedure.Move {
+	for _, mv := range state.Moves {
+		if mv.Branches[0].To == destination {
+			return mv
+		}
+	}
+	return nil
 }
 
 // movesOf returns the moves of a state, or nil if the version lacks it.
@@ -158,21 +218,33 @@ func movesOf(m *procedure.Machine, state string) []*procedure.Move {
 }
 
 // formerMoves returns the moves of a state that a move of the new version stands for: the one with its
-// name, or else those that lead to the same state, or else those that led to a waived step and are gone.
+// name, or else those that lead to the same state, or else the first that led to a waived step and is gone.
 func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *procedure.Move) []*procedure.Move {
 	if old := was.Move(mv.Event); old != nil {
 		return []*procedure.Move{old}
 	}
-	sharesTarget := func(b procedure.Branch) bool {
-		return b.To != "" && slices.ContainsFunc(mv.Branches, func(o procedure.Branch) bool { return o.To == b.To })
+
+	sharesDestination := func(old procedure.Branch) bool {
+		return old.To != "" && slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To == old.To })
 	}
-	former := slices.DeleteFunc(slices.Clone(was.Moves), func(old *procedure.Move) bool { return !slices.ContainsFunc(old.Branches, sharesTarget) })
+	var former []*procedure.Move
 	for _, old := range was.Moves {
-		if is := to.State(was.Name); is != nil && is.Move(old.Event) == nil && len(former) == 0 && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
+		if slices.ContainsFunc(old.Branches, sharesDestination) {
 			former = append(former, old)
 		}
 	}
-	return former
+	if len(former) > 0 {
+		return former
+	}
+
+	is := to.State(was.Name)
+	for _, old := range was.Moves {
+		isGone := is != nil && is.Move(old.Event) == nil
+		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
+			return []*procedure.Move{old}
+		}
+	}
+	return nil
 }
 
 func (d *decider) leadsToWaived(b procedure.Branch) bool { return d.stateMap().waived(b.To) != "" }
@@ -180,10 +252,29 @@ func (d *decider) leadsToWaived(b procedure.Branch) bool { return d.stateMap().w
 // keepsConditions reports whether a move has the condition of its earlier form, and chooses its branches
 // alike. A branch may lead to a step that is new, or past one that is waived.
 func (d *decider) keepsConditions(old, mv *procedure.Move) bool {
-	isSame := func(a, b *procedure.Guard) bool { return a == b || a != nil && b != nil && a.Source == b.Source }
-	return (old.When == nil || isSame(old.When, mv.When)) && slices.EqualFunc(old.Branches, mv.Branches, func(was, is procedure.Branch) bool {
-		return isSame(was.When, is.When) && (len(old.Branches) == 1 || was.To == is.To || is.To != "" && d.m.State(is.To) == nil || d.leadsToWaived(was))
+	// A move that had no condition may gain one.
+	if old.When != nil && !isSameGuard(old.When, mv.When) {
+		return false
+	}
+
+	return slices.EqualFunc(old.Branches, mv.Branches, func(was, is procedure.Branch) bool {
+		if !isSameGuard(was.When, is.When) {
+			return false
+		}
+		if len(old.Branches) == 1 || was.To == is.To {
+			return true
+		}
+		leadsToNewStep := is.To != "" && d.m.State(is.To) == nil
+		return leadsToNewStep || d.leadsToWaived(was)
 	})
+}
+
+// isSameGuard reports whether two guards are written alike, or are both absent.
+func isSameGuard(a, b *procedure.Guard) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.Source == b.Source
 }
 
 // stillBars reports whether a move of the new version bars whoever makes an event of the old one. An
@@ -192,20 +283,28 @@ func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event str
 	if slices.Contains(mv.NotBy, event) {
 		return true
 	}
-	for _, s := range d.m.States {
-		for _, next := range movesOf(to, s.Name) {
-			if slices.Contains(d.formerMoves(to, s, next), s.Move(event)) && !slices.Contains(mv.NotBy, next.Event) {
+
+	// Every move that stands for the event must then be in not_by.
+	for _, state := range d.m.States {
+		for _, successor := range movesOf(to, state.Name) {
+			standsForEvent := slices.Contains(d.formerMoves(to, state, successor), state.Move(event))
+			if standsForEvent && !slices.Contains(mv.NotBy, successor.Event) {
 				return false
 			}
 		}
 	}
-	return event != d.m.Open.Event && countOf(d.c.EventCounts, event) == 0
+
+	// Whoever has already made the event is recorded under its old name, and would no longer be barred.
+	wasMade := event == d.m.Open.Event || countOf(d.c.EventCounts, event) != 0
+	return !wasMade
 }
 
 // clockObstacle requires every clock to run as before, and to have a limit still.
 func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Clocks {
-		if is := to.Clock(was.Name); is == nil || !d.runsAlike(was, is, to) || len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0 {
+		is := to.Clock(was.Name)
+		losesLimit := is != nil && len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0
+		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
 			return i18n.T("in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
 		}
 	}
@@ -215,17 +314,26 @@ func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 // runsAlike reports whether a clock pauses and stops alike in the steps that both versions have, and
 // whether both would have started it for this case. A run that has begun keeps its start.
 func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) bool {
-	areSame := func(a, b []string) bool {
-		isLacking := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
-		return slices.Equal(slices.DeleteFunc(slices.Clone(a), isLacking), slices.DeleteFunc(slices.Clone(b), isLacking))
+	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
+	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
+	areSame := func(a, b []string) bool { return slices.Equal(shared(a), shared(b)) }
+	if !areSame(was.PausedIn, is.PausedIn) || !areSame(was.Stops, is.Stops) {
+		return false
 	}
-	hasStarted := func(k *procedure.Clock) bool {
-		return len(k.Starts) == 0 || slices.ContainsFunc(k.Starts, func(state string) bool { return countOf(d.c.StateCounts, state) > 0 })
+
+	// A clock that names no state starts with the opening.
+	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
+	hasStarted := func(clock *procedure.Clock) bool {
+		return len(clock.Starts) == 0 || slices.ContainsFunc(clock.Starts, wasEntered)
 	}
-	t := d.c.Clock(was.Name)
-	isBetweenRuns := t != nil && !t.Active && !slices.Contains(was.Stops, d.c.State) // another start may have begun the next
-	return areSame(was.PausedIn, is.PausedIn) && areSame(was.Stops, is.Stops) && hasStarted(was) == hasStarted(is) &&
-		(!isBetweenRuns || areSame(was.Starts, is.Starts))
+	if hasStarted(was) != hasStarted(is) {
+		return false
+	}
+
+	// If the case has moved on since the clock stopped, another list of starts might have begun the next run.
+	timer := d.c.Clock(was.Name)
+	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
+	return !isBetweenRuns || areSame(was.Starts, is.Starts)
 }
 
 // dataObstacle requires the new version to know what the case has, and the case to have what the new
@@ -234,26 +342,39 @@ func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
 		return i18n.T("in the new version, «%s» is removed or has another type", d.titleOf(name))
 	}
+
 	for i := range d.c.Data {
 		name := d.c.Data[i].Name
-		was, is := d.m.Field(name), to.Field(name)
-		if was == nil || is == nil || is.Type != was.Type || is.Personal != was.Personal ||
-			slices.ContainsFunc(was.Values, func(v string) bool { return !slices.Contains(is.Values, v) }) {
+		if !acceptsOldValues(d.m.Field(name), to.Field(name)) {
 			return differs(name)
 		}
 	}
 	for i := range d.m.Documents {
 		name := d.m.Documents[i].Name
-		if to.Document(name) == nil && (findDocument(d.c.Documents, name) != nil || slices.Contains(d.c.Lacks, name)) {
+		isInUse := findDocument(d.c.Documents, name) != nil || slices.Contains(d.c.Lacks, name)
+		if isInUse && to.Document(name) == nil {
 			return differs(name)
 		}
 	}
+
 	for _, name := range to.Assumes(d.c.State) {
 		if findDatum(d.c.Data, name) == nil && findDocument(d.c.Documents, name) == nil {
-			return i18n.T("the new version relies on «%s», which the case lacks", (&decider{m: to}).titleOf(name))
+			newVersion := decider{m: to}
+			return i18n.T("the new version relies on «%s», which the case lacks", newVersion.titleOf(name))
 		}
 	}
 	return i18n.Text{}
+}
+
+// acceptsOldValues reports whether both versions have a field, and the new form of it can hold every value that the
+// old form could.
+func acceptsOldValues(was, is *procedure.Field) bool {
+	if was == nil || is == nil {
+		return false
+	}
+
+	isRemoved := func(value string) bool { return !slices.Contains(is.Values, value) }
+	return is.Type == was.Type && is.Personal == was.Personal && !slices.ContainsFunc(was.Values, isRemoved)
 }
 
 // timerTitle returns the title of a clock, or of the limit of the visit.

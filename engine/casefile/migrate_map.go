@@ -13,9 +13,14 @@ import (
 // A state that it does not name keeps its name.
 type StateMap []StateMapping
 
-// StateMapping gives a state its new name. An empty To waives the step: the case may migrate although the new version
-// removes the step, bypasses it, or gives it to somebody else.
-type StateMapping struct{ From, To string }
+// StateMapping gives a state its new name.
+type StateMapping struct {
+	// From is the name of the state in the old version.
+	From string
+	// To is its name in the new version. An empty To waives the step: the case may migrate although the new
+	// version removes the step, bypasses it, or gives it to somebody else.
+	To string
+}
 
 // NewStateMap returns the StateMap for a map from old names to new ones.
 func NewStateMap(states map[string]string) (m StateMap) {
@@ -29,16 +34,22 @@ func NewStateMap(states map[string]string) (m StateMap) {
 // that no procedure can have.
 func (m StateMap) Rename(name string) string {
 	i := slices.IndexFunc(m, func(x StateMapping) bool { return x.From == name })
-	switch {
-	case i >= 0 && m[i].To != "":
+	if i < 0 {
+		return name
+	}
+	if m[i].To != "" {
 		return m[i].To
-	case i >= 0 && slices.ContainsFunc(m, func(x StateMapping) bool { return x.To == name }):
+	}
+
+	passesToAnother := slices.ContainsFunc(m, func(x StateMapping) bool { return x.To == name })
+	if passesToAnother {
 		return "~" + name
 	}
 	return name
 }
 
-// former is the inverse of Rename. A new state that has taken the name of an old one gets a name that no procedure can have.
+// former is the inverse of Rename. A new state that has taken the name of an old one gets a name that no procedure
+// can have.
 func (m StateMap) former(name string) string {
 	if i := slices.IndexFunc(m, func(x StateMapping) bool { return x.To == name }); i >= 0 {
 		return m[i].From
@@ -62,18 +73,27 @@ func (m StateMap) waived(name string) string {
 // CheckStateMap returns why a map does not fit two versions, or the zero text. It must name states of these versions,
 // one to one. A step maps to a step, and a final state to one with the same outcome.
 func CheckStateMap(from, to *procedure.Machine, m StateMap) i18n.Text {
-	for _, x := range m {
-		switch was, is := from.State(x.From), to.State(x.To); {
-		case was == nil:
-			return textNoSuchState(from, x.From)
-		case is == nil && x.To != "":
-			return textNoSuchState(to, x.To)
-		case is == nil && was.Final(), is != nil && is.Outcome != was.Outcome:
-			return i18n.T("«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", x.From)
+	for _, mapping := range m {
+		was := from.State(mapping.From)
+		is := to.State(mapping.To)
+		isWaived := mapping.To == ""
+		if was == nil {
+			return textNoSuchState(from, mapping.From)
 		}
+		if is == nil && !isWaived {
+			return textNoSuchState(to, mapping.To)
+		}
+
+		waivesEnding := is == nil && was.Final()
+		changesOutcome := is != nil && is.Outcome != was.Outcome
+		if waivesEnding || changesOutcome {
+			return i18n.T("«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", mapping.From)
+		}
+
+		// The other state may also be one that the map does not name, and that keeps its name.
 		for _, other := range from.States {
-			if x.To != "" && other.Name != x.From && m.Rename(other.Name) == x.To {
-				return i18n.T("both «%s» and «%s» would become «%s»; a new state can stand for only one old state", x.From, other.Name, x.To)
+			if !isWaived && other.Name != mapping.From && m.Rename(other.Name) == mapping.To {
+				return i18n.T("both «%s» and «%s» would become «%s»; a new state can stand for only one old state", mapping.From, other.Name, mapping.To)
 			}
 		}
 	}
@@ -93,19 +113,25 @@ func (c *Case) renameStates(m StateMap) {
 	if len(m) == 0 {
 		return
 	}
+
 	c.State = m.Rename(c.State)
-	var counts []Tally
-	for _, t := range c.StateCounts {
-		name := m.Rename(t.Name)
-		counts = upsert(counts, name, Tally{name, t.N + countOf(counts, name)}, func(t *Tally) string { return t.Name })
-	}
-	c.StateCounts = counts
 	for i := range c.Children {
 		c.Children[i].State = m.Rename(c.Children[i].State)
 	}
+
+	// The counts are sorted by name, so the list is built anew.
+	var counts []Tally
+	for _, old := range c.StateCounts {
+		name := m.Rename(old.Name)
+		renamed := Tally{name, old.N + countOf(counts, name)}
+		counts = upsert(counts, name, renamed, func(t *Tally) string { return t.Name })
+	}
+	c.StateCounts = counts
+
+	// A tightened limit belongs to a state or to a clock, and clocks keep their names.
 	for i := range c.Tightened {
-		if t := &c.Tightened[i]; c.Clock(t.Name) == nil {
-			t.Name = m.Rename(t.Name)
+		if limit := &c.Tightened[i]; c.Clock(limit.Name) == nil {
+			limit.Name = m.Rename(limit.Name)
 		}
 	}
 }
