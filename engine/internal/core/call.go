@@ -49,9 +49,9 @@ type Call struct {
 	List listing.Lister
 }
 
-func newCall(s snapshot.Snapshot) *Call {
-	c := &Call{Snapshot: s}
-	c.Rights = authz.New(&c.Snapshot, c.Find.Officer)
+func newCall(snap snapshot.Snapshot) *Call {
+	c := &Call{Snapshot: snap}
+	c.Rights = authz.New(&c.Snapshot, c.Find.Officer) // binds the address of c.Find, which is filled in below
 	c.Read = casereader.New(&c.Snapshot, &c.Rights)
 	c.Find = lookup.New(&c.Snapshot, &c.Rights)
 	c.List = listing.New(&c.Snapshot, &c.Rights, &c.Read, &c.Find)

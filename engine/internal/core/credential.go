@@ -26,31 +26,40 @@ type Credential struct {
 
 // RecordCredential records a credential in the register of its officer's district. Call it before the credential is
 // issued. It is for a package that signs officers in, and checks no right.
-func (e *Engine) RecordCredential(ctx context.Context, c Credential) error {
-	request, kind := e.As(c.By), register.TokenKind
-	if c.By.Officer == "" {
+func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
+	request := e.As(cred.By)
+	if cred.By.Officer == "" {
 		request = e.Operator()
 	}
-	if c.IsInvitation {
+
+	// The context of the call caches registers, so it must not be used for the change below.
+	district := cred.For.District
+	readCtx, call, err := Begin(ctx, request, Present)
+	if err != nil {
+		return err
+	}
+	author, err := call.Rights.AuthorIn(readCtx, district)
+	if err != nil {
+		return err
+	}
+
+	kind := register.TokenKind
+	if cred.IsInvitation {
 		kind = register.InvitationKind
 	}
-	checkCtx, call, err := Begin(ctx, request, Present)
-	if err != nil {
-		return err
+	body := register.Credential{Officer: cred.For.Officer, Until: cred.Until}
+	if service := cred.For.Service; service != nil {
+		body.Service, _ = json.Marshal(view.Service(*service)) // strings and booleans cannot fail
 	}
-	by, err := call.Rights.AuthorIn(checkCtx, c.For.District)
-	if err != nil {
-		return err
-	}
-	body := register.Credential{Officer: c.For.Officer, Until: c.Until}
-	if s := c.For.Service; s != nil {
-		body.Service, _ = json.Marshal(view.Service(*s)) // strings cannot fail
-	}
-	err = e.Districts.AppendEvidence(ctx, c.For.District, by, func(*register.State) ([]register.Record, error) {
-		return []register.Record{register.Evidence(kind, c.ID, body)}, nil
+	err = e.Districts.AppendEvidence(ctx, district, author, func(*register.State) ([]register.Record, error) {
+		return []register.Record{register.Evidence(kind, cred.ID, body)}, nil
 	})
-	if err != nil || !c.IsReset {
+	if err != nil {
 		return err
 	}
-	return e.Hooks.Reset(ctx, c.For.District, c.For.Officer, c.ID, by)
+
+	if !cred.IsReset {
+		return nil
+	}
+	return e.Hooks.Reset(ctx, district, cred.For.Officer, cred.ID, author)
 }

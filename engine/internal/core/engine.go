@@ -44,9 +44,15 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	}
 
 	n := node.New(node.Config{
-		Store: config.Store, Attachments: config.Attachments, Log: config.Log,
-		LocalNow: config.Now, Skew: config.Skew, Virtual: isVirtual, Lease: config.Lease,
+		Store:       config.Store,
+		Attachments: config.Attachments,
+		Log:         config.Log,
+		LocalNow:    config.Now,
+		Skew:        config.Skew,
+		Virtual:     isVirtual,
+		Lease:       config.Lease,
 	})
+
 	e := new(Engine)
 	above := districts.Above{OpenCases: e.openCases, History: e.describeHistory, Officer: e.findOfficer}
 	e.Source = snapshot.NewSource(n, &config, above)
@@ -58,7 +64,9 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 func (e *Engine) AddHooks(hooks plugin.Hooks) { e.Hooks = append(e.Hooks, hooks) }
 
 // openCases implements [districts.Above].OpenCases.
-func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) ([]*casefile.Case, error) {
+func (e *Engine) openCases(
+	ctx context.Context, district, procedure string, at, openedBefore time.Time,
+) ([]*casefile.Case, error) {
 	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district).Rewound(at), Query)
 	if err != nil {
 		return nil, err
@@ -66,8 +74,8 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string, at, 
 
 	var open []*casefile.Case
 	query := view.Query{Procedure: procedure, Open: true, Own: true, Opened: view.TimeRange{Until: openedBefore}}
-	err = call.List.Each(ctx, district, query, func(d *presenter.Case, _ *presenter.ExternalCase) bool {
-		open = append(open, d.File)
+	err = call.List.Each(ctx, district, query, func(own *presenter.Case, _ *presenter.ExternalCase) bool {
+		open = append(open, own.File)
 		return true
 	})
 	return open, err

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
@@ -20,55 +21,83 @@ import (
 // handlerGrace is how long a handler has to return once its context has ended.
 const handlerGrace = time.Second
 
-// CallHandler calls h for a delivery to the named subscription. It limits the call to Config.HandlerTimeout, and reports
-// it. h is the program's code, which may panic, end its goroutine or never return. A goroutine for each call would be
-// simpler, but costs as much as the event.
-func (e *Engine) CallHandler(outer context.Context, name string, d subscription.Delivery, h func(context.Context) error) (err error) {
+// CallHandler calls handle for a delivery to the named subscription. It limits the call to Config.HandlerTimeout, and
+// reports it. handle is the program's code, which may panic, end its goroutine or never return. A goroutine for each
+// call would be simpler, but costs as much as the event.
+//
+// A panic is returned as an error. In the other two cases the delivery is abandoned, and CallHandler never returns.
+func (e *Engine) CallHandler(
+	outer context.Context, name string, delivery subscription.Delivery, handle func(context.Context) error,
+) (err error) {
 	ctx, cancel := context.WithTimeout(outer, e.Config.HandlerTimeout)
 	defer cancel()
 	start := time.Now()
+
+	// The handler may return just as it is abandoned. Whichever side sets isOver first reports the attempt.
 	var isOver atomic.Bool
 	abandon := func(failure error) {
-		if !isOver.Swap(true) {
-			e.reportDelivery(ctx, name, d, start, failure, outer.Err() != nil)
-			d.Abandon(failure)
+		if wasOver := isOver.Swap(true); wasOver {
+			return
 		}
+		e.reportDelivery(ctx, name, delivery, start, failure, outer.Err() != nil)
+		delivery.Abandon(failure)
 	}
-	unwatch := context.AfterFunc(ctx, func() {
-		time.AfterFunc(min(handlerGrace, e.Config.HandlerTimeout), func() { abandon(fmt.Errorf("the handler did not return: %w", ctx.Err())) })
+
+	stopWatching := context.AfterFunc(ctx, func() {
+		grace := min(handlerGrace, e.Config.HandlerTimeout)
+		time.AfterFunc(grace, func() {
+			abandon(fmt.Errorf("the handler did not return: %w", ctx.Err()))
+		})
 	})
-	defer unwatch()
+	defer stopWatching()
+
 	hasReturned := false
 	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
+		if panicValue := recover(); panicValue != nil {
+			err = fmt.Errorf("panic: %v\n%s", panicValue, debug.Stack())
 		} else if !hasReturned {
+			// The handler called runtime.Goexit, so another goroutine must go on with the work of this one.
 			go abandon(errors.New("the handler ended its goroutine"))
 			return
 		}
-		if isOver.Swap(true) {
-			runtime.Goexit() // it was abandoned
+
+		if wasAbandoned := isOver.Swap(true); wasAbandoned {
+			runtime.Goexit() // Delivery.Abandon has taken over the work of this goroutine
 		}
-		e.reportDelivery(ctx, name, d, start, err, outer.Err() != nil)
+		e.reportDelivery(ctx, name, delivery, start, err, outer.Err() != nil)
 	}()
-	err = h(ctx)
+
+	err = handle(ctx)
 	hasReturned = true
 	return err
 }
 
 // reportDelivery reports the call of a handler to OnDelivery, and its failure to Config.Log unless the
 // engine has interrupted it.
-func (e *Engine) reportDelivery(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error, isInterrupted bool) {
+func (e *Engine) reportDelivery(
+	ctx context.Context, name string, delivery subscription.Delivery, start time.Time, err error, isInterrupted bool,
+) {
 	if !subscription.WasTried(err) {
 		return
 	}
 	if e.OnDelivery != nil {
-		e.OnDelivery(ctx, name, d, start, err)
+		e.OnDelivery(ctx, name, delivery, start, err)
 	}
-	if err == nil || isInterrupted {
+	if err == nil {
 		return
 	}
-	log := e.Config.Log.With("subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
+	if isInterrupted {
+		return
+	}
+
+	log := e.Config.Log.With(
+		"subscription", name,
+		"district", delivery.District,
+		"case", delivery.Case.String(),
+		"seq", delivery.Seq,
+		"attempt", delivery.Attempt,
+		"error", err,
+	)
 	if errors.Is(err, subscription.ErrRejected) {
 		log.WarnContext(ctx, "a message was rejected and will not be retried")
 	} else {
@@ -78,23 +107,26 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d subscription
 
 // EventOf describes a delivered entry with its case as it was then, so that a repeat says the same.
 // Without names, officers appear by their ids.
-func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (event view.Event, err error) {
+func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (view.Event, error) {
 	ctx, call, err := Begin(ctx, e.Operator(), Present)
 	if err != nil {
 		return view.Event{}, err
 	}
-	if delivery.Epoch != nil {
+
+	if delivery.Epoch != nil { // the delivery announces a new epoch, and has no case
 		district, err := call.District(ctx, delivery.District)
 		if err != nil {
 			return view.Event{}, err
 		}
 		return district.EpochEvent(*delivery.Epoch), nil
 	}
-	j, err := e.Node.Subscriptions.JournalUpTo(ctx, delivery)
+
+	journal, err := e.Node.Subscriptions.JournalUpTo(ctx, delivery)
 	if err != nil {
 		return view.Event{}, errmap.Wrap(err)
 	}
-	entry := &j.Entries[len(j.Entries)-1]
+	entry := &journal.Entries[len(journal.Entries)-1]
+
 	district, err := call.District(ctx, delivery.District)
 	if err != nil {
 		return view.Event{}, err
@@ -102,22 +134,41 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 	if !withNames {
 		district.Names = &presenter.Names{District: district.Names.District}
 	}
-	err = j.WithHistory(district.Register, func(h *history.History) error {
-		d := &presenter.Case{District: district, File: h.Case, Machine: h.Machine, Number: j.Number, Now: entry.At, Entries: j.Entries, History: h}
-		if err := call.Read.AddProcedure(ctx, d); err != nil {
+
+	var event view.Event
+	err = journal.WithHistory(district.Register, func(h *history.History) error {
+		described := &presenter.Case{
+			District: district,
+			File:     h.Case,
+			Machine:  h.Machine,
+			Number:   journal.Number,
+			Now:      entry.At,
+			Entries:  journal.Entries,
+			History:  h,
+		}
+		err := call.Read.AddProcedure(ctx, described)
+		if err != nil {
 			return err
 		}
-		event = d.Event(entry, delivery.Position)
-		// After a restore another entry may get the same sequence number, but not the same hash.
-		event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
-		event.Findings = d.Proved()
-		event.BeyondCalendar = h.Case.BeyondCalendar()
-		x := &event.Entry // the handler may change what it gets, and the entry is cached
-		x.Lacks = slices.Clone(x.Lacks)
-		x.Slips = slices.Clone(x.Slips)
-		x.Cites = slices.Clone(x.Cites)
+
+		event = deliveredEvent(described, entry, &delivery)
 		event.ParentKey, err = call.ParentKey(ctx, h.Case)
 		return err
 	})
 	return event, errmap.Wrap(err)
+}
+
+// deliveredEvent builds the event for the last entry of a case, which must have its history and its procedure.
+func deliveredEvent(described *presenter.Case, entry *casefile.Entry, delivery *subscription.Delivery) view.Event {
+	event := described.Event(entry, delivery.Position)
+	// After a restore another entry may get the same sequence number, but not the same hash.
+	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
+	event.Findings = described.Proved()
+	event.BeyondCalendar = described.File.BeyondCalendar()
+
+	// The handler may change what it gets, and these slices belong to an entry that is cached.
+	event.Entry.Lacks = slices.Clone(event.Entry.Lacks)
+	event.Entry.Slips = slices.Clone(event.Entry.Slips)
+	event.Entry.Cites = slices.Clone(event.Entry.Cites)
+	return event
 }

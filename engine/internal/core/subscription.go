@@ -18,15 +18,16 @@ import (
 const pollsPerScan = 30
 
 // Subscribe adds a subscription to the engine. A name that is in use is an ErrConflict.
-func (e *Engine) Subscribe(s *subscription.Subscription) (err error) {
+func (e *Engine) Subscribe(sub *subscription.Subscription) (err error) {
 	e.Node.Subscriptions.Change(func(all map[string]*subscription.Subscription) {
-		if all[s.Name] != nil {
-			err = errs.New(errs.ErrConflict, "«%s» already has a handler", s.Name)
+		if all[sub.Name] != nil {
+			err = errs.New(errs.ErrConflict, "«%s» already has a handler", sub.Name)
 			return
 		}
-		all[s.Name] = s
+		all[sub.Name] = sub
 	})
-	e.scans.subscribed.Add(1)
+
+	e.scans.subscribed.Add(1) // makes the next poll scan
 	return err
 }
 
@@ -53,11 +54,19 @@ func (e *Engine) scanIfChanged(ctx context.Context) (again bool, err error) {
 	if !e.Node.Health.IsRunning() {
 		return false, e.scanSubscriptions(ctx)
 	}
-	announced, _ := kv.SubscriptionsChanged.Bytes(ctx, e.Store, kv.WholeStore, "") // the node reports a store that does not answer
-	mark := scanMark{string(announced), e.scans.subscribed.Load(), e.scans.polls.Add(1) / pollsPerScan}
+
+	// The error is dropped, because the node itself reports a store that does not answer.
+	announced, _ := kv.SubscriptionsChanged.Bytes(ctx, e.Store, kv.WholeStore, "")
+	mark := scanMark{
+		announced:  string(announced),
+		subscribed: e.scans.subscribed.Load(),
+		period:     e.scans.polls.Add(1) / pollsPerScan,
+	}
 	if last := e.scans.last.Load(); last != nil && *last == mark {
 		return false, nil
 	}
+
+	// A scan that only missed some districts counts as done. After any other failure the next poll scans again.
 	err = e.scanSubscriptions(ctx)
 	if _, failure := directory.Missing(err); failure == nil {
 		e.scans.last.Store(&mark)
@@ -75,8 +84,9 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	if len(e.Node.Subscriptions.All()) == 0 {
 		return hookErr
 	}
-	all, err := e.Districts.Parked(ctx, "")
-	e.Node.Subscriptions.NoteParked(all)
+
+	parked, err := e.Districts.Parked(ctx, "")
+	e.Node.Subscriptions.NoteParked(parked)
 	return cmp.Or(hookErr, err)
 }
 

@@ -13,7 +13,8 @@ import (
 // Caller is the identity behind a request.
 type Caller struct{ auth.Identity }
 
-// IsOutsider reports whether the caller is a service that acts for no officer.
+// IsOutsider reports whether the caller is a service that acts for no officer: either for an applicant, or as a worker
+// for its own tasks.
 func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }
 
 // IsApplicant reports whether the caller is a service that acts for an applicant.
@@ -47,12 +48,12 @@ func (c Caller) Person() string {
 	return c.District + "/" + c.Officer
 }
 
-// Covers reports whether the caller's service deals with the cases of a procedure.
+// Covers reports whether the caller, who must be a service, deals with the cases of a procedure.
 func (c Caller) Covers(m *procedure.Machine) bool {
 	return slices.Contains(c.Service.Procedures, m.Name) && !m.Confidential
 }
 
-// HasTask reports whether the caller's service does a task.
+// HasTask reports whether the caller, who must be a service, does a task.
 func (c Caller) HasTask(task string) bool {
 	return task != "" && slices.Contains(c.Service.Tasks, task)
 }

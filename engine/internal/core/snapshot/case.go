@@ -19,13 +19,14 @@ import (
 const PageSize = 500
 
 // LoadCase reads the row of a case, as of the source's time.
-func (s *Source) LoadCase(ctx context.Context, k store.Key) (txn.StoredCase, error) {
-	if err := s.ProjectCase(ctx, k); err != nil {
+func (s *Source) LoadCase(ctx context.Context, key store.Key) (txn.StoredCase, error) {
+	if err := s.ProjectCase(ctx, key); err != nil {
 		return txn.StoredCase{}, err
 	}
-	row, err := s.Node.Cases.CaseRow(ctx, k)
+
+	row, err := s.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
-		return txn.StoredCase{}, s.caseNotFound(ctx, k, err)
+		return txn.StoredCase{}, s.caseNotFound(ctx, key, err)
 	}
 	return s.DecodeRow(ctx, &row)
 }
@@ -36,32 +37,41 @@ func (s *Source) DecodeRow(ctx context.Context, row *store.Row) (txn.StoredCase,
 	return stored, errmap.Wrap(err)
 }
 
-// caseNotFound explains a missing case. In the past, it says when the case was opened.
-func (s *Source) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = errmap.NotFound(err, errmap.NoCase(k.Case.String()))
+// caseNotFound converts the error of reading a case's row. If the case is missing only because the source shows an
+// earlier time, the result says when the case was opened.
+func (s *Source) caseNotFound(ctx context.Context, key store.Key, err error) error {
+	err = errmap.NotFound(err, errmap.NoCase(key.Case.String()))
 	if !s.IsPast || !errors.Is(err, errs.ErrNotFound) {
 		return err
 	}
-	later, laterErr := s.Today.LoadCase(ctx, k)
-	reg, registerErr := s.Today.Districts.Register(ctx, k.District)
-	if laterErr != nil || registerErr != nil {
+
+	// These reads only improve the message, so the plain error stands if either fails.
+	current, caseErr := s.Today.LoadCase(ctx, key)
+	reg, registerErr := s.Today.Districts.Register(ctx, key.District)
+	if caseErr != nil || registerErr != nil {
 		return err
 	}
-	day := reg.LatestCalendar().Zone().Format(later.Opened, "{date} 15:04")
+
+	opened := reg.LatestCalendar().Zone().Format(current.Opened, "{date} 15:04")
 	return errs.New(errs.ErrNotFound,
-		"the case «%s» had not been received at that time: it was opened on %s", later.Number, day)
+		"the case «%s» had not been received at that time: it was opened on %s", current.Number, opened)
 }
 
 // Journal yields the entries of a case after a sequence number. It stops at the first error.
-func (s *Source) Journal(ctx context.Context, k store.Key, after int64) iter.Seq2[casefile.Entry, error] {
+func (s *Source) Journal(ctx context.Context, key store.Key, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
-		for rec, err := range s.Store.Journal(ctx, k.District, k.Case, after) {
+		for rec, err := range s.Store.Journal(ctx, key.District, key.Case, after) {
 			if err != nil {
 				yield(casefile.Entry{}, errmap.Wrap(err))
 				return
 			}
+
 			entry, err := record.DecodeEntry(rec)
-			if !yield(entry, errmap.Wrap(err)) || err != nil {
+			if err != nil {
+				yield(entry, errmap.Wrap(err))
+				return
+			}
+			if !yield(entry, nil) {
 				return
 			}
 		}
@@ -76,8 +86,9 @@ func (s *Source) Numbers(ctx context.Context, keys []store.Key) (map[string]stri
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
+
 		for i := range rows {
-			if rows[i].Seq > 0 {
+			if exists := rows[i].Seq > 0; exists {
 				numbers[rows[i].Case.String()] = rows[i].Number.String()
 			}
 		}
@@ -86,33 +97,41 @@ func (s *Source) Numbers(ctx context.Context, keys []store.Key) (map[string]stri
 }
 
 // ParentKey returns the key of a case's parent. It returns "" if there is none, or the parent is in another database.
-func (s *Source) ParentKey(ctx context.Context, f *casefile.Case) (string, error) {
-	if f.Parent.Case == "" {
+func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, error) {
+	if file.Parent.Case == "" {
 		return "", nil
 	}
-	parent, err := s.LoadCase(ctx, record.CaseKey(f.Parent.District, f.Parent.Case))
+
+	parent, err := s.LoadCase(ctx, record.CaseKey(file.Parent.District, file.Parent.Case))
 	if errors.Is(err, errs.ErrNotFound) {
 		return "", nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return "", err
 	}
 	return parent.Key, nil
 }
 
 // IsFollowed reports whether a case of the lineage follows the given one and was not voided.
-func (s *Source) IsFollowed(ctx context.Context, k store.Key) (bool, error) {
-	logs, err := s.Districts.LineageLogs(ctx, k.District)
+func (s *Source) IsFollowed(ctx context.Context, key store.Key) (bool, error) {
+	logs, err := s.Districts.LineageLogs(ctx, key.District)
 	if err != nil {
 		return false, err
 	}
+
 	for _, log := range logs {
-		ids, err := s.Store.Followers(ctx, log, k.Case)
+		ids, err := s.Store.Followers(ctx, log, key.Case)
 		if err != nil {
 			return false, errmap.Wrap(err)
 		}
+
 		for _, id := range ids {
-			if follower, err := s.LoadCase(ctx, store.Key{District: log, Case: id}); err != nil || !follower.Voided {
-				return err == nil, err
+			follower, err := s.LoadCase(ctx, store.Key{District: log, Case: id})
+			if err != nil {
+				return false, err
+			}
+			if !follower.Voided {
+				return true, nil
 			}
 		}
 	}
@@ -135,24 +154,26 @@ type rowCache struct {
 func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var missing []store.Key
-	for _, k := range keys {
-		if _, ok := s.rows[k]; !ok {
-			missing = append(missing, k)
+
+	var uncached []store.Key
+	for _, key := range keys {
+		if _, ok := s.rows[key]; !ok {
+			uncached = append(uncached, key)
 		}
 	}
-	if len(missing) > 0 {
-		read, err := s.Store.Rows(ctx, missing)
+	if len(uncached) > 0 {
+		read, err := s.Store.Rows(ctx, uncached)
 		if err != nil {
 			return nil, err
 		}
 		for i := range read {
-			s.rows[missing[i]] = read[i]
+			s.rows[uncached[i]] = read[i]
 		}
 	}
+
 	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		rows[i] = s.rows[k]
+	for i, key := range keys {
+		rows[i] = s.rows[key]
 	}
 	return rows, nil
 }

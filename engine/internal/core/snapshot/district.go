@@ -18,58 +18,77 @@ import (
 )
 
 // District returns the facts about a district that responses are built from. A call reads them only once.
-func (s *Snapshot) District(ctx context.Context, name string) (d *presenter.District, err error) {
-	if d = s.described[name]; d == nil {
-		if d, err = s.describeDistrict(ctx, name); err == nil {
-			s.described[name] = d
-		}
+func (s *Snapshot) District(ctx context.Context, name string) (*presenter.District, error) {
+	if known := s.described[name]; known != nil {
+		return known, nil
 	}
-	return d, err
+
+	district, err := s.describeDistrict(ctx, name)
+	if err != nil {
+		return district, err
+	}
+	s.described[name] = district
+	return district, nil
 }
 
-func (s *Snapshot) describeDistrict(ctx context.Context, name string) (_ *presenter.District, err error) {
-	d := &presenter.District{Lang: s.Lang}
-	if d.Register, err = s.Districts.Register(ctx, name); err != nil {
+// describeDistrict reads the register of a district, those of the districts that it continues, and its display names.
+func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
+	reg, err := s.Districts.Register(ctx, name)
+	if err != nil {
 		return nil, err
 	}
-	for _, log := range d.Organisation().Continues() {
+	district := &presenter.District{Lang: s.Lang, Register: reg}
+
+	for _, log := range district.Organisation().Continues() {
 		continued, err := s.Districts.Register(ctx, log)
 		if err != nil {
 			return nil, err
 		}
-		d.Continued = append(d.Continued, continued)
+		district.Continued = append(district.Continued, continued)
 	}
-	if d.Names, err = s.Districts.DisplayNames(ctx, name); err != nil && s.NamesAreOptional {
-		d.Names = &presenter.Names{District: i18n.Verbatim(name)}
-		return d, nil
+
+	district.Names, err = s.Districts.DisplayNames(ctx, name)
+	if err != nil {
+		if !s.NamesAreOptional {
+			return district, err
+		}
+		district.Names = &presenter.Names{District: i18n.Verbatim(name)}
 	}
-	return d, err
+	return district, nil
 }
 
 // Assume makes the call describe a district as d, instead of reading it.
 func (s *Snapshot) Assume(d *presenter.District) { s.described[d.Register.District] = d }
 
 // DistrictOfCase is District for a case. If another district took the case in and answers, it adds that district.
-func (s *Snapshot) DistrictOfCase(ctx context.Context, f *casefile.Case) (*presenter.District, error) {
-	d, err := s.District(ctx, f.District)
-	home, _ := f.TakenInBy()
-	if err != nil || home == "" || !s.Answers(ctx, home) {
-		return d, err
+func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {
+	district, err := s.District(ctx, file.District)
+	if err != nil {
+		return district, err
 	}
-	key := f.District + ":" + home // no district has such a name
-	if known := s.described[key]; known != nil {
+	takenInBy, _ := file.TakenInBy()
+	if takenInBy == "" || !s.Answers(ctx, takenInBy) {
+		return district, nil
+	}
+
+	pair := file.District + ":" + takenInBy // no district has such a name
+	if known := s.described[pair]; known != nil {
 		return known, nil
 	}
-	lineage, _, err := s.Districts.LineageOf(ctx, home)
-	if err != nil { // it may be in another database by now, and the case must be readable without it
-		return d, nil
+
+	// The receiving district may be in another database by now. The case must be readable
+	// without it, so these two errors are dropped.
+	lineage, _, err := s.Districts.LineageOf(ctx, takenInBy)
+	if err != nil {
+		return district, nil
 	}
 	receiver, err := s.District(ctx, lineage)
 	if err != nil {
-		return d, nil
+		return district, nil
 	}
-	s.described[key] = d.WithReceiver(receiver)
-	return s.described[key], nil
+
+	s.described[pair] = district.WithReceiver(receiver)
+	return s.described[pair], nil
 }
 
 // TitledDistricts returns all districts that answer, sorted by id.
@@ -78,14 +97,15 @@ func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistr
 	if err != nil {
 		return nil, err
 	}
-	all, err := s.Districts.LineageMetadata(ctx, logs)
+	lineages, err := s.Districts.LineageMetadata(ctx, logs)
 	if err != nil {
 		return nil, err
 	}
-	titled := make([]districts.TitledDistrict, len(all))
-	title := s.Today.Districts.TitleLookup(ctx, len(all))
-	for i, meta := range all {
-		titled[i] = districts.TitledDistrict{Metadata: meta, Title: title(meta.District).In(s.Lang)}
+
+	titled := make([]districts.TitledDistrict, len(lineages))
+	titleOf := s.Today.Districts.TitleLookup(ctx, len(lineages))
+	for i, meta := range lineages {
+		titled[i] = districts.TitledDistrict{Metadata: meta, Title: titleOf(meta.District).In(s.Lang)}
 	}
 	return titled, nil
 }
@@ -95,44 +115,65 @@ func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistr
 func (s *Snapshot) TitlesElsewhere(ctx context.Context, districts, units []string) (map[string]string, error) {
 	titles := map[string]string{}
 	for _, name := range slices.Concat(districts, units) {
-		district, unit, isUnit := strings.Cut(name, ":")
-		if name == "" || titles[name] != "" || !isUnit && !slices.Contains(districts, name) {
+		isLocalUnit := !strings.Contains(name, ":") && !slices.Contains(districts, name)
+		if name == "" || titles[name] != "" || isLocalUnit {
 			continue
 		}
-		if !s.Answers(ctx, district) {
-			if titles[name] = s.Districts.LastTitle(district).In(s.Lang); isUnit {
-				titles[name] = unit + " (" + titles[name] + ")"
-			}
-			continue
-		}
-		names, err := s.Districts.DisplayNames(ctx, district)
+
+		title, err := s.titleElsewhere(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		if titles[name] = names.District.In(s.Lang); !isUnit {
-			continue
-		}
-		if d, err := s.District(ctx, district); err == nil {
-			unit = d.UnitTitle(unit)
-		} else if !errors.Is(err, errs.ErrNotFound) {
-			return nil, err
-		}
-		titles[name] = unit + " (" + titles[name] + ")"
+		titles[name] = title
 	}
 	return titles, nil
 }
 
+// titleElsewhere returns the title for "district" or "district:unit". A district that does not answer gets the title
+// that was last read, and its units appear by their ids.
+func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, error) {
+	district, unit, isUnit := strings.Cut(name, ":")
+	if !s.Answers(ctx, district) {
+		lastTitle := s.Districts.LastTitle(district).In(s.Lang)
+		if !isUnit {
+			return lastTitle, nil
+		}
+		return unit + " (" + lastTitle + ")", nil
+	}
+
+	names, err := s.Districts.DisplayNames(ctx, district)
+	if err != nil {
+		return "", err
+	}
+	districtTitle := names.District.In(s.Lang)
+	if !isUnit {
+		return districtTitle, nil
+	}
+
+	described, err := s.District(ctx, district)
+	if errors.Is(err, errs.ErrNotFound) {
+		return unit + " (" + districtTitle + ")", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return described.UnitTitle(unit) + " (" + districtTitle + ")", nil
+}
+
 // History describes the changes of a register. runs are the procedures whose titles it may need.
-func (s *Snapshot) History(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (doc view.RegisterHistory, err error) {
-	districts, units, err := presenter.Elsewhere(changes)
+func (s *Snapshot) History(
+	ctx context.Context, district *presenter.District, changes []register.Change, runs []*procedure.Machine,
+) (view.RegisterHistory, error) {
+	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
-		return doc, errmap.Wrap(err)
+		return view.RegisterHistory{}, errmap.Wrap(err)
 	}
-	titles, err := s.TitlesElsewhere(ctx, districts, units)
+	titles, err := s.TitlesElsewhere(ctx, otherDistricts, otherUnits)
 	if err != nil {
-		return doc, err
+		return view.RegisterHistory{}, err
 	}
-	doc, err = d.RegisterHistory(changes, runs, titles)
+
+	doc, err := district.RegisterHistory(changes, runs, titles)
 	return doc, errmap.Wrap(err)
 }
 
@@ -152,12 +193,16 @@ type cachedDistrict struct {
 
 // CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
 // it, and it grows with the procedures, so it is made only when something changed.
-func (s *Source) CachedResponse(d *presenter.District, runs []*procedure.Machine) view.District {
-	key := districtKey{d.Register.District, d.Lang}
-	if c, ok := s.districtCache.Get(key); ok && c.register == d.Register && c.names == d.Names && slices.Equal(c.runs, runs) {
-		return c.doc
+func (s *Source) CachedResponse(district *presenter.District, runs []*procedure.Machine) view.District {
+	key := districtKey{district: district.Register.District, lang: district.Lang}
+	if cached, ok := s.districtCache.Get(key); ok {
+		hasSameDistrict := cached.register == district.Register && cached.names == district.Names
+		if hasSameDistrict && slices.Equal(cached.runs, runs) {
+			return cached.doc
+		}
 	}
-	fresh := &cachedDistrict{d.Document(runs), d.Register, d.Names, runs}
-	s.districtCache.Put(key, fresh)
-	return fresh.doc
+
+	doc := district.Document(runs)
+	s.districtCache.Put(key, &cachedDistrict{doc: doc, register: district.Register, names: district.Names, runs: runs})
+	return doc
 }

@@ -15,66 +15,98 @@ import (
 )
 
 // ExternalCases returns the external cases in one district's lists as of the call's time, sorted by code.
-func (s *Snapshot) ExternalCases(ctx context.Context, district string) (all []presenter.ExternalCase, err error) {
-	all, isKnown := s.external[district]
-	if isKnown {
-		return all, nil
+func (s *Snapshot) ExternalCases(ctx context.Context, district string) ([]presenter.ExternalCase, error) {
+	if known, ok := s.external[district]; ok {
+		return known, nil
 	}
 	if s.external == nil {
 		s.external = map[string][]presenter.ExternalCase{}
 	}
-	if all, err = s.ExternalCasesAt(ctx, district, time.Time{}); err == nil {
-		s.external[district] = all
+
+	cases, err := s.ExternalCasesAt(ctx, district, time.Time{})
+	if err != nil {
+		return nil, err
 	}
-	return all, err
+	s.external[district] = cases
+	return cases, nil
 }
 
 // ExternalCasesAt is ExternalCases as of the earlier time at, or as of the call's time if at is zero.
-func (s *Snapshot) ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]presenter.ExternalCase, error) {
+func (s *Snapshot) ExternalCasesAt(
+	ctx context.Context, district string, at time.Time,
+) ([]presenter.ExternalCase, error) {
 	stored, err := s.Districts.Lists(ctx, district)
-	if err != nil || len(stored) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	d, err := s.District(ctx, district)
+	if len(stored) == 0 {
+		return nil, nil
+	}
+
+	described, err := s.District(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) { // it did not exist yet
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	cal, isNow := d.Calendar(), at.IsZero() && !s.IsPast
+
+	isNow := at.IsZero() && !s.IsPast
 	if at.IsZero() {
-		if at, err = s.Now(ctx); err != nil {
+		at, err = s.Now(ctx)
+		if err != nil {
 			return nil, err
 		}
 	}
-	lists := map[string][]externallist.List{} // by system
-	for _, l := range stored {
-		if made := externallist.ListTime(cal, l.Day); isNow && made.After(at) {
-			at = made // a stored list counts even if the clock says it is not made yet
+
+	cal := described.Calendar()
+	bySystem := map[string][]externallist.List{}
+	for _, list := range stored {
+		// A list is assumed to be made at a fixed hour. Once stored, it counts even before that hour.
+		if made := externallist.ListTime(cal, list.Day); isNow && made.After(at) {
+			at = made
 		}
-		lists[l.System] = append(lists[l.System], l.List)
+		bySystem[list.System] = append(bySystem[list.System], list.List)
 	}
-	var all []presenter.ExternalCase
-	staff := presenter.NewStaff(d)
-	reminders := d.Register.Reminders()
-	for _, system := range slices.Sorted(maps.Keys(lists)) {
-		m, err := districts.ReadLists(lists[system], d, at)
+	return casesInLists(described, bySystem, at), nil
+}
+
+// casesInLists returns the cases that the lists of a district's official systems name up to a time, sorted by code.
+func casesInLists(
+	district *presenter.District, bySystem map[string][]externallist.List, at time.Time,
+) []presenter.ExternalCase {
+	var cases []presenter.ExternalCase
+	staff := presenter.NewStaff(district)
+	reminders := district.Register.Reminders()
+	for _, system := range slices.Sorted(maps.Keys(bySystem)) {
+		report, err := districts.ReadLists(bySystem[system], district, at)
 		if err != nil { // the system has no list up to that time
 			continue
 		}
-		signs := m.Signs
-		for seen := range m.All() {
-			row := presenter.ExternalCase{District: d, System: system, DailyReport: m, Seen: seen, Staff: staff, Reminder: reminders[seen[0].Code]}
-			for len(signs) > 0 && signs[0].Code == seen[0].Code {
-				row.Signs, signs = append(row.Signs, signs[0]), signs[1:]
+
+		// The signs are in the same order as the cases, so each case takes its own from the front.
+		signs := report.Signs
+		for seen := range report.All() {
+			code := seen[0].Code
+			external := presenter.ExternalCase{
+				District:    district,
+				System:      system,
+				DailyReport: report,
+				Seen:        seen,
+				Staff:       staff,
+				Reminder:    reminders[code],
 			}
-			all = append(all, row)
+			for len(signs) > 0 && signs[0].Code == code {
+				external.Signs = append(external.Signs, signs[0])
+				signs = signs[1:]
+			}
+			cases = append(cases, external)
 		}
 	}
+
 	// If two systems name the same case, the later list wins.
-	slices.SortStableFunc(all, func(a, b presenter.ExternalCase) int {
+	slices.SortStableFunc(cases, func(a, b presenter.ExternalCase) int {
 		return cmp.Or(cmp.Compare(a.Code(), b.Code()), cmp.Compare(b.Last().Day, a.Last().Day))
 	})
-	return slices.CompactFunc(all, func(a, b presenter.ExternalCase) bool { return a.Code() == b.Code() }), nil
+	return slices.CompactFunc(cases, func(a, b presenter.ExternalCase) bool { return a.Code() == b.Code() })
 }

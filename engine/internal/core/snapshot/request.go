@@ -11,18 +11,19 @@ import (
 // Request says who asks, in which language, about which district and as of when. It is a plain value, so a copy shares
 // nothing that can change. Only [Source.As] and [Source.Operator] make a usable Request.
 type Request struct {
-	// Who is the caller. For the operator, who has every right, it has only a channel and IsOperator is set.
-	Who        Caller
+	// Who is the caller. For the operator it has only a channel.
+	Who Caller
+	// IsOperator reports that the caller is the operator, who has every right.
 	IsOperator bool
 	// Lang is the language of the response.
 	Lang i18n.Lang
-	// Within is the district that the caller asks about, or "" for all that they may see. IsConfined reports that
-	// cases are looked up in that district only.
-	Within     string
+	// Within is the district that the caller asks about, or "" for all that they may see.
+	Within string
+	// IsConfined reports that cases are looked up only in the district Within.
 	IsConfined bool
-	// RewoundTo is the time that the caller asks about, or zero. RewoundToEntry names that time by an entry
-	// instead, or is nil.
-	RewoundTo      time.Time
+	// RewoundTo is the time that the caller asks about, or zero.
+	RewoundTo time.Time
+	// RewoundToEntry names that time by an entry instead, or is nil.
 	RewoundToEntry *EntryRef
 	// AdmitsOutsiders is set within the methods that a service may call without an officer.
 	AdmitsOutsiders bool

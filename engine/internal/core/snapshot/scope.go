@@ -22,42 +22,50 @@ import (
 
 // Scope returns the logs that a query about all districts covers, sorted: those in which the caller may have a post,
 // as far as their lineages answer.
-func (s *Snapshot) Scope(ctx context.Context) (_ []store.District, err error) {
+func (s *Snapshot) Scope(ctx context.Context) ([]store.District, error) {
 	if s.scoped != nil {
 		return s.scoped, nil
 	}
-	var own []string // nil for all
+
+	// Most officers can have a post only in their own lineage. For them no other district is read.
 	if !s.IsOperator {
-		if own, err = s.Today.onlyLogsOf(ctx, s.Who); err != nil {
+		own, err := s.Today.onlyLogsOf(ctx, s.Who)
+		if err != nil {
+			return nil, err
+		}
+		if own != nil {
+			s.scoped, err = s.Node.Districts.Logs(ctx, own...)
+			return s.scoped, errmap.Wrap(err)
+		}
+	}
+
+	logs, err := s.AnsweringLogs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !s.IsOperator {
+		logs, err = s.logsWithPost(ctx, logs)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if own != nil {
-		s.scoped, err = s.Node.Districts.Logs(ctx, own...)
-		return s.scoped, errmap.Wrap(err)
-	}
-	all, err := s.AnsweringLogs(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if !s.IsOperator {
-		all, err = s.logsWithPost(ctx, all)
-	}
-	if err != nil {
-		return nil, err
-	}
-	s.scoped = all
-	return all, nil
+
+	s.scoped = logs
+	return logs, nil
 }
 
 // onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
 func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 	home, org, err := s.Districts.LineageOf(ctx, who.District)
-	switch {
-	case errors.Is(err, errs.ErrNotFound):
+	if errors.Is(err, errs.ErrNotFound) { // an officer of an unknown district has no post elsewhere
 		return []string{who.District}, nil
-	case err != nil || districts.MayBeDelegate(org, who.Officer):
+	}
+	if err != nil {
 		return nil, err
+	}
+
+	if districts.MayBeDelegate(org, who.Officer) {
+		return nil, nil
 	}
 	return append([]string{home}, org.Continues()...), nil
 }
@@ -70,9 +78,10 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		return nil, err
 	}
 	hasPost := func(meta *register.Metadata) bool {
-		p := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
-		return meta.District == home || p.IsAuditor || p.IsAdministrator
+		post := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
+		return meta.District == home || post.IsAuditor || post.IsAdministrator
 	}
+
 	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
 		if !isMissing {
 			return false
@@ -80,47 +89,63 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		last := s.Today.Node.Registers.LastMetadata(name)
 		return last != nil && !hasPost(last)
 	})
-	all, err := s.Today.Districts.ListMetadata(ctx, logs)
-	districts := map[string]bool{}
+
+	metadata, err := s.Today.Districts.ListMetadata(ctx, logs)
+	if err != nil {
+		return nil, err
+	}
+
+	// The post in a log is the post in the district that now continues it.
+	hasPostIn := map[string]bool{}
 	lineageOf := map[string]string{}
-	for _, meta := range all {
-		districts[meta.District] = hasPost(meta)
+	for _, meta := range metadata {
+		hasPostIn[meta.District] = hasPost(meta)
 		lineageOf[meta.District] = cmp.Or(meta.ContinuedBy, meta.District)
 	}
-	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
+	return slices.DeleteFunc(logs, func(log store.District) bool { return !hasPostIn[lineageOf[log.Name]] }), nil
 }
 
 // AnsweringLogs returns the logs of all lineages that answer, sorted, and records the other lineages as missing.
 func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) {
-	all, err := s.Node.Districts.Logs(ctx)
+	answering, err := s.Node.Districts.Logs(ctx)
 	missing, err := directory.Missing(err)
-	if err != nil || len(missing) == 0 {
-		return all, errmap.Wrap(err)
+	if err != nil {
+		return answering, errmap.Wrap(err)
+	}
+	if len(missing) == 0 {
+		return answering, nil
 	}
 	s.addMissing(missing...)
-	metadata, err := s.Today.Districts.ListMetadata(ctx, all)
+
+	// A lineage that lacks one of its logs is omitted as a whole.
+	metadata, err := s.Today.Districts.ListMetadata(ctx, answering)
 	if err != nil {
 		return nil, err
 	}
-	var incomplete []string // the logs of lineages that lack another log
+	isMissing := func(log string) bool {
+		_, found := slices.BinarySearch(missing, log)
+		return found
+	}
 	for _, meta := range metadata {
-		logs := append([]string{meta.District}, meta.Continues...)
+		lineage := append([]string{meta.District}, meta.Continues...)
 		if meta.ContinuedBy != "" {
-			logs = append(logs, meta.ContinuedBy)
+			lineage = append(lineage, meta.ContinuedBy)
 		}
-		if slices.ContainsFunc(logs, func(log string) bool { _, found := slices.BinarySearch(missing, log); return found }) {
-			incomplete = append(incomplete, logs...)
+		if slices.ContainsFunc(lineage, isMissing) {
+			s.addMissing(lineage...)
 		}
 	}
-	s.addMissing(incomplete...)
-	return slices.DeleteFunc(all, func(d store.District) bool { return s.missing[d.Name] }), nil
+
+	return slices.DeleteFunc(answering, func(log store.District) bool { return s.missing[log.Name] }), nil
 }
 
-// LogsInScope returns the logs of a district's lineage, as from reads them. For "" it returns the logs of [Snapshot.Scope].
+// LogsInScope returns the logs of a district's lineage, as from reads them. For "" it returns the logs of
+// [Snapshot.Scope].
 func (s *Snapshot) LogsInScope(ctx context.Context, from *Source, district string) ([]string, error) {
 	if district != "" {
 		return from.Districts.Logs(ctx, district)
 	}
+
 	all, err := s.Scope(ctx)
 	return from.Districts.ExistingDistricts(ctx, districts.NamesOf(all)), err
 }
@@ -150,17 +175,24 @@ func (s *Snapshot) addMissing(districts ...string) {
 }
 
 // MissingDistricts returns the districts that the response omits because they did not answer.
-func (s *Snapshot) MissingDistricts() (doc view.Missing) {
+func (s *Snapshot) MissingDistricts() view.Missing {
 	if s.projector != nil {
 		s.addMissing(s.projector.Missing()...)
 	}
+
+	var doc view.Missing
 	for _, name := range slices.Sorted(maps.Keys(s.missing)) {
 		if !s.missing[name] {
 			continue
 		}
-		if last := s.Today.Node.Registers.LastMetadata(name); last == nil || last.ContinuedBy == "" {
-			doc = append(doc, view.MissingDistrict{District: name, Title: s.Today.Districts.LastTitle(name).In(s.Lang)})
+
+		// A lineage is named once, by the district that continues the others.
+		last := s.Today.Node.Registers.LastMetadata(name)
+		if last != nil && last.ContinuedBy != "" {
+			continue
 		}
+		title := s.Today.Districts.LastTitle(name).In(s.Lang)
+		doc = append(doc, view.MissingDistrict{District: name, Title: title})
 	}
 	return doc
 }
@@ -168,9 +200,10 @@ func (s *Snapshot) MissingDistricts() (doc view.Missing) {
 // UnlessMissing returns an error if the call has left out a district.
 func (s *Snapshot) UnlessMissing() error {
 	var names []string
-	for _, m := range s.MissingDistricts() {
-		names = append(names, m.District)
+	for _, missing := range s.MissingDistricts() {
+		names = append(names, missing.District)
 	}
+
 	if len(names) == 0 {
 		return nil
 	}

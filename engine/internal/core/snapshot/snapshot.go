@@ -71,18 +71,20 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 }
 
 // RewindToEntry is [Snapshot.Project] for the time of an entry. It hides all later entries of that case.
-func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, k store.Key, seq int64) error {
+func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key store.Key, seq int64) error {
 	now, err := s.Districts.QueryTime(ctx)
 	if err != nil {
 		return err
 	}
-	projected := projection.NewOverlay(below, now, false) // the entry may have fallen due, and not be written yet
+
+	// The entry may have fallen due and not be written yet, so bring the case up to now first.
+	projected := projection.NewOverlay(below, now, false)
 	present := s.over(projected, false).Node
-	if err := node.NewProjector(present, now, false).Case(ctx, k); err != nil {
+	if err := node.NewProjector(present, now, false).Case(ctx, key); err != nil {
 		return errmap.Wrap(err)
 	}
 
-	then, err := present.Cases.Fold(ctx, k, seq)
+	then, err := present.Cases.Fold(ctx, key, seq)
 	if errors.Is(err, store.ErrNotFound) || seq < 1 {
 		number := strconv.FormatInt(seq, 10)
 		return errs.New(errs.ErrNotFound, "the case has no entry %s", number).About(errs.NounEntry)
@@ -92,10 +94,10 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, k store
 	}
 
 	overlay := projection.NewOverlay(projected, then.Case.At, true)
-	overlay.EndAt(k, seq)
+	overlay.EndAt(key, seq)
 	s.Source = s.over(overlay, true)
 	s.At = then.Case.At
-	clear(s.described)
+	clear(s.described) // they were read as of the present
 	return nil
 }
 
@@ -128,5 +130,10 @@ func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
 
 // Refused returns a refusal as an error, with its details.
 func (s *Snapshot) Refused(district, id string, refusal *casefile.Refusal) *errs.RefusedError {
-	return &errs.RefusedError{District: district, Case: id, Refusal: refusal, Detail: presenter.Refusal(refusal, s.Lang)}
+	return &errs.RefusedError{
+		District: district,
+		Case:     id,
+		Refusal:  refusal,
+		Detail:   presenter.Refusal(refusal, s.Lang),
+	}
 }

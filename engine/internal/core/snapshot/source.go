@@ -26,24 +26,38 @@ import (
 // Config is the part of an engine's configuration that the code below package engine needs. Unless a comment says
 // otherwise, a field is that of engine.Config with the same name, and has its default filled in.
 type Config struct {
-	Store       store.Store
+	// Store holds all data.
+	Store store.Store
+	// Attachments stores the uploaded files, or is nil.
 	Attachments store.Attachments
-	Procedures  func(name string) ([]byte, error)
-	Calendars   func(name string) (*calendar.Calendar, error)
-	Indicators  func() (*finding.Framework, error)
-	Language    i18n.Lang
+	// Procedures returns the file of a procedure that is not published yet.
+	Procedures func(name string) ([]byte, error)
+	// Calendars returns a base calendar by the name that district files use.
+	Calendars func(name string) (*calendar.Calendar, error)
+	// Indicators returns the indicator framework that a district gets when its file is loaded.
+	Indicators func() (*finding.Framework, error)
+	// Language is the language of a request that names none.
+	Language i18n.Lang
 
 	// DisabledBuiltins are the built-in events that engine.Config.Builtins switches off.
 	DisabledBuiltins []string
-	OperatorChannel  auth.Channel
+	// OperatorChannel is recorded with the operator's commands.
+	OperatorChannel auth.Channel
 
-	Now            func() time.Time
-	Skew           time.Duration
-	Lease          time.Duration
+	// Now is the wall clock of this machine.
+	Now func() time.Time
+	// Skew is how far Now and the store's clock may differ. If it is negative, the store's clock is ignored.
+	Skew time.Duration
+	// Lease is how long the lease for a district's background work lasts.
+	Lease time.Duration
+	// HandlerTimeout is how long one call of a subscription's handler may take.
 	HandlerTimeout time.Duration
-	Random         io.Reader
+	// Random supplies ids and salts.
+	Random io.Reader
 
-	Log       *slog.Logger
+	// Log receives the failures that no caller sees.
+	Log *slog.Logger
+	// AccessLog, if not nil, receives a record of each read of personal values.
 	AccessLog *slog.Logger
 }
 
@@ -52,11 +66,12 @@ type Config struct {
 type Source struct {
 	// Config must not be changed.
 	Config *Config
-	// Districts reads and changes districts. Store and Node are its own, repeated here because nearly every method
-	// needs them.
+	// Districts reads and changes districts.
 	Districts *districts.Service
-	Store     store.Store
-	Node      *node.Node
+	// Store is that of Districts, repeated here because nearly every method needs it. In a query it is an overlay.
+	Store store.Store
+	// Node is that of Districts, and reads Store.
+	Node *node.Node
 	// Hooks are those of the engine's plugins.
 	Hooks plugin.List
 	// Today is the source of the engine, which shows the store as it is now. It may be this source itself.
@@ -85,9 +100,14 @@ func NewSource(n *node.Node, config *Config, above districts.Above) *Source {
 		labels:        cache.New[*procedure.Machine, *presenter.Labels](&n.Caches),
 		districtCache: cache.New[districtKey, *cachedDistrict](&n.Caches),
 	}
+
 	s.Districts = districts.New(n, districts.Config{
-		Procedures: config.Procedures, Calendars: config.Calendars, Indicators: config.Indicators,
-		Random: config.Random, Above: above, Hooks: &s.Hooks,
+		Procedures: config.Procedures,
+		Calendars:  config.Calendars,
+		Indicators: config.Indicators,
+		Random:     config.Random,
+		Above:      above,
+		Hooks:      &s.Hooks,
 	})
 	return s
 }
@@ -96,8 +116,14 @@ func NewSource(n *node.Node, config *Config, above districts.Above) *Source {
 func (s *Source) over(overlay *projection.Overlay, isPast bool) *Source {
 	service := s.Districts.Over(overlay, isPast)
 	return &Source{
-		Config: s.Config, Districts: service, Store: overlay, Node: service.Node, Hooks: s.Hooks,
-		Today: s.Today, IsPast: isPast, caches: s.caches,
+		Config:    s.Config,
+		Districts: service,
+		Store:     overlay,
+		Node:      service.Node,
+		Hooks:     s.Hooks,
+		Today:     s.Today,
+		IsPast:    isPast,
+		caches:    s.caches,
 	}
 }
 
@@ -135,6 +161,7 @@ func (s *Source) Secret(ctx context.Context, district string) ([]byte, error) {
 	if secret, ok := s.secrets.Get(district); ok {
 		return secret, nil
 	}
+
 	secret, err := s.Store.Secret(ctx, district)
 	if err != nil {
 		return secret, err
