@@ -48,7 +48,8 @@ const (
 
 // opsForServices is the most that a service may do, which it may when it acts for an officer.
 var opsForServices = []Operation{
-	OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
+	OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo,
+	OpDistrictList, OpDistrictShow, OpWorkList,
 }
 
 // IsOpenToServices reports whether a service can have the right to an operation.
@@ -89,7 +90,10 @@ type Right struct {
 // Rights is the complete table of permissions. In a district where they have no post, an officer
 // may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
 // grants OpCaseExternal. A [Service] has only a part of these rights. A desk that receives for another district has
-// no post there; Client.OpenCase in package engine says what it may do. Every check reads this table, so it must not be changed.
+// no post there; Client.OpenCase in package engine says what it may do.
+//
+// Every check reads this table, so it must not be changed. The columns after the title are the reaches of an officer,
+// a head, an auditor and an administrator.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},

@@ -58,26 +58,32 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	if c.IsOperator {
 		return nil
 	}
-	r := findRight(op)
-	switch {
-	case r == nil:
+
+	right := findRight(op)
+	if right == nil {
 		return errmap.Denied(i18n.Verbatim(string(op)))
-	case c.Who.Service != nil && !auth.IsOpenToServices(op):
-		return errs.New(errs.ErrDenied, "no service has this right: %s", r.Title)
-	case (op == auth.OpTokenNew || op == auth.OpPasswordReset) && c.Who.Channel == auth.WithToken: // the result would outlive the token
+	}
+	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
+		return errs.New(errs.ErrDenied, "no service has this right: %s", right.Title)
+	}
+
+	// A credential that was issued with a token would outlive that token.
+	issuesCredential := op == auth.OpTokenNew || op == auth.OpPasswordReset
+	if issuesCredential && c.Who.Channel == auth.WithToken {
 		return errs.New(errs.ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
 	}
-	districts, err := c.districtsConcerned(ctx, r, district, officer)
+
+	concerned, err := c.districtsConcerned(ctx, right, district, officer)
 	if err != nil {
 		return err
 	}
-	for _, d := range districts {
-		p, err := c.post(ctx, d)
+	for _, name := range concerned {
+		post, err := c.post(ctx, name)
 		if err != nil {
 			return err
 		}
-		if !p.allows(r, officer) {
-			return errmap.Denied(r.Title)
+		if !post.allows(right, officer) {
+			return errmap.Denied(right.Title)
 		}
 	}
 	return nil
@@ -102,10 +108,15 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	if c.IsOperator || who.Service != nil {
 		return nil
 	}
-	p, err := c.post(ctx, who.District)
-	if err != nil || p.Organisation != nil && p.Organisation.IsServing(who.Officer) {
+
+	post, err := c.post(ctx, who.District)
+	if err != nil {
 		return err
 	}
+	if post.Organisation != nil && post.Organisation.IsServing(who.Officer) {
+		return nil
+	}
+
 	return &errs.Error{
 		Kind:    errs.ErrDenied,
 		Message: i18n.T("«%s» is not an officer of «%s»", who.Officer, who.District),
@@ -113,22 +124,43 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	}
 }
 
-// districtsConcerned returns the districts in each of which the caller needs a right.
-func (c *Checker) districtsConcerned(ctx context.Context, r *auth.Right, district, officer string) ([]string, error) {
+// districtsConcerned returns the districts in each of which the caller needs a right. It never returns none without
+// an error, because anybody would pass a check of no district.
+func (c *Checker) districtsConcerned(
+	ctx context.Context, right *auth.Right, district, officer string,
+) ([]string, error) {
 	home := c.Who.District
-	switch {
-	case r.Officer == auth.ReachEverywhere:
+	if right.Officer == auth.ReachEverywhere { // a post in the caller's own district is enough
 		return []string{home}, nil
-	case district == "" || r.Administrator == auth.ReachAllDistricts:
-		if p, err := c.post(ctx, home); err != nil || !p.allows(r, officer) { // so that no other district is read
-			return []string{home}, err
-		}
-		all, err := c.Today.Districts.Logs(ctx, "")
-		return append(all, home), err // never none, in which anybody would have every right
-	case (r.Operation == auth.OpPasswordReset || r.Operation == auth.OpDistrictErase) && officer != "": // their sign-in is good in these too
-		others, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
-		return append(others, district), err
 	}
+
+	if district == "" || right.Administrator == auth.ReachAllDistricts {
+		// A caller who lacks the right at home is refused there, so that no other district is read.
+		post, err := c.post(ctx, home)
+		if err != nil {
+			return nil, err
+		}
+		if !post.allows(right, officer) {
+			return []string{home}, nil
+		}
+
+		all, err := c.Today.Districts.Logs(ctx, "")
+		if err != nil {
+			return nil, err
+		}
+		return append(all, home), nil
+	}
+
+	// An officer's sign-in is also good in the districts where they are a delegated auditor or administrator.
+	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
+	if affectsSignIn && officer != "" {
+		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
+		if err != nil {
+			return nil, err
+		}
+		return append(delegating, district), nil
+	}
+
 	return []string{district}, nil
 }
 
@@ -137,8 +169,12 @@ func (c *Checker) Reach(ctx context.Context, op auth.Operation, district string)
 	if c.IsOperator {
 		return auth.ReachEverywhere, nil
 	}
-	p, err := c.post(ctx, district)
-	return p.reach(findRight(op)), err
+
+	post, err := c.post(ctx, district)
+	if err != nil {
+		return auth.ReachNothing, err
+	}
+	return post.reach(findRight(op)), nil
 }
 
 // Allowed returns those districts in which the caller may perform op.
@@ -161,23 +197,25 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 	if district := c.Within; district != "" {
 		return []string{district}, c.Check(ctx, op, district, "")
 	}
-	all, err := c.DistrictsInScope(ctx)
+
+	inScope, err := c.DistrictsInScope(ctx)
 	if err != nil {
-		return all, err
+		return inScope, err
 	}
-	all, err = c.Allowed(ctx, op, all)
+	allowed, err := c.Allowed(ctx, op, inScope)
 	if err != nil {
-		return all, err
+		return nil, err
 	}
-	if len(all) == 0 {
-		if err := c.UnlessMissing(); err != nil {
-			return all, err
-		}
+	if len(allowed) > 0 {
+		return allowed, nil
 	}
-	if len(all) == 0 {
-		err = c.Check(ctx, op, c.Who.District, "") // for the reason
+
+	// Say why there is none. The caller may have the right in a district that did not answer.
+	// Otherwise the check of their own district names the right that they lack.
+	if err := c.UnlessMissing(); err != nil {
+		return nil, err
 	}
-	return all, err
+	return nil, c.Check(ctx, op, c.Who.District, "")
 }
 
 // DistrictFor returns the one district that a call is about, if the caller may perform op there.
@@ -193,13 +231,21 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 // returns the districts that it has continued since.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
-	if err != nil || c.Within == "" {
+	if err != nil {
 		return districts, err
 	}
+	if c.Within == "" {
+		return districts, nil
+	}
+
 	logs, err := c.Districts.Logs(ctx, c.Within)
-	if err != nil || logs[0] == c.Within {
+	if err != nil {
 		return districts, err
 	}
+	if existedThen := logs[0] == c.Within; existedThen {
+		return districts, nil
+	}
+
 	slices.Sort(logs)
 	return c.Districts.LineagesAmong(ctx, logs)
 }
@@ -210,15 +256,23 @@ func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.Within, c.Who.District); district != "" {
 		return district, nil
 	}
+
 	all, err := c.Districts.Lineages(ctx)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case len(all) == 1:
-		return all[0], nil
-	case len(all) == 0:
-		return "", errs.New(errs.ErrNotFound, "no district is loaded").About(errs.NounDistrict)
 	}
+	switch len(all) {
+	case 0:
+		return "", errs.New(errs.ErrNotFound, "no district is loaded").About(errs.NounDistrict)
+	case 1:
+		return all[0], nil
+	default:
+		return "", c.severalDistrictsError(ctx, all)
+	}
+}
+
+// severalDistrictsError returns the error that asks the caller to name one of several districts, and lists the first.
+func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error {
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.Districts.DistrictTitle(ctx, name)
@@ -230,20 +284,28 @@ func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	if len(all) > match.MaxSuggestions {
 		titles = append(titles, i18n.Verbatim("…"))
 	}
-	return "", &errs.Error{
-		Kind: errs.ErrInvalid, Message: i18n.T("there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: i18n.T("name the district"), Noun: errs.NounDistrict,
+
+	return &errs.Error{
+		Kind:    errs.ErrInvalid,
+		Message: i18n.T("there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint:    i18n.T("name the district"),
+		Noun:    errs.NounDistrict,
 	}
 }
 
 // AuthorIn returns the caller as the register of a district names them.
 func (c *Checker) AuthorIn(ctx context.Context, district string) (string, error) {
-	who := c.Who
 	if c.IsOperator {
 		return register.CommandLine, nil
 	}
-	if p, err := c.post(ctx, district); err != nil || p.Organisation != nil {
+
+	who := c.Who
+	belongs, err := c.BelongsTo(ctx, district)
+	if err != nil {
 		return who.Officer, err
 	}
-	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
+	if !belongs {
+		return who.District + ":" + who.Officer, nil // their plain id could name someone else there
+	}
+	return who.Officer, nil
 }

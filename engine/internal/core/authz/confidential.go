@@ -29,44 +29,59 @@ func (c *Checker) ActAs(actor string) {
 // Actor returns the officer for whom the operator acts, or "".
 func (c *Checker) Actor() string { return c.actor }
 
-// actorIn returns the id that the name given to ActAs has in a district's lineage. A name that fits nobody stays as it is,
-// and is no reader's.
+// actorIn returns the id that the name given to ActAs has in a district's lineage. A name that cannot be resolved is
+// returned as it is.
 func (c *Checker) actorIn(ctx context.Context, district string) string {
-	if strings.Contains(c.actor, ":") {
+	if isOfOtherDistrict := strings.Contains(c.actor, ":"); isOfOtherDistrict {
 		return c.actor
 	}
-	id, err := c.findOfficer(ctx, cmp.Or(c.Districts.ContinuedBy(ctx, district), district), c.actor)
+
+	lineage := cmp.Or(c.Districts.ContinuedBy(ctx, district), district)
+	id, err := c.findOfficer(ctx, lineage, c.actor)
 	if err != nil {
 		return c.actor
 	}
 	return id
 }
 
-// IsHidden reports whether a case is confidential and closed to the caller, is none of their service's, or is
-// another district's and was not taken in by their desk. For them it then does not exist.
-// An auditor sees its entries, but not its personal values.
-func (c *Checker) IsHidden(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	if c.Who.Service != nil && f.Started() {
-		isServed, err := c.isServed(ctx, m, f)
+// IsHidden reports whether a case must seem not to exist to the caller. That is so in three situations:
+//
+//   - the caller is a service, and the case is none of its own;
+//   - the caller is only a receiving desk in the case's district, and did not take the case in;
+//   - the case is confidential, and the caller may not read it.
+//
+// An auditor sees the entries of a confidential case, but not its personal values.
+func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
+	if !file.Started() { // it has no entry yet, so there is nothing to hide
+		return false, nil
+	}
+	if c.Who.Service != nil {
+		isServed, err := c.isServed(ctx, machine, file)
 		return !isServed, err
 	}
-	if !f.Started() {
-		return false, nil
-	}
-	switch isOnlyDesk, err := c.IsOnlyDeskIn(ctx, f.District); {
-	case err != nil:
+
+	isOnlyDesk, err := c.IsOnlyDeskIn(ctx, file.District)
+	if err != nil {
 		return true, err
-	case isOnlyDesk:
-		tookIn, err := c.TookIn(ctx, m, f)
+	}
+	if isOnlyDesk {
+		tookIn, err := c.TookIn(ctx, machine, file)
 		return !tookIn, err
-	case !m.Confidential:
+	}
+
+	if !machine.Confidential {
 		return false, nil
 	}
-	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {
+	seesAll, err := c.seesAll(ctx, file.District)
+	if err != nil {
 		return false, err
 	}
-	may, err := c.MayRead(ctx, m, f)
-	return !may, err
+	if seesAll {
+		return false, nil
+	}
+
+	mayRead, err := c.MayRead(ctx, machine, file)
+	return !mayRead, err
 }
 
 // seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
@@ -75,25 +90,38 @@ func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 		reach, err := c.Reach(ctx, auth.OpAuditExport, district)
 		return reach > auth.ReachNothing, err
 	}
+
+	// The operator acts for an officer, and so sees all only if that officer is an auditor.
 	home, officer, isDelegate := strings.Cut(c.actor, ":")
 	if !isDelegate {
-		home, officer = district, c.actorIn(ctx, district)
+		home = district
+		officer = c.actorIn(ctx, district)
 	}
-	p, err := c.Today.Districts.PostOf(ctx, home, officer, district)
+
+	post, err := c.Today.Districts.PostOf(ctx, home, officer, district)
 	if errors.Is(err, errs.ErrNotFound) {
 		return false, nil
 	}
-	return p.IsAuditor, err
+	if err != nil {
+		return false, err
+	}
+	return post.IsAuditor, nil
 }
 
 // Hides is IsHidden for a case that is not read yet. One that does not exist is not hidden.
-func (c *Checker) Hides(ctx context.Context, k store.Key) (bool, error) {
-	if seesAll, err := c.seesAll(ctx, k.District); err != nil || seesAll {
+func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
+	seesAll, err := c.seesAll(ctx, key.District)
+	if err != nil {
 		return false, err
 	}
-	l, err := c.ForLookup().LoadCase(ctx, k)
-	if errors.Is(err, errs.ErrNotFound) && c.IsPast { // a child that is only projected
-		l, err = c.LoadCase(ctx, k)
+	if seesAll {
+		return false, nil
+	}
+
+	stored, err := c.ForLookup().LoadCase(ctx, key)
+	if errors.Is(err, errs.ErrNotFound) && c.IsPast {
+		// A child case whose opening is due but not yet written exists only in the query's projection.
+		stored, err = c.LoadCase(ctx, key)
 	}
 	if errors.Is(err, errs.ErrNotFound) {
 		return false, nil
@@ -101,7 +129,8 @@ func (c *Checker) Hides(ctx context.Context, k store.Key) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return c.IsHidden(ctx, l.Machine, l.Case)
+
+	return c.IsHidden(ctx, stored.Machine, stored.Case)
 }
 
 // WithoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.
@@ -120,37 +149,57 @@ func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*
 }
 
 // SearchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. The result may
-// still have hidden cases, if there was room for them.
-func (c *Checker) SearchPastHidden(ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error)) ([]uuid.UUID, error) {
-	for n := limit; ; n *= 2 {
-		ids, err := search(n)
-		if err != nil || len(ids) < limit {
+// still have hidden cases, if there was room for them, so the caller must filter it.
+func (c *Checker) SearchPastHidden(
+	ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error),
+) ([]uuid.UUID, error) {
+	keyOf := func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} }
+
+	// Ask for twice as many each time, until enough are visible or the log has no more.
+	for asked := limit; ; asked *= 2 {
+		ids, err := search(asked)
+		if err != nil {
 			return ids, errmap.Wrap(err)
 		}
-		isAll := len(ids) < n
-		ids, err = WithoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
-		if err != nil || isAll || len(ids) >= limit {
-			return ids[:min(len(ids), limit)], err
+		if len(ids) < limit { // these are all, so a hidden case has displaced none
+			return ids, nil
+		}
+		isExhausted := len(ids) < asked
+
+		visible, err := WithoutHidden(ctx, c, ids, keyOf)
+		if err != nil {
+			return nil, err
+		}
+		if isExhausted || len(visible) >= limit {
+			return visible[:min(len(visible), limit)], nil
 		}
 	}
 }
 
 // WithoutHiddenMoves is WithoutHidden for the cases that a change of a district affects.
-func (c *Checker) WithoutHiddenMoves(ctx context.Context, moved []scheduler.Adjustment) ([]scheduler.Adjustment, error) {
-	return WithoutHidden(ctx, c, moved, func(a *scheduler.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) })
+func (c *Checker) WithoutHiddenMoves(
+	ctx context.Context, moved []scheduler.Adjustment,
+) ([]scheduler.Adjustment, error) {
+	keyOf := func(a *scheduler.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) }
+	return WithoutHidden(ctx, c, moved, keyOf)
 }
 
 // UnlessHidden returns the error of a command, unless that would tell the caller of a case that
-// is hidden from them.
-func (c *Checker) UnlessHidden(ctx context.Context, k store.Key, err error) error {
-	if err == nil || errors.Is(err, errs.ErrUnavailable) {
+// is hidden from them. It then returns the error for a case that does not exist.
+func (c *Checker) UnlessHidden(ctx context.Context, key store.Key, commandErr error) error {
+	if commandErr == nil {
+		return nil
+	}
+	if errors.Is(commandErr, errs.ErrUnavailable) {
+		return commandErr
+	}
+
+	isHidden, err := c.Hides(ctx, key)
+	if err != nil {
 		return err
 	}
-	switch isHidden, failure := c.Hides(ctx, k); {
-	case failure != nil:
-		return failure
-	case isHidden:
-		return errmap.NoCase(k.Case.String())
+	if isHidden {
+		return errmap.NoCase(key.Case.String())
 	}
-	return err
+	return commandErr
 }

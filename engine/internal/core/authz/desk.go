@@ -34,27 +34,44 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*regi
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil, nil
 	}
-	if err != nil || org.Province() == "" {
+	if err != nil {
 		return nil, err
 	}
-	state, err := c.Today.Districts.Register(ctx, lineage)
-	if err != nil || state.HasLeft() {
+	if org.Province() == "" {
+		return nil, nil
+	}
+
+	reg, err := c.Today.Districts.Register(ctx, lineage)
+	if err != nil {
 		return nil, err
 	}
-	return state, nil
+	if reg.HasLeft() {
+		return nil, nil
+	}
+	return reg, nil
 }
 
 // ReceiverFor returns the register of home's lineage if its desk receives for a district, and otherwise nil.
 func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*register.State, error) {
 	ours, err := c.LineageInProvince(ctx, home)
+	if err != nil {
+		return nil, err
+	}
 	if ours == nil {
-		return nil, err
+		return nil, nil
 	}
+
 	theirs, err := c.LineageInProvince(ctx, district)
-	if theirs == nil {
+	if err != nil {
 		return nil, err
 	}
-	if ours.District == theirs.District || ours.Timeline.Latest().Province() != theirs.Timeline.Latest().Province() {
+	if theirs == nil {
+		return nil, nil
+	}
+
+	isSameLineage := ours.District == theirs.District
+	isSameProvince := ours.Timeline.Latest().Province() == theirs.Timeline.Latest().Province()
+	if isSameLineage || !isSameProvince {
 		return nil, nil
 	}
 	return ours, nil
@@ -62,20 +79,34 @@ func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*regi
 
 // IsAtDeskOf reports whether an officer of home is at the desk that took a case in or, if the case is not opened yet,
 // at a desk that may take it in.
-func (c *Checker) IsAtDeskOf(ctx context.Context, home, officer string, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	receiver, _ := f.TakenInBy()
-	if m.Confidential || !f.Started() && !m.IsReceivedAnywhere() || f.Started() && receiver == "" {
+func (c *Checker) IsAtDeskOf(
+	ctx context.Context, home, officer string, machine *procedure.Machine, file *casefile.Case,
+) (bool, error) {
+	takenInBy, _ := file.TakenInBy()
+	switch {
+	case machine.Confidential:
+		return false, nil
+	case !file.Started() && !machine.IsReceivedAnywhere():
+		return false, nil
+	case file.Started() && takenInBy == "": // its own district received it
 		return false, nil
 	}
-	ours, err := c.ReceiverFor(ctx, home, f.District)
-	if ours == nil {
+
+	ours, err := c.ReceiverFor(ctx, home, file.District)
+	if err != nil {
 		return false, err
 	}
-	org := ours.Timeline.Latest()
-	if f.Started() && receiver != ours.District && !slices.Contains(org.Continues(), receiver) {
+	if ours == nil {
 		return false, nil
 	}
-	return HasOpeningRole(org, m, officer), nil
+
+	// A desk inherits the cases that were taken in by the districts which its own continues.
+	org := ours.Timeline.Latest()
+	isOurIntake := takenInBy == ours.District || slices.Contains(org.Continues(), takenInBy)
+	if file.Started() && !isOurIntake {
+		return false, nil
+	}
+	return HasOpeningRole(org, machine, officer), nil
 }
 
 // TookIn reports whether the caller is at the desk that took a case in, and the method admits such a desk.
@@ -95,29 +126,38 @@ func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, erro
 	return reach == auth.ReachNothing, err
 }
 
-// CheckCase is Check for one case, which also passes if the caller's desk took that case in.
-func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, k store.Key) error {
-	denial := c.Check(ctx, op, k.District, "")
-	if !errors.Is(denial, errs.ErrDenied) || !c.AdmitsDesks || !slices.Contains(opsForReceivingDesks, op) {
+// CheckCase is Check for one case, which also passes if the caller's desk took that case in. It does not check
+// whether the case is hidden.
+func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Key) error {
+	denial := c.Check(ctx, op, key.District, "")
+	if !errors.Is(denial, errs.ErrDenied) {
+		return denial // nil, or a failure of the check itself
+	}
+	if !c.AdmitsDesks || !slices.Contains(opsForReceivingDesks, op) {
 		return denial
 	}
-	today := c.Today
-	rows, err := today.Node.Cases.Rows(ctx, []store.Key{k})
+
+	// A missing or damaged case gets the same denial as any other, so that the caller cannot learn which exist.
+	rows, err := c.Today.Node.Cases.Rows(ctx, []store.Key{key})
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	if rows[0].Seq == 0 {
 		return denial
 	}
-	stored, err := today.DecodeRow(ctx, &rows[0])
-	if err != nil { // the caller must not learn that a damaged case exists
+	stored, err := c.Today.DecodeRow(ctx, &rows[0])
+	if err != nil {
 		return denial
 	}
+
 	tookIn, err := c.TookIn(ctx, stored.Machine, stored.Case)
-	if err != nil || tookIn {
+	if err != nil {
 		return err
 	}
-	return denial
+	if !tookIn {
+		return denial
+	}
+	return nil
 }
 
 // OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
@@ -126,10 +166,15 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	if others, isKnown := c.provinces[home]; isKnown {
 		return others, nil
 	}
+
 	ours, err := c.LineageInProvince(ctx, home)
-	if ours == nil {
+	if err != nil {
 		return nil, err
 	}
+	if ours == nil {
+		return nil, nil
+	}
+
 	all, err := c.Today.Districts.ReachableMetadata(ctx)
 	if err != nil {
 		return nil, err
@@ -138,6 +183,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	others := slices.DeleteFunc(all, func(meta *register.Metadata) bool {
 		return meta.Province != province || meta.District == ours.District || meta.HasLeft
 	})
+
 	if c.provinces == nil {
 		c.provinces = map[string][]*register.Metadata{}
 	}
@@ -146,18 +192,28 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 }
 
 // LogsInProvince returns the logs of OthersInProvince.
-func (c *Checker) LogsInProvince(ctx context.Context, home string) (logs []string, err error) {
+func (c *Checker) LogsInProvince(ctx context.Context, home string) ([]string, error) {
 	others, err := c.OthersInProvince(ctx, home)
+	if err != nil {
+		return nil, err
+	}
+
+	var logs []string
 	for _, meta := range others {
 		logs = append(logs, meta.District)
 		logs = append(logs, meta.Continues...)
 	}
-	return logs, err
+	return logs, nil
 }
 
 // HasOpeningRole reports whether an officer has a role that opens cases of a procedure.
 func HasOpeningRole(org *organisation.View, m *procedure.Machine, officer string) bool {
-	return slices.ContainsFunc(m.Open.By, func(role string) bool {
-		return slices.ContainsFunc(org.BoundUnits(m.Name, role), func(unit string) bool { return org.HasRole(officer, unit, role) })
-	})
+	for _, role := range m.Open.By {
+		for _, unit := range org.BoundUnits(m.Name, role) {
+			if org.HasRole(officer, unit, role) {
+				return true
+			}
+		}
+	}
+	return false
 }

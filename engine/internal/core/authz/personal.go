@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -24,44 +23,64 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 
 // Access returns why the caller may read the personal values of a case. Those who may read all of
 // a district count as members, unless it is confidential. So does the desk that took it in.
-func (c *Checker) Access(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
-	switch tookIn, err := c.TookIn(ctx, m, f); {
-	case err != nil:
+func (c *Checker) Access(
+	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
+) (casefile.Access, error) {
+	// A receiving desk comes first, because it has no post in the case's district.
+	tookIn, err := c.TookIn(ctx, machine, file)
+	if err != nil {
 		return casefile.NoAccess, err
-	case tookIn:
+	}
+	if tookIn {
 		return casefile.MemberAccess, nil
 	}
-	switch reach, err := c.Reach(ctx, auth.OpCasePersonal, f.District); {
-	case err != nil || reach == auth.ReachNothing:
+
+	reach, err := c.Reach(ctx, auth.OpCasePersonal, file.District)
+	if err != nil {
 		return casefile.NoAccess, err
+	}
+	switch {
+	case reach == auth.ReachNothing:
+		return casefile.NoAccess, nil
 	case c.Who.IsOutsider():
-		return c.outsidersAccess(ctx, m, f)
-	case c.actor != "" && m.Confidential:
-		return c.accessOf(ctx, m, f, c.actorIn(ctx, f.District))
-	case c.IsOperator || reach >= auth.ReachDistrict && !m.Confidential:
+		return c.outsidersAccess(ctx, machine, file)
+	case c.actor != "" && machine.Confidential: // the operator acts for an officer; see ActAs
+		return c.accessOf(ctx, machine, file, c.actorIn(ctx, file.District))
+	case c.IsOperator:
+		return casefile.MemberAccess, nil
+	case reach >= auth.ReachDistrict && !machine.Confidential:
 		return casefile.MemberAccess, nil
 	}
-	if p, err := c.post(ctx, f.District); err != nil || p.Organisation == nil { // in another district their id may be somebody else's
+
+	// What remains is decided by the officer's id, which in another district may be somebody else's.
+	belongs, err := c.BelongsTo(ctx, file.District)
+	if err != nil {
 		return casefile.NoAccess, err
 	}
-	return c.accessOf(ctx, m, f, c.Who.Officer)
+	if !belongs {
+		return casefile.NoAccess, nil
+	}
+	return c.accessOf(ctx, machine, file, c.Who.Officer)
 }
 
 // accessOf returns why an officer of a case's lineage may read it. A query about the past is judged by the case as it
 // is today, so that a move which was taken back opens nothing.
-func (c *Checker) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.Case, officer string) (casefile.Access, error) {
+func (c *Checker) accessOf(
+	ctx context.Context, m *procedure.Machine, file *casefile.Case, officer string,
+) (casefile.Access, error) {
 	today := c.Today
 	if c.IsPast {
-		current, err := today.LoadCase(ctx, record.CaseKey(f.District, f.ID))
-		if errors.Is(err, errs.ErrNotFound) { // a child that is only projected
+		current, err := today.LoadCase(ctx, record.CaseKey(file.District, file.ID))
+		if errors.Is(err, errs.ErrNotFound) { // a child case whose opening is due, but not yet written
 			return casefile.NoAccess, nil
 		}
 		if err != nil {
 			return casefile.NoAccess, err
 		}
-		f = current.Case
+		file = current.Case
 	}
-	reg, err := today.Districts.Register(ctx, f.District)
+
+	reg, err := today.Districts.Register(ctx, file.District)
 	if err != nil {
 		return casefile.NoAccess, err
 	}
@@ -69,34 +88,65 @@ func (c *Checker) accessOf(ctx context.Context, m *procedure.Machine, f *casefil
 	if err != nil {
 		return casefile.NoAccess, err
 	}
-	return casefile.AccessOf(m, reg.Timeline, f, officer, calendar.Later(now, f.At)), nil
+
+	return casefile.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
 // MayReadExternalCase is MayRead for an external case. Lists name the units that held it and the officer who holds
 // it. Whoever loads a list can write anything in it, so a list grants access only if it contains the very values that
 // would be shown.
-func (c *Checker) MayReadExternalCase(ctx context.Context, d *presenter.ExternalCase) (bool, error) {
-	district := d.Register.District
-	officer := c.Who.Officer
-	last := d.Last()
-	if reach, err := c.Reach(ctx, auth.OpCasePersonal, district); err != nil || reach != auth.ReachUnits {
-		return reach >= auth.ReachDistrict, err
+func (c *Checker) MayReadExternalCase(ctx context.Context, external *presenter.ExternalCase) (bool, error) {
+	district := external.Register.District
+	reach, err := c.Reach(ctx, auth.OpCasePersonal, district)
+	if err != nil {
+		return false, err
 	}
-	p, err := c.post(ctx, district)
-	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.Organisation.Units(), func(u organisation.Unit) bool {
-		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s externallist.Snapshot) bool {
-			return slices.Contains(d.Staff.Units(s.Unit), u.ID) && s.Applicant == last.Applicant && s.Phone == last.Phone
-		})
-	})), err
+	if reach != auth.ReachUnits {
+		return reach >= auth.ReachDistrict, nil
+	}
+
+	post, err := c.post(ctx, district)
+	if err != nil {
+		return false, err
+	}
+	officer := c.Who.Officer
+	if external.IsListedFor(officer) {
+		return true, nil
+	}
+
+	for _, unit := range post.Organisation.Units() {
+		if unit.HasMember(officer) && heldWithLatestValues(external, unit.ID) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// heldWithLatestValues reports whether some list shows an external case in a unit, with the same applicant and
+// telephone number as the latest list.
+func heldWithLatestValues(external *presenter.ExternalCase, unit string) bool {
+	last := external.Last()
+	return slices.ContainsFunc(external.Seen, func(seen externallist.Snapshot) bool {
+		isInUnit := slices.Contains(external.Staff.Units(seen.Unit), unit)
+		return isInUnit && seen.Applicant == last.Applicant && seen.Phone == last.Phone
+	})
 }
 
 // outsidersAccess is Access for a service that acts for no officer.
-func (c *Checker) outsidersAccess(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
-	if who := c.Who; !who.IsApplicant() && !who.HasTask(f.Task(m)) {
+func (c *Checker) outsidersAccess(
+	ctx context.Context, m *procedure.Machine, file *casefile.Case,
+) (casefile.Access, error) {
+	// A worker reads personal values only while the case waits at one of its tasks.
+	if !c.Who.IsApplicant() && !c.Who.HasTask(file.Task(m)) {
 		return casefile.NoAccess, nil
 	}
-	if isServed, err := c.isServed(ctx, m, f); err != nil || !isServed {
+
+	isServed, err := c.isServed(ctx, m, file)
+	if err != nil {
 		return casefile.NoAccess, err
+	}
+	if !isServed {
+		return casefile.NoAccess, nil
 	}
 	return casefile.MemberAccess, nil
 }

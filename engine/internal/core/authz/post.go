@@ -17,31 +17,44 @@ type post struct {
 	isOpen func(auth.Operation) bool // for a service, whether it may perform an operation at all
 }
 
-// reach returns the widest reach that r gives to this post.
-func (p *post) reach(r *auth.Right) auth.Reach {
-	if p.isOpen != nil && !p.isOpen(r.Operation) {
+// reach returns the widest reach that a right gives to this post.
+func (p *post) reach(right *auth.Right) auth.Reach {
+	if p.isOpen != nil && !p.isOpen(right.Operation) {
 		return auth.ReachNothing
 	}
-	if p.KeepsLists && r.Operation == auth.OpCaseExternal {
+	if p.KeepsLists && right.Operation == auth.OpCaseExternal { // the table has no column for this role
 		return auth.ReachDistrict
 	}
-	reach := auth.ReachNothing
-	for _, c := range []struct {
-		is    bool
-		reach auth.Reach
-	}{{p.IsOfficer, r.Officer}, {p.IsHead, r.Head}, {p.IsAuditor, r.Auditor}, {p.IsAdministrator, r.Administrator}} {
-		if c.is {
-			reach = max(reach, c.reach)
-		}
+
+	widest := auth.ReachNothing
+	if p.IsOfficer {
+		widest = max(widest, right.Officer)
 	}
-	return reach
+	if p.IsHead {
+		widest = max(widest, right.Head)
+	}
+	if p.IsAuditor {
+		widest = max(widest, right.Auditor)
+	}
+	if p.IsAdministrator {
+		widest = max(widest, right.Administrator)
+	}
+	return widest
 }
 
-// allows reports whether the post has right r for the data of officer.
-func (p *post) allows(r *auth.Right, officer string) bool {
-	reach := p.reach(r)
-	own := p.Organisation != nil && (officer == "" || officer == p.Officer)
-	return reach >= auth.ReachDistrict || reach >= auth.ReachOwn && own || reach == auth.ReachUnits && p.leads(officer)
+// allows reports whether the post has a right for the data of officer, where "" is the post's own holder.
+func (p *post) allows(right *auth.Right, officer string) bool {
+	reach := p.reach(right)
+	if reach >= auth.ReachDistrict {
+		return true
+	}
+
+	// A delegate from another district has no organisation here, and their id may be somebody else's.
+	isOwnData := p.Organisation != nil && (officer == "" || officer == p.Officer)
+	if reach >= auth.ReachOwn && isOwnData {
+		return true
+	}
+	return reach == auth.ReachUnits && p.leads(officer)
 }
 
 // leads reports whether the post's holder heads a unit of officer, or a unit above one.
@@ -49,35 +62,44 @@ func (p *post) leads(officer string) bool {
 	if p.Organisation == nil {
 		return false
 	}
+
 	units := p.Organisation.Units()
-	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
-		in := u.Head == officer || u.ListsOfficer(officer)
-		return in && (u.Head == p.Officer || slices.ContainsFunc(units, func(above organisation.Unit) bool {
-			return above.Head == p.Officer && p.Organisation.IsAbove(above.ID, u.ID)
-		}))
-	})
+	for _, unit := range units {
+		if unit.Head != officer && !unit.ListsOfficer(officer) {
+			continue
+		}
+
+		isHeadedAbove := func(other organisation.Unit) bool {
+			return other.Head == p.Officer && p.Organisation.IsAbove(other.ID, unit.ID)
+		}
+		if unit.Head == p.Officer || slices.ContainsFunc(units, isHeadedAbove) {
+			return true
+		}
+	}
+	return false
 }
 
-// post returns the post that the caller has in a district today.
+// post returns the post that the caller has in a district today. A call reads it only once.
 func (c *Checker) post(ctx context.Context, district string) (post, error) {
-	p, known := c.posts[district]
-	if known {
-		return p, nil
+	if known, ok := c.posts[district]; ok {
+		return known, nil
 	}
+
+	var found post
 	var err error
-	if who := c.Who; who.Service != nil {
-		p, err = c.servicePost(ctx, district)
+	if c.Who.Service != nil {
+		found, err = c.servicePost(ctx, district)
 	} else {
-		p.Post, err = c.Today.Districts.PostOf(ctx, who.District, who.Officer, district)
+		found.Post, err = c.Today.Districts.PostOf(ctx, c.Who.District, c.Who.Officer, district)
 	}
-	if errors.Is(err, errs.ErrNotFound) { // nobody has a post in, or from, an unknown district
-		p, err = post{}, nil
+	if errors.Is(err, errs.ErrNotFound) {
+		found = post{} // nobody has a post in, or from, an unknown district
+	} else if err != nil {
+		return post{}, err
 	}
-	if err != nil {
-		return p, err
-	}
-	c.posts[district] = p
-	return p, nil
+
+	c.posts[district] = found
+	return found, nil
 }
 
 // BelongsTo reports whether the caller is of a district's lineage. In any other, their id may be somebody else's.

@@ -15,19 +15,26 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkService returns ErrDenied unless the caller's service may act for whom it names.
+// checkService returns ErrDenied unless the caller's service may act for whom it names. A service that names both an
+// officer and an applicant gets an ErrInvalid.
 func (c *Checker) checkService(ctx context.Context) error {
-	who, s := c.Who, c.Who.Service
-	switch {
-	case who.Officer != "" && who.Applicant != "":
-		return errs.New(errs.ErrInvalid, "a service acts for one person at a time")
-	case who.Officer != "" && !s.ForOfficers && !s.ForHeads:
-		return errs.New(errs.ErrDenied, "this service may not act for officers")
-	case who.Officer != "":
+	who := c.Who
+	service := who.Service
+	if who.Officer != "" {
+		if who.Applicant != "" {
+			return errs.New(errs.ErrInvalid, "a service acts for one person at a time")
+		}
+		if !service.ForOfficers && !service.ForHeads {
+			return errs.New(errs.ErrDenied, "this service may not act for officers")
+		}
 		return c.checkServedOfficer(ctx)
-	case who.Applicant != "" && !s.ForApplicants:
+	}
+
+	// Without an officer, it acts for an applicant or as a worker for its own tasks.
+	switch {
+	case who.Applicant != "" && !service.ForApplicants:
 		return errs.New(errs.ErrDenied, "this service may not act for applicants")
-	case who.Applicant == "" && len(s.Tasks) == 0:
+	case who.Applicant == "" && len(service.Tasks) == 0:
 		return errs.New(errs.ErrDenied, "this service has no task of its own").
 			WithHint("specify whom it acts for")
 	case !c.AdmitsOutsiders || c.IsRewound():
@@ -39,44 +46,76 @@ func (c *Checker) checkService(ctx context.Context) error {
 // checkServedOfficer is checkService for an officer.
 func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	who := c.Who
-	p, err := c.post(ctx, who.District)
+	post, err := c.post(ctx, who.District)
 	if err != nil {
 		return err
 	}
-	if !p.IsOfficer && !p.IsHead {
+	if !post.IsOfficer && !post.IsHead {
 		return errs.New(errs.ErrDenied, "no officer with that id works on cases here").
 			WithHint("use the officer's id as the district has it")
 	}
 	if who.Service.ForHeads {
 		return nil
 	}
+
 	now, err := c.Now(ctx)
-	if err == nil && (p.IsHead || slices.ContainsFunc(p.Organisation.StandsInFor(who.Officer, now), p.Organisation.HeadsAnyUnit)) {
+	if err != nil {
+		return err
+	}
+	org := post.Organisation
+	if post.IsHead || slices.ContainsFunc(org.StandsInFor(who.Officer, now), org.HeadsAnyUnit) {
 		return errs.New(errs.ErrDenied, "this service may not act for the head of a unit, or for a head's substitute").
 			WithHint("they must sign in themselves, unless the operator lets the service act for heads")
 	}
-	return err
+	return nil
 }
 
-// servicePost is PostOf for a service.
+// servicePost returns the post of a caller who is a service. It has one only in the logs of its own district.
 func (c *Checker) servicePost(ctx context.Context, district string) (post, error) {
 	who := c.Who
 	home, org, err := c.Today.Districts.LineageOf(ctx, who.District)
-	switch {
-	case err != nil || home != who.District || district != home && !slices.Contains(org.Continues(), district):
+	if err != nil {
 		return post{}, err
-	case who.IsApplicant():
+	}
+
+	// Once another district continues its own, a service has no rights: nobody authorised it
+	// to act for that district's officers.
+	if home != who.District {
+		return post{}, nil
+	}
+	if district != home && !slices.Contains(org.Continues(), district) {
+		return post{}, nil
+	}
+
+	if who.IsApplicant() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToApplicants}, nil
-	case who.IsOutsider():
+	}
+	if who.IsOutsider() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
-	p, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
-	return post{Post: districts.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, isOpen: auth.IsOpenToServices}, err
+
+	// A service never audits or administers, whoever its officer is, so those roles are left out.
+	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
+	if err != nil {
+		return post{}, err
+	}
+	working := districts.Post{
+		Officer:      full.Officer,
+		Organisation: full.Organisation,
+		IsOfficer:    full.IsOfficer,
+		IsHead:       full.IsHead,
+	}
+	return post{Post: working, isOpen: auth.IsOpenToServices}, nil
 }
 
 // isOpenToWorkers reports whether a service that acts for nobody can have the right to an operation.
 func isOpenToWorkers(op auth.Operation) bool {
-	return slices.Contains([]auth.Operation{auth.OpProcedureShow, auth.OpCaseList, auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}, op)
+	switch op {
+	case auth.OpProcedureShow, auth.OpCaseList, auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo:
+		return true
+	default:
+		return false
+	}
 }
 
 // isOpenToApplicants reports whether a service that acts for an applicant can have the right to an operation.
@@ -91,42 +130,64 @@ func (c *Checker) CheckOpening(m *procedure.Machine) error {
 }
 
 // isServed reports whether a case exists for the caller, who is a service.
-func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
-	switch who := c.Who; {
+func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
+	who := c.Who
+	switch {
 	case !who.Covers(m):
 		return false, nil
 	case who.IsApplicant():
-		return c.isApplicants(ctx, f)
-	case !who.IsOutsider() || who.HasTask(f.Task(m)):
+		return c.isApplicants(ctx, file)
+	case !who.IsOutsider(): // it acts for an officer
 		return true, nil
+	case who.HasTask(file.Task(m)):
+		return true, nil
+	default:
+		// A worker must still learn that its move has landed, or has come too late.
+		return c.hasBeenAtOwnTask(ctx, m, file)
 	}
-	// It must still learn that its move has landed, or has come too late.
-	var visited []string // under the names of the case's present version
-	for e, err := range c.Journal(ctx, record.CaseKey(f.District, f.ID), 0) {
+}
+
+// hasBeenAtOwnTask reports whether a case has ever been in a state whose task the caller's service does.
+func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
+	var visited []string
+	for entry, err := range c.Journal(ctx, record.CaseKey(file.District, file.ID), 0) {
 		if err != nil {
 			return false, err
 		}
-		for i := 0; e.Migration != nil && i < len(visited); i++ {
-			visited[i] = e.Migration.States.Rename(visited[i])
+
+		// A migration may rename states, and m knows only the names of the case's present version.
+		if entry.Migration != nil {
+			for i, name := range visited {
+				visited[i] = entry.Migration.States.Rename(name)
+			}
 		}
-		visited = append(visited, e.To)
+		visited = append(visited, entry.To)
 	}
+
 	return slices.ContainsFunc(visited, func(name string) bool {
-		s := m.State(name)
-		return s != nil && c.Who.HasTask(s.Task)
+		state := m.State(name)
+		return state != nil && c.Who.HasTask(state.Task)
 	}), nil
 }
 
 // isApplicants reports whether the caller's service opened a case for the caller's applicant. What
 // others have typed as Opening.Applicant proves nothing: it may be a name that many people have.
-func (c *Checker) isApplicants(ctx context.Context, f *casefile.Case) (bool, error) {
-	who, k := c.Who, record.CaseKey(f.District, f.ID)
-	for opening, err := range c.Journal(ctx, k, 0) {
-		if err != nil || opening.Service != who.Service.Name {
+func (c *Checker) isApplicants(ctx context.Context, file *casefile.Case) (bool, error) {
+	key := record.CaseKey(file.District, file.ID)
+	for opening, err := range c.Journal(ctx, key, 0) {
+		if err != nil {
 			return false, err
 		}
-		break
+		if opening.Service != c.Who.Service.Name {
+			return false, nil
+		}
+		break // only the first entry is needed
 	}
-	private, err := c.Store.Private(ctx, k.District, k.Case)
-	return err == nil && string(record.Find(private, f.Applicant)) == norm.NFC.String(who.Applicant), errmap.Wrap(err)
+
+	private, err := c.Store.Private(ctx, key.District, key.Case)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	applicant := string(record.Find(private, file.Applicant))
+	return applicant == norm.NFC.String(c.Who.Applicant), nil
 }
