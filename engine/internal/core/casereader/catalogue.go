@@ -11,63 +11,103 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Catalogue returns every published version, with the districts that run it.
-func (r *Reader) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
-	titled := make([]districts.TitledDistrict, 1)
-	if r.IsConfined {
-		var d *presenter.District
-		if d, err = r.District(ctx, r.Within); err == nil {
-			titled[0] = districts.TitledDistrict{Metadata: d.Register.Metadata(), Title: d.Title()}
-		}
-	} else {
-		titled, err = r.TitledDistricts(ctx)
-	}
+// Catalogue returns every published version, with the districts that run it. A request that is confined to a district
+// shows only what that district runs.
+func (r *Reader) Catalogue(ctx context.Context) (view.Catalogue, error) {
+	titled, err := r.catalogueDistricts(ctx)
 	if err != nil {
-		return doc, err
+		return view.Catalogue{}, err
 	}
 	published, err := r.Node.Machines.List(ctx)
 	if err != nil {
-		return doc, errmap.Wrap(err)
+		return view.Catalogue{}, errmap.Wrap(err)
 	}
+
 	var withdrawals districts.Withdrawals
 	if !r.IsConfined {
+		// Districts that do not answer are tolerated, because the registers show most withdrawals too.
 		withdrawals, err = r.Districts.Withdrawals(ctx)
-		if _, err := directory.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
-			return doc, errmap.Wrap(err)
+		if _, err := directory.Missing(err); err != nil {
+			return view.Catalogue{}, errmap.Wrap(err)
 		}
 	}
-	highest := map[string]int{}
+
+	highest := map[string]int{} // the versions of a procedure are listed in ascending order
 	for i := range published {
 		highest[published[i].Name] = published[i].Version
 	}
-	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: r.MissingDistricts()}
+
+	doc := view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: r.MissingDistricts()}
 	for i := range published {
-		p, v := &published[i], &doc.Procedures[i]
-		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, RulesHash: p.RulesHash, TextsHash: p.TextsHash}
-		v.Title = p.Title.In(r.Lang)
-		v.Code = p.Code
-		v.Level = p.Level
-		v.Decision = p.Decision
-		v.Districts = []string{}
-		isWithdrawn := withdrawals.Has(p.Name, p.Version)
-		for j, w := range titled {
-			run := w.Run(p.Name)
-			if run.Version != p.Version {
-				isWithdrawn = isWithdrawn || slices.Contains(run.ReportedWithdrawn(highest[p.Name]), p.Version)
-				continue
-			}
-			a := view.Adoption{DistrictTitle: w.Title, Since: w.Adopted(run)}
-			if run.Tightened != nil { // compiling a province's catalogue would take seconds
-				m, err := r.Node.Machines.Get(ctx, p.RulesHash)
-				if err != nil {
-					return doc, errmap.Wrap(err)
-				}
-				a.Tightened = presenter.Tightened(m, run.Tightened, r.Lang)
-			}
-			v.Districts = append(v.Districts, w.District)
-			v.Adoptions = append(slices.Grow(v.Adoptions, len(titled)-j), a)
+		listed := &published[i]
+		version := &doc.Procedures[i]
+		version.VersionRef = view.VersionRef{
+			Procedure: listed.Name,
+			Version:   listed.Version,
+			RulesHash: listed.RulesHash,
+			TextsHash: listed.TextsHash,
 		}
-		v.IsWithdrawn = isWithdrawn && len(v.Districts) == 0
+		version.Title = listed.Title.In(r.Lang)
+		version.Code = listed.Code
+		version.Level = listed.Level
+		version.Decision = listed.Decision
+
+		if err := r.addAdoptions(ctx, version, titled); err != nil {
+			return doc, err
+		}
+		if isUnused := len(version.Districts) == 0; isUnused {
+			version.IsWithdrawn = withdrawals.Has(listed.Name, listed.Version) ||
+				isWithdrawnInAny(titled, listed.Name, listed.Version, highest[listed.Name])
+		}
 	}
 	return doc, nil
+}
+
+// catalogueDistricts returns the district to which the request is confined, or else all districts that answer.
+func (r *Reader) catalogueDistricts(ctx context.Context) ([]districts.TitledDistrict, error) {
+	if !r.IsConfined {
+		return r.TitledDistricts(ctx)
+	}
+
+	district, err := r.District(ctx, r.Within)
+	if err != nil {
+		return nil, err
+	}
+	return []districts.TitledDistrict{{Metadata: district.Register.Metadata(), Title: district.Title()}}, nil
+}
+
+// addAdoptions adds to a version of the catalogue those of the districts that run it.
+func (r *Reader) addAdoptions(
+	ctx context.Context, version *view.CatalogueVersion, titled []districts.TitledDistrict,
+) error {
+	version.Districts = []string{}
+	for i, district := range titled {
+		run := district.Run(version.Procedure)
+		if run.Version != version.Version {
+			continue
+		}
+
+		// Compile the procedure only where it is needed: a province's whole catalogue would take seconds.
+		adoption := view.Adoption{DistrictTitle: district.Title, Since: district.Adopted(run)}
+		if run.Tightened != nil {
+			m, err := r.Node.Machines.Get(ctx, version.RulesHash)
+			if err != nil {
+				return errmap.Wrap(err)
+			}
+			adoption.Tightened = presenter.Tightened(m, run.Tightened, r.Lang)
+		}
+
+		version.Districts = append(version.Districts, district.District)
+		version.Adoptions = slices.Grow(version.Adoptions, len(titled)-i) // room for all remaining districts at once
+		version.Adoptions = append(version.Adoptions, adoption)
+	}
+	return nil
+}
+
+// isWithdrawnInAny reports whether the register of any of the districts shows a version of a procedure as withdrawn.
+// highest is the procedure's highest published version.
+func isWithdrawnInAny(titled []districts.TitledDistrict, name string, version, highest int) bool {
+	return slices.ContainsFunc(titled, func(district districts.TitledDistrict) bool {
+		return slices.Contains(district.Run(name).ReportedWithdrawn(highest), version)
+	})
 }

@@ -14,13 +14,14 @@ import (
 
 // AddParts adds the current, open descendants of a case that need something from the applicant, without their
 // personal values. It leaves out a confidential descendant and those below it, unless the case is confidential too.
-func (r *Reader) AddParts(ctx context.Context, d *presenter.Case) error {
-	if d.File.Ended() {
+func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
+	if root.File.Ended() {
 		return nil
 	}
-	for i := range d.File.Children {
-		child := &d.File.Children[i]
-		if err := r.addPartsFrom(ctx, d, d.File, child, child.ID); err != nil {
+
+	for i := range root.File.Children {
+		child := &root.File.Children[i]
+		if err := r.addPartsFrom(ctx, root, root.File, child, child.ID); err != nil {
 			return err
 		}
 	}
@@ -28,7 +29,9 @@ func (r *Reader) AddParts(ctx context.Context, d *presenter.Case) error {
 }
 
 // addPartsFrom is AddParts for one child of parent and its descendants. via is the child of root that leads to it.
-func (r *Reader) addPartsFrom(ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string) error {
+func (r *Reader) addPartsFrom(
+	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
+) error {
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
@@ -36,25 +39,33 @@ func (r *Reader) addPartsFrom(ctx context.Context, root *presenter.Case, parent 
 		root.HasUnreadParts = true
 		return nil
 	}
-	k := record.CaseKey(child.District, child.ID)
-	l, err := r.LoadCase(ctx, k)
+
+	key := record.CaseKey(child.District, child.ID)
+	stored, err := r.LoadCase(ctx, key)
 	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet
 		return nil
 	}
-	if err != nil || l.Case.Ended() || l.Machine.Confidential && !root.Machine.Confidential {
+	if err != nil {
 		return err
 	}
-	if presenter.MayNeedApplicant(l.Case) {
-		d, err := r.Case(ctx, k)
+	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
+	if stored.Case.Ended() || isHiddenFromRoot {
+		return nil
+	}
+
+	// The journal is read only if the row cannot rule the case out.
+	if presenter.MayNeedApplicant(stored.Case) {
+		part, err := r.Case(ctx, key)
 		if err != nil {
 			return err
 		}
-		if d.NeedsApplicant() {
-			root.Parts = append(root.Parts, presenter.Part{Case: d, Child: via})
+		if part.NeedsApplicant() {
+			root.Parts = append(root.Parts, presenter.Part{Case: part, Child: via})
 		}
 	}
-	for i := range l.Case.Children {
-		if err := r.addPartsFrom(ctx, root, l.Case, &l.Case.Children[i], via); err != nil {
+
+	for i := range stored.Case.Children {
+		if err := r.addPartsFrom(ctx, root, stored.Case, &stored.Case.Children[i], via); err != nil {
 			return err
 		}
 	}
@@ -63,18 +74,26 @@ func (r *Reader) addPartsFrom(ctx context.Context, root *presenter.Case, parent 
 
 // RootOf returns the case whose receipt the applicant of a case holds: its topmost ancestor, or the case itself if it
 // has none. The way up ends at a confidential case whose parent is not, because that parent's look-up does not show it.
-func (r *Reader) RootOf(ctx context.Context, k store.Key) (store.Key, error) {
-	l, err := r.LoadCase(ctx, k)
-	if err != nil || l.Case.Parent.Case == "" {
-		return k, err
+func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
+	stored, err := r.LoadCase(ctx, key)
+	if err != nil {
+		return key, err
 	}
-	above := record.CaseKey(l.Case.Parent.District, l.Case.Parent.Case)
-	if above.District != k.District && !r.Answers(ctx, above.District) {
-		return k, errmap.MissingError([]string{above.District})
+	if stored.Case.Parent.Case == "" {
+		return key, nil
 	}
-	parent, err := r.LoadCase(ctx, above)
-	if err != nil || l.Machine.Confidential && !parent.Machine.Confidential {
-		return k, err
+
+	parentKey := record.CaseKey(stored.Case.Parent.District, stored.Case.Parent.Case)
+	if parentKey.District != key.District && !r.Answers(ctx, parentKey.District) {
+		return key, errmap.MissingError([]string{parentKey.District})
 	}
-	return r.RootOf(ctx, above)
+	parent, err := r.LoadCase(ctx, parentKey)
+	if err != nil {
+		return key, err
+	}
+
+	if stored.Machine.Confidential && !parent.Machine.Confidential {
+		return key, nil
+	}
+	return r.RootOf(ctx, parentKey)
 }

@@ -12,47 +12,69 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// AddProcedure adds the definition of a case's procedure, its labels and those of its children.
-func (r *Reader) AddProcedure(ctx context.Context, d *presenter.Case) error {
-	if d.Definition != nil {
+// AddProcedure adds the definition of a case's procedure, its labels and those of its children. It does nothing if
+// the case has them already.
+func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
+	if c.Definition != nil {
 		return nil
 	}
-	published, err := r.Node.Machines.WithTexts(ctx, d.Machine.RulesHash, d.Machine.TextsHash)
+
+	published, err := r.Node.Machines.WithTexts(ctx, c.Machine.RulesHash, c.Machine.TextsHash)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	d.Definition = published.Definition
-	d.Labels = r.LabelsOf(d.Machine)
-	d.ChildLabels = map[string]*presenter.Labels{}
-	if d.Former, err = r.formerVersions(ctx, d); err != nil {
+	c.Definition = published.Definition
+	c.Labels = r.LabelsOf(c.Machine)
+	c.ChildLabels = map[string]*presenter.Labels{}
+
+	// Entries from before a migration may name what only a former version declares.
+	c.Former, err = r.formerVersions(ctx, c)
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, m := range slices.Backward(d.Former) {
-		d.Labels = d.Labels.Or(r.LabelsOf(m))
+	for _, former := range slices.Backward(c.Former) {
+		c.Labels = c.Labels.Or(r.LabelsOf(former))
 	}
-	for i := range d.File.Children {
-		name := d.File.Children[i].Procedure
-		if labels := r.opinionLabels(d, name); labels != nil {
-			d.ChildLabels[name] = labels
-		} else if child, err := r.Districts.Procedure(ctx, name, 0); err == nil {
-			d.ChildLabels[name] = r.LabelsOf(child.Machine)
-		} else if !errors.Is(err, errs.ErrNotFound) { // an unpublished child has no labels
+
+	return r.addChildLabels(ctx, c)
+}
+
+// addChildLabels adds the labels of the procedures of a case's children.
+func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
+	for i := range c.File.Children {
+		name := c.File.Children[i].Procedure
+		if labels := r.opinionLabels(c, name); labels != nil {
+			c.ChildLabels[name] = labels
+			continue
+		}
+
+		published, err := r.Districts.Procedure(ctx, name, 0)
+		if errors.Is(err, errs.ErrNotFound) { // an unpublished child has no labels
+			continue
+		}
+		if err != nil {
 			return err
 		}
+		c.ChildLabels[name] = r.LabelsOf(published.Machine)
 	}
 	return nil
 }
 
-// opinionLabels returns the labels of an opinion's procedure in the versions that a case has had, the present one
-// first. It returns nil for a written procedure.
-func (r *Reader) opinionLabels(d *presenter.Case, name string) (labels *presenter.Labels) {
-	_, child := procedure.SplitOpinion(name)
-	for _, m := range append(slices.Clip(d.Former), d.Machine) {
-		switch opinion := m.Opinion(child); {
-		case opinion == nil:
-		case labels == nil:
+// opinionLabels returns the labels of an opinion's procedure in the versions that a case has had, where a later
+// version takes precedence. It returns nil for a procedure that has a file of its own.
+func (r *Reader) opinionLabels(c *presenter.Case, name string) *presenter.Labels {
+	_, opinionName := procedure.SplitOpinion(name)
+	versions := append(slices.Clip(c.Former), c.Machine)
+
+	var labels *presenter.Labels
+	for _, version := range versions {
+		opinion := version.Opinion(opinionName)
+		if opinion == nil {
+			continue
+		}
+		if labels == nil {
 			labels = r.LabelsOf(opinion)
-		default:
+		} else {
 			labels = r.LabelsOf(opinion).Or(labels)
 		}
 	}
@@ -60,23 +82,31 @@ func (r *Reader) opinionLabels(d *presenter.Case, name string) (labels *presente
 }
 
 // formerVersions returns the versions that a case has migrated from, each with the texts that the case had then.
-func (r *Reader) formerVersions(ctx context.Context, d *presenter.Case) (former []*procedure.Machine, err error) {
-	entries := d.Entries
-	if entries == nil && len(d.File.Former) > 0 {
-		entries, _, _, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former []*procedure.Machine, err error) {
+	migrations := len(c.File.Former)
+	if migrations == 0 {
+		return nil, nil
+	}
+
+	entries := c.Entries
+	if entries == nil {
+		entries, _, _, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 		if err != nil {
 			return nil, err
 		}
 	}
-	for i := 0; i < len(entries) && len(former) < len(d.File.Former); i++ {
+
+	// The opening and each migration pin a version. Stop before the last of them, which pins the present one.
+	for i := 0; i < len(entries) && len(former) < migrations; i++ {
 		if entries[i].Pins() == "" {
 			continue
 		}
-		p, err := r.Node.Machines.Pinned(ctx, &entries[i])
-		former = append(former, p.Machine)
+
+		pinned, err := r.Node.Machines.Pinned(ctx, &entries[i])
 		if err != nil {
-			return former, err
+			return nil, err
 		}
+		former = append(former, pinned.Machine)
 	}
 	return former, nil
 }

@@ -8,28 +8,32 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 )
 
-// OpenQuestions returns the findings of a case that wait for an answer.
-func OpenQuestions(d *presenter.Case) (list []casefile.Question) {
-	found := d.Found()
-	standing := finding.AnswerEntries(d.History)
-	returned := answersToRewrite(d.History)
+// OpenQuestions returns the findings of a case that wait for an answer: those that have none, and those whose answer
+// a leader has returned. The case must have its history.
+func OpenQuestions(c *presenter.Case) []casefile.Question {
+	found := c.Found()
+	standing := finding.AnswerEntries(c.History)
+	returned := answersToRewrite(c.History)
+
+	var open []casefile.Question
 	for i := range found {
 		if !finding.IsAnswered(found, i, standing) || finding.IsAnswered(found, i, returned) {
-			list = append(list, QuestionOf(&found[i]))
+			open = append(open, QuestionOf(&found[i]))
 		}
 	}
-	return list
+	return open
 }
 
 // answersToRewrite returns the answers that a leader has returned since the last answer in a case. Their authors may
 // answer again, even if another party's answer stands.
 func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
 	for i := range h.Entries {
-		switch e := &h.Entries[i]; e.Kind {
+		entry := &h.Entries[i]
+		switch entry.Kind {
 		case casefile.Answered:
 			returned = nil
 		case casefile.AnswerReturned:
-			returned = append(returned, h.Entries[e.Answer-1].Entry)
+			returned = append(returned, h.Entries[entry.Answer-1].Entry) // sequence numbers count from 1
 		}
 	}
 	return returned
@@ -37,9 +41,12 @@ func answersToRewrite(h *finding.History) (returned []*casefile.Entry) {
 
 // MayAnswer returns a test of whether person, who acts for whom, may answer a question. The
 // person casefile.Engine means anybody.
-func MayAnswer(d *presenter.Case, person, whom string, now time.Time) func(casefile.Question) bool {
-	return func(q casefile.Question) bool {
-		return person == casefile.Engine || casefile.MayAnswer(d.Machine, d.Register.Timeline, d.File, q, person, whom, now)
+func MayAnswer(c *presenter.Case, person, whom string, now time.Time) func(casefile.Question) bool {
+	return func(question casefile.Question) bool {
+		if person == casefile.Engine {
+			return true
+		}
+		return casefile.MayAnswer(c.Machine, c.Register.Timeline, c.File, question, person, whom, now)
 	}
 }
 

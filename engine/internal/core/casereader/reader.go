@@ -30,139 +30,174 @@ func New(s *snapshot.Snapshot, rights *authz.Checker) Reader {
 }
 
 // Case reads a case with its journal.
-func (r *Reader) Case(ctx context.Context, k store.Key) (*presenter.Case, error) {
-	l, err := r.LoadCase(ctx, k)
+func (r *Reader) Case(ctx context.Context, key store.Key) (*presenter.Case, error) {
+	stored, err := r.LoadCase(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	d, err := r.Describe(ctx, l)
+
+	c, err := r.Describe(ctx, stored)
 	if err != nil {
 		return nil, err
 	}
-	return d, r.AddJournal(ctx, d)
+	return c, r.AddJournal(ctx, c)
 }
 
 // Describe prepares a case for its summary.
-func (r *Reader) Describe(ctx context.Context, l txn.StoredCase) (*presenter.Case, error) {
-	district, err := r.DistrictOfCase(ctx, l.Case)
-	return &presenter.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: r.At}, err
+func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presenter.Case, error) {
+	district, err := r.DistrictOfCase(ctx, stored.Case)
+	described := &presenter.Case{
+		District: district,
+		File:     stored.Case,
+		Machine:  stored.Machine,
+		Number:   stored.Number,
+		Head:     stored.Head,
+		Now:      r.At,
+	}
+	return described, err
 }
 
 // DescribeFully is Describe with what entries, forms and values need of the procedure.
-func (r *Reader) DescribeFully(ctx context.Context, l txn.StoredCase) (*presenter.Case, error) {
-	d, err := r.Describe(ctx, l)
+func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*presenter.Case, error) {
+	c, err := r.Describe(ctx, stored)
 	if err != nil {
 		return nil, err
 	}
-	return d, r.AddProcedure(ctx, d)
+	return c, r.AddProcedure(ctx, c)
 }
 
 // AddEntries adds the entries of a case, and its procedure. The case becomes the fold of these
 // entries, which unlike its row knows whether the last move can be taken back.
-func (r *Reader) AddEntries(ctx context.Context, d *presenter.Case) (err error) {
-	migrations := len(d.File.Former)
-	d.Entries, d.File, d.Head, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+func (r *Reader) AddEntries(ctx context.Context, c *presenter.Case) (err error) {
+	migrationsInRow := len(c.File.Former)
+	c.Entries, c.File, c.Head, err = r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if err := r.hideOriginals(ctx, d); err != nil {
+	if err := r.hideOriginals(ctx, c); err != nil {
 		return err
 	}
-	if len(d.File.Former) != migrations {
-		// it has migrated since its row was read
-		d.Definition = nil
-		d.Machine, err = r.Node.Machines.Of(ctx, d.File)
+
+	// If the case has migrated since its row was read, its machine and definition are out of date.
+	if len(c.File.Former) != migrationsInRow {
+		c.Definition = nil
+		c.Machine, err = r.Node.Machines.Of(ctx, c.File)
+		if err != nil {
+			return errmap.Wrap(err)
+		}
 	}
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	return r.AddProcedure(ctx, d)
+
+	return r.AddProcedure(ctx, c)
 }
 
-// hideOriginals removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a duplicate.
-func (r *Reader) hideOriginals(ctx context.Context, d *presenter.Case) error {
-	if isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, d.File.District); err != nil || !isOnlyDesk {
+// hideOriginals removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a
+// duplicate. The desk must not learn of the district's other cases.
+func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
+	isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, c.File.District)
+	if err != nil {
 		return err
 	}
-	d.Entries = slices.Clone(d.Entries)
-	for i := range d.Entries {
-		if e := &d.Entries[i]; e.Correction != nil && e.Correction.DuplicateOf != "" {
-			e.Correction = new(*e.Correction)
-			e.Correction.DuplicateOf = "…"
+	if !isOnlyDesk {
+		return nil
+	}
+
+	c.Entries = slices.Clone(c.Entries)
+	for i := range c.Entries {
+		entry := &c.Entries[i]
+		if entry.Correction == nil || entry.Correction.DuplicateOf == "" {
+			continue
 		}
+
+		redacted := *entry.Correction
+		redacted.DuplicateOf = "…"
+		entry.Correction = &redacted
 	}
 	return nil
 }
 
 // AddJournal is AddEntries with the history of the case.
-func (r *Reader) AddJournal(ctx context.Context, d *presenter.Case) (err error) {
-	if err := r.AddEntries(ctx, d); err != nil {
+func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
+	if err := r.AddEntries(ctx, c); err != nil {
 		return err
 	}
-	if d.Replacement, err = r.Node.Cases.ReplacementOf(ctx, d.Register, d.File); err != nil {
+
+	c.Replacement, err = r.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(r.At, d.File.At), d.Former...)
+
+	until := calendar.Later(r.At, c.File.At)
+	c.History, err = history.Of(c.Register, c.Machine, c.Entries, until, c.Former...)
 	return errmap.Wrap(err)
 }
 
 // Inherited returns where an overdue case became late, for a response that is built without its history. It reads the
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
-func (r *Reader) Inherited(ctx context.Context, d *presenter.Case) (*view.Inherited, error) {
-	entries, _, _, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(d.File.District, d.File.ID))
+func (r *Reader) Inherited(ctx context.Context, c *presenter.Case) (*view.Inherited, error) {
+	entries, _, _, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	former, err := r.Node.Machines.Former(ctx, d.File)
+	entries = entries[:min(int(c.File.Seq), len(entries))] // the journal may have grown since the row was read
+
+	former, err := r.Node.Machines.Former(ctx, c.File)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	h, err := history.Of(d.Register, d.Machine, entries[:min(int(d.File.Seq), len(entries))], d.File.At, former...)
+
+	h, err := history.Of(c.Register, c.Machine, entries, c.File.At, former...)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	return d.Inherited(h), nil
+	return c.Inherited(h), nil
 }
 
 // AsOf returns the time and the log positions that a response about a district reflects, or about all districts for
 // "". It names only the logs that the caller may see.
 func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
-	info, err := r.BackupInfo(ctx)
+	backup, err := r.BackupInfo(ctx)
 	if err != nil {
 		return view.AsOf{}, err
 	}
-	doc := view.AsOf{At: r.At, Positions: map[string]int64{}, ForAudit: info.ForAudit}
-	if doc.UntrustedClock, err = r.Today.Districts.UntrustedClock(ctx); err != nil {
+	doc := view.AsOf{At: r.At, Positions: map[string]int64{}, ForAudit: backup.ForAudit}
+	doc.UntrustedClock, err = r.Today.Districts.UntrustedClock(ctx)
+	if err != nil {
 		return doc, err
 	}
-	var all []store.District
+
+	var logs []store.District
 	if district == "" {
-		all, err = r.Scope(ctx)
+		logs, err = r.Scope(ctx)
 	} else {
-		all, err = r.Store.Districts(ctx, district)
+		logs, err = r.Store.Districts(ctx, district)
 	}
-	if doc.Missing = r.MissingDistricts(); err != nil {
+	doc.Missing = r.MissingDistricts() // after Scope, which may find more
+	if err != nil {
 		return doc, errmap.Wrap(err)
 	}
-	for _, d := range all {
-		reach, err := r.rights.Reach(ctx, auth.OpDistrictShow, d.Name)
+
+	for _, log := range logs {
+		reach, err := r.rights.Reach(ctx, auth.OpDistrictShow, log.Name)
 		if err != nil {
 			return doc, err
 		}
 		if reach == auth.ReachNothing {
 			continue
 		}
-		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
-			doc.Zone, _ = r.Zone(ctx, d.Name) // a district that does not answer must not hide the others
+
+		doc.Positions[log.Name] = log.Log
+		if isFirst := len(doc.Positions) == 1; isFirst {
+			doc.Zone, _ = r.Zone(ctx, log.Name) // a district that does not answer must not hide the others
 		}
 	}
 	if len(doc.Positions) == 0 && district != "" && r.AdmitsDesks {
 		doc.Zone, _ = r.Zone(ctx, district) // a receiving desk sees no log, but the times of its case
 	}
+
 	doc.Unsettled = r.ProjectionError()
 	return doc, nil
 }

@@ -53,77 +53,122 @@ func (f Found) ID() string {
 // Case returns the case that ref names, and checks the right to perform op on it. It is
 // the only way from a ref to a case, so that a case which the caller may not see cannot be
 // told from one that does not exist.
+//
+// A ref is an id, a number, a key or the code of an external case. Some callers may shorten it. A ref that fits
+// several cases is an ErrInvalid.
 func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (Found, error) {
 	ref = strings.TrimSpace(ref)
-	scopes := []string{f.Within}
-	if !f.IsConfined {
-		scopes = slices.Compact(append(scopes, ""))
+	matches, err := f.bestMatches(ctx, ref)
+	if err != nil {
+		return Found{}, err
 	}
-	finders := []caseFinder{firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey), f.childrenByNumber, f.externalCasesByCode}
-	whole := len(finders) // the others take a part of a ref, which may also fit a case of a missing district
+	if len(matches) == 1 {
+		return matches[0], f.rights.CheckCase(ctx, op, matches[0].Key)
+	}
+	if len(matches) > 1 {
+		return Found{}, f.ambiguousCase(ctx, ref, matches)
+	}
+
+	// A receiving desk has no post in the case's district, so the search above does not find what it took in.
+	takenIn, err := f.casesTakenIn(ctx, ref, op)
+	if err != nil {
+		return Found{}, err
+	}
+	switch len(takenIn) {
+	case 0:
+		return Found{}, f.unknownCase(ctx, ref)
+	case 1:
+		return takenIn[0], nil
+	default:
+		return Found{}, f.ambiguousCase(ctx, ref, takenIn)
+	}
+}
+
+// bestMatches tries the ways of reading ref from the most exact to the least, and returns the first visible cases that
+// it finds. Each way is tried in the request's district and then, unless the request is confined, in all districts.
+func (f *Finder) bestMatches(ctx context.Context, ref string) ([]Found, error) {
+	const allDistricts = ""
+	scopes := []string{f.Within}
+	if !f.IsConfined && f.Within != allDistricts {
+		scopes = append(scopes, allDistricts)
+	}
+
+	finders := []caseFinder{
+		firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey),
+		f.childrenByNumber,
+		f.externalCasesByCode,
+	}
+	firstPartial := len(finders) // from here on, a finder takes ref as only a part of a number or id
 	finders = append(finders, f.casesByAbbreviation)
 	if f.IsOperator && f.isTyped() {
 		finders = append(finders, f.casesByPartialID)
 	}
+
 	for i, find := range finders {
 		for _, scope := range scopes {
 			matches, err := f.visibleMatches(ctx, find, ref, scope)
 			if err != nil {
-				return Found{}, err
+				return nil, err
 			}
-			if i >= whole && scope == "" {
+
+			// A partial ref may also fit a case of a district that does not answer.
+			if i >= firstPartial && scope == allDistricts {
 				if err := f.UnlessMissing(); err != nil {
-					return Found{}, err
+					return nil, err
 				}
 			}
-			switch {
-			case len(matches) == 1:
-				return matches[0], f.rights.CheckCase(ctx, op, matches[0].Key)
-			case len(matches) > 1:
-				return Found{}, f.ambiguousCase(ctx, ref, matches)
+			if len(matches) > 0 {
+				return matches, nil
 			}
 		}
 	}
-	switch matches, err := f.casesTakenIn(ctx, ref, op); {
-	case err != nil:
-		return Found{}, err
-	case len(matches) == 1:
-		return matches[0], nil
-	case len(matches) > 1:
-		return Found{}, f.ambiguousCase(ctx, ref, matches)
-	}
-	return Found{}, f.unknownCase(ctx, ref)
+	return nil, nil
 }
 
 // OwnCase is Case for a case that is to be changed or read with its journal. It refuses an external case,
 // which only its official system can change.
 func (f *Finder) OwnCase(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
 	found, err := f.Case(ctx, ref, op)
-	if err != nil || found.External == nil {
+	if err != nil {
 		return found.Key, err
 	}
+	if found.External == nil {
+		return found.Key, nil
+	}
+
 	system := found.External.System
-	return store.Key{}, f.Refused(found.District, found.External.Code(), &casefile.Refusal{
-		Code: casefile.CodeExternal, Names: []string{system},
-		Reason: i18n.T("this case belongs to the official system %s and is only tracked here; process it in that system", system),
-	})
+	reason := i18n.T(
+		"this case belongs to the official system %s and is only tracked here; process it in that system", system)
+	refusal := &casefile.Refusal{Code: casefile.CodeExternal, Names: []string{system}, Reason: reason}
+	return store.Key{}, f.Refused(found.District, found.External.Code(), refusal)
 }
 
 // isTyped reports whether a person typed the refs of a call.
 func (f *Finder) isTyped() bool {
-	who := f.Who
-	return f.IsResolving || who.Service == nil && (who.Channel == auth.SignedIn || who.Channel == auth.CommandLine)
+	if f.IsResolving {
+		return true
+	}
+	isInteractive := f.Who.Channel == auth.SignedIn || f.Who.Channel == auth.CommandLine
+	return isInteractive && f.Who.Service == nil
 }
 
+// logLister returns the logs to search. It is a function because listing them may read the store, which a finder
+// avoids if the ref does not have its form.
+type logLister func() ([]string, error)
+
 // caseFinder returns the cases that a ref names in some logs, if it is read in one way.
-type caseFinder func(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error)
+type caseFinder func(ctx context.Context, ref string, logs logLister) ([]Found, error)
 
 // firstOf returns a finder that tries several, until one finds something.
 func firstOf(finders ...caseFinder) caseFinder {
-	return func(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error) {
+	return func(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 		for _, find := range finders {
-			if found, err := find(ctx, ref, logs); err != nil || len(found) > 0 {
+			found, err := find(ctx, ref, logs)
+			if err != nil {
 				return found, err
+			}
+			if len(found) > 0 {
+				return found, nil
 			}
 		}
 		return nil, nil
@@ -132,34 +177,44 @@ func firstOf(finders ...caseFinder) caseFinder {
 
 // visibleMatches returns the cases that a finder finds in a district, or in all districts for "", as far as the
 // caller may see them.
-func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, district string) (visible []Found, err error) {
-	matches, err := find(ctx, ref, func() ([]string, error) { return f.LogsInScope(ctx, f.ForLookup(), district) })
+func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, district string) ([]Found, error) {
+	logs := func() ([]string, error) { return f.LogsInScope(ctx, f.ForLookup(), district) }
+	matches, err := find(ctx, ref, logs)
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range matches {
-		reach, err := f.rights.Reach(ctx, auth.OpCaseShow, m.District)
+
+	var visible []Found
+	for _, found := range matches {
+		reach, err := f.rights.Reach(ctx, auth.OpCaseShow, found.District)
 		if err != nil {
 			return nil, err
 		}
-		isHidden := reach == auth.ReachNothing
-		if !isHidden && m.External == nil {
-			if isHidden, err = f.rights.Hides(ctx, m.Key); err != nil {
+		if reach == auth.ReachNothing {
+			continue
+		}
+
+		if found.External == nil {
+			isHidden, err := f.rights.Hides(ctx, found.Key)
+			if err != nil {
 				return nil, err
 			}
+			if isHidden {
+				continue
+			}
 		}
-		if !isHidden {
-			visible = append(visible, m)
-		}
+		visible = append(visible, found)
 	}
 	return visible, nil
 }
 
-func (f *Finder) casesByID(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
+// casesByID finds the cases whose whole id is ref.
+func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	id, err := uuid.Parse(ref)
-	if err != nil {
+	if err != nil { // ref is not an id
 		return nil, nil
 	}
+
 	names, err := logs()
 	if err != nil {
 		return nil, err
@@ -167,56 +222,71 @@ func (f *Finder) casesByID(ctx context.Context, ref string, logs func() ([]strin
 	return f.ExistingCases(ctx, names, func(string) uuid.UUID { return id })
 }
 
-// ExistingCases returns the case with the id that idIn gives, of each log that has one.
-func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) (found []Found, err error) {
-	today := f.ForLookup()
-	parts, err := directory.Gather(ctx, today.Node.Directory, logs, func(ctx context.Context, names []string) ([]store.Row, error) {
+// ExistingCases returns the case with the id that idIn gives, of each log that has one. It checks no right. If some
+// logs do not answer, it returns the cases of the others together with the error.
+func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) ([]Found, error) {
+	source := f.ForLookup()
+	readRows := func(ctx context.Context, names []string) ([]store.Row, error) {
 		keys := make([]store.Key, len(names))
 		for i, name := range names {
 			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
-		return today.Node.Cases.Rows(ctx, keys)
-	})
+		return source.Node.Cases.Rows(ctx, keys)
+	}
+	parts, err := directory.Gather(ctx, source.Node.Directory, logs, readRows)
+
+	var found []Found
 	for _, row := range slices.Concat(parts...) {
-		if row.Seq > 0 {
+		if exists := row.Seq > 0; exists {
 			found = append(found, Found{Key: store.Key{District: row.District, Case: row.Case}})
 		}
 	}
 	return found, errmap.Wrap(err)
 }
 
-func (f *Finder) externalCasesByCode(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
+// externalCasesByCode finds the external case whose code is ref: exactly or, failing that, once both are folded by
+// [i18n.Fold]. It returns at most one, because the same code in a second district is the same case.
+func (f *Finder) externalCasesByCode(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	all, err := f.visibleExternalCases(ctx, logs)
-	for _, fits := range []func(code string) bool{
-		func(code string) bool { return code == ref },
-		func(code string) bool { return i18n.Fold(code) == i18n.Fold(ref) },
-	} {
-		for i := range all {
-			if d := &all[i]; fits(d.Code()) { // the same code in a second district is the same case
-				return []Found{{Key: store.Key{District: d.Register.District}, External: d}}, nil
-			}
-		}
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+
+	i := slices.IndexFunc(all, func(c presenter.ExternalCase) bool { return c.Code() == ref })
+	if i < 0 {
+		i = slices.IndexFunc(all, func(c presenter.ExternalCase) bool { return i18n.Fold(c.Code()) == i18n.Fold(ref) })
+	}
+	if i < 0 {
+		return nil, nil
+	}
+
+	external := &all[i]
+	return []Found{{Key: store.Key{District: external.Register.District}, External: external}}, nil
 }
 
 // visibleExternalCases returns the external cases of those logs whose cases the caller may see.
-func (f *Finder) visibleExternalCases(ctx context.Context, logs func() ([]string, error)) (all []presenter.ExternalCase, err error) {
-	if f.Who.Service != nil {
+func (f *Finder) visibleExternalCases(ctx context.Context, logs logLister) ([]presenter.ExternalCase, error) {
+	if f.Who.Service != nil { // a service sees no external case
 		return nil, nil
 	}
 	names, err := f.visibleLogs(ctx, logs)
+	if err != nil {
+		return nil, err
+	}
+
+	var all []presenter.ExternalCase
 	for _, name := range names {
-		externalCases, err := f.ExternalCases(ctx, name)
+		inLog, err := f.ExternalCases(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, externalCases...)
+		all = append(all, inLog...)
 	}
-	return all, err
+	return all, nil
 }
 
-func (f *Finder) visibleLogs(ctx context.Context, logs func() ([]string, error)) ([]string, error) {
+// visibleLogs returns those of the logs whose cases the caller may see.
+func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, error) {
 	names, err := logs()
 	if err != nil {
 		return nil, err
@@ -226,41 +296,52 @@ func (f *Finder) visibleLogs(ctx context.Context, logs func() ([]string, error))
 
 // casesByPartialID finds the cases whose id begins or ends with ref. It reads every row, so it
 // is the last resort, and only the operator's.
-func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
-	if _, err := uuid.Parse(ref); err == nil || len(ref) < MinIDLength {
+func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	_, parseErr := uuid.Parse(ref)
+	isWholeID := parseErr == nil
+	if isWholeID || len(ref) < MinIDLength {
 		return nil, nil
 	}
 	names, err := logs()
+	if err != nil {
+		return nil, err
+	}
+
+	var found []Found
 	part := i18n.Fold(ref)
 	for _, log := range names {
 		for row, err := range store.All(ctx, f.Store, store.Query{District: log}) {
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
-			if id := i18n.Fold(row.Case.String()); strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
+			id := i18n.Fold(row.Case.String())
+			if strings.HasPrefix(id, part) || strings.HasSuffix(id, part) {
 				found = append(found, Found{Key: store.Key{District: log, Case: row.Case}})
 			}
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // ambiguousCase returns the error for a ref that fits several cases.
 func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []Found) error {
 	var labels []string
-	for _, m := range matches {
-		row, err := f.ForLookup().Node.Cases.CaseRow(ctx, m.Key)
+	for _, found := range matches {
+		row, err := f.ForLookup().Node.Cases.CaseRow(ctx, found.Key)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		labels = append(labels, row.Number.String()+" ("+m.District+")")
+		labels = append(labels, row.Number.String()+" ("+found.District+")")
 	}
+
 	slices.Sort(labels)
 	if len(labels) > match.MaxSuggestions {
 		labels = append(labels[:match.MaxSuggestions], "…")
 	}
 	err := &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
-	if strings.HasPrefix(labels[0], ref+" ") {
+
+	// Districts that share an office code can have the same number. Only the district tells those cases apart.
+	if isFullNumber := strings.HasPrefix(labels[0], ref+" "); isFullNumber {
 		return err.WithHint("name the district").About(errs.NounDistrict)
 	}
 	return err.WithHint("specify one by its full number").About(errs.NounCase)
@@ -271,10 +352,13 @@ func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 	if err := f.rights.CheckServing(ctx); err != nil {
 		return err
 	}
-	externalCases, err := f.visibleExternalCases(ctx, func() ([]string, error) { return f.LogsInScope(ctx, f.Source, f.Within) })
+
+	logs := func() ([]string, error) { return f.LogsInScope(ctx, f.Source, f.Within) }
+	externalCases, err := f.visibleExternalCases(ctx, logs)
 	if err != nil {
 		return err
 	}
+
 	var codes match.Candidates
 	for i := range externalCases {
 		if code := externalCases[i].Code(); i18n.IsNear(i18n.Fold(ref), i18n.Fold(code)) {
@@ -286,13 +370,17 @@ func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 
 // casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
 // a desk may perform op on them.
-func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) (own []Found, err error) {
+func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]Found, error) {
 	if !f.AdmitsDesks || f.IsOperator {
 		return nil, nil
 	}
+
 	logs, err := f.rights.LogsInProvince(ctx, f.Who.District)
-	if err != nil || len(logs) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(logs) == 0 {
+		return nil, nil
 	}
 	if f.IsConfined {
 		within, err := f.ForLookup().Districts.Logs(ctx, f.Within)
@@ -301,14 +389,24 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 		}
 		logs = slices.DeleteFunc(logs, func(log string) bool { return !slices.Contains(within, log) })
 	}
-	if n, _ := store.ParseNumber(ref); isChildNumber(n) { // no desk takes a child in, and looking it up would read its parent
+
+	// No desk takes a child case in, and looking it up would read its parent.
+	if number, _ := store.ParseNumber(ref); isChildNumber(number) {
 		return nil, nil
 	}
-	found, err := firstOf(f.casesByID, f.casesByNumber)(ctx, ref, func() ([]string, error) { return logs, nil })
+
+	find := firstOf(f.casesByID, f.casesByNumber)
+	candidates, err := find(ctx, ref, func() ([]string, error) { return logs, nil })
 	if err != nil {
 		return nil, err
 	}
-	for _, candidate := range found {
+	return f.allowedAsDesk(ctx, candidates, op)
+}
+
+// allowedAsDesk returns those of some cases on which the caller may perform op only because their desk took them in.
+func (f *Finder) allowedAsDesk(ctx context.Context, candidates []Found, op auth.Operation) ([]Found, error) {
+	var allowed []Found
+	for _, candidate := range candidates {
 		isOnlyDesk, err := f.rights.IsOnlyDeskIn(ctx, candidate.District)
 		if err != nil {
 			return nil, err
@@ -316,12 +414,15 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 		if !isOnlyDesk { // an auditor there, from whom the ordinary search has hidden the case
 			continue
 		}
-		switch err := f.rights.CheckCase(ctx, op, candidate.Key); {
-		case err == nil:
-			own = append(own, candidate)
-		case !errors.Is(err, errs.ErrDenied):
+
+		err = f.rights.CheckCase(ctx, op, candidate.Key)
+		if errors.Is(err, errs.ErrDenied) {
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
+		allowed = append(allowed, candidate)
 	}
-	return own, nil
+	return allowed, nil
 }

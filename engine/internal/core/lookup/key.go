@@ -25,9 +25,13 @@ const maxKeyLength = 128
 
 // IsKey reports whether a text has the form of engine.Opening.Key.
 func IsKey(text string) bool {
-	return len(text) <= maxKeyLength && utf8.ValidString(text) && text == strings.TrimSpace(text) &&
-		!strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) &&
-		strings.ContainsFunc(text, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	if len(text) > maxKeyLength || !utf8.ValidString(text) || text != strings.TrimSpace(text) {
+		return false
+	}
+
+	isUnprintable := func(r rune) bool { return !unicode.IsPrint(r) }
+	isAlphanumeric := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	return !strings.ContainsFunc(text, isUnprintable) && strings.ContainsFunc(text, isAlphanumeric)
 }
 
 // KeyedID returns the id of the case that has a key in a district's log. So no index is needed, and
@@ -38,23 +42,29 @@ func KeyedID(district, key string) uuid.UUID { return record.KeyID(district, nor
 func (f *Finder) KeyHolders(ctx context.Context, first store.Key, key string) ([]store.Key, error) {
 	holders := []store.Key{first}
 	for {
+		// The id of a replacement follows from the key and the case that it replaces. It is in
+		// the same log as that case, or in that of the district which continues it.
 		last := holders[len(holders)-1]
 		id := record.ReplacementID(norm.NFC.String(key), last.Case.String())
-		keys := []store.Key{{District: last.District, Case: id}}
+		candidates := []store.Key{{District: last.District, Case: id}}
 		if next := f.Districts.ContinuedBy(ctx, last.District); next != "" {
-			keys = append(keys, store.Key{District: next, Case: id})
+			candidates = append(candidates, store.Key{District: next, Case: id})
 		}
-		rows, err := f.Node.Cases.Rows(ctx, keys)
-		i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
-		if err != nil || i < 0 {
+
+		rows, err := f.Node.Cases.Rows(ctx, candidates)
+		if err != nil {
 			return holders, errmap.Wrap(err)
 		}
-		holders = append(holders, keys[i])
+		existing := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
+		if existing < 0 {
+			return holders, nil
+		}
+		holders = append(holders, candidates[existing])
 	}
 }
 
 // casesByKey finds the cases that have ref as their key, and have not passed it on to a replacement.
-func (f *Finder) casesByKey(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error) {
+func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]Found, error) {
 	if !IsKey(ref) {
 		return nil, nil
 	}
@@ -62,10 +72,15 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs func() ([]stri
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := f.ExistingCases(ctx, names, func(log string) uuid.UUID { return KeyedID(log, ref) })
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if len(found) == 0 {
+		return nil, nil
+	}
+
 	for i := range found {
 		holders, err := f.KeyHolders(ctx, found[i].Key, ref)
 		if err != nil {
@@ -78,31 +93,48 @@ func (f *Finder) casesByKey(ctx context.Context, ref string, logs func() ([]stri
 
 // casesByTypedKey is casesByKey, and for a person also finds the cases whose number ends with that key.
 // They may have meant either.
-func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error) {
-	found, err := f.casesByKey(ctx, ref, logs)
-	if err != nil || len(found) == 0 || !f.isTyped() {
-		return found, err
+func (f *Finder) casesByTypedKey(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	byKey, err := f.casesByKey(ctx, ref, logs)
+	if err != nil {
+		return nil, err
 	}
-	alike, err := f.casesByNumberEnd(ctx, ref, logs)
-	return append(found, slices.DeleteFunc(alike, func(other Found) bool { return slices.Contains(found, other) })...), err
+	if len(byKey) == 0 || !f.isTyped() {
+		return byKey, nil
+	}
+
+	byNumber, err := f.casesByNumberEnd(ctx, ref, logs)
+	if err != nil {
+		return nil, err
+	}
+	others := slices.DeleteFunc(byNumber, func(other Found) bool { return slices.Contains(byKey, other) })
+	return append(byKey, others...), nil
 }
 
 // usesKeys reports whether anybody has tried to open a case with a key in the lineage of a district.
 func (f *Finder) usesKeys(ctx context.Context, district string) (bool, error) {
-	logs, err := f.Today.Districts.LineageLogs(ctx, district)
+	// The list of logs may be partial. Its error matters only if none of them has keys.
+	logs, listErr := f.Today.Districts.LineageLogs(ctx, district)
 	for _, log := range logs {
-		if hasKeys, err := kv.Keys.Has(ctx, f.Today.Store, log, ""); hasKeys || err != nil {
-			return hasKeys, errmap.Wrap(err)
+		hasKeys, err := kv.Keys.Has(ctx, f.Today.Store, log, "")
+		if err != nil {
+			return false, errmap.Wrap(err)
+		}
+		if hasKeys {
+			return true, nil
 		}
 	}
-	return false, err
+	return false, listErr
 }
 
 // RememberKeys makes usesKeys true for a district. It must precede the opening, because the audit fails if a case
 // has a key and its district lacks the item.
 func (f *Finder) RememberKeys(ctx context.Context, district string) error {
-	if hasKeys, err := kv.Keys.Has(ctx, f.Store, district, ""); err != nil || hasKeys {
+	hasKeys, err := kv.Keys.Has(ctx, f.Store, district, "")
+	if err != nil {
 		return errmap.Wrap(err)
+	}
+	if hasKeys {
+		return nil
 	}
 	return errmap.Wrap(kv.Keys.PutBytes(ctx, f.Store, district, "", []byte{1}))
 }
@@ -110,31 +142,46 @@ func (f *Finder) RememberKeys(ctx context.Context, district string) error {
 // CheckKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
 // are tried first, and the district may give out a number later.
 func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) error {
-	switch {
-	case !IsKey(key):
+	if !IsKey(key) {
 		return errs.New(errs.ErrInvalid, "the key of the case is not valid").
 			WithHint("use at most 128 bytes of printable text with a letter or digit, and no space at either end")
-	case commandID != "":
+	}
+	if commandID != "" {
 		return errs.New(errs.ErrInvalid, "the opening has both a key and a command id").
 			WithHint("leave out the id; the key alone makes a retry safe")
 	}
-	state, err := f.Node.Registers.Get(ctx, district)
+
+	reg, err := f.Node.Registers.Get(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
-	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
-	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
-	isTaken = isTaken || confidentialNumber.MatchString(key) // under any code, or the answer would tell whether that case exists
+	officeCode := cmp.Or(reg.Timeline.Latest().Code(), district)
+
+	// The form of a confidential number is refused under any office code. Otherwise the answer
+	// would tell whether that case exists.
+	looksLikeNumber := hasFormOfNumber(key, officeCode) || confidentialNumber.MatchString(key)
+
 	// A case that is hidden from the caller counts too: for others the key would lead there.
-	found, err := firstOf(f.casesByID, f.casesByNumber)(ctx, key, func() ([]string, error) { return f.Districts.Logs(ctx, district) })
+	logs := func() ([]string, error) { return f.Districts.Logs(ctx, district) }
+	found, err := firstOf(f.casesByID, f.casesByNumber)(ctx, key, logs)
 	if err != nil {
 		return err
 	}
-	if isTaken || len(found) > 0 {
-		t := i18n.T("the key «%s» could be the number or id of another case here", key)
-		return errs.New(errs.ErrInvalid, "%s", t).WithHint("give it a prefix of your own")
+
+	if looksLikeNumber || len(found) > 0 {
+		message := i18n.T("the key «%s» could be the number or id of another case here", key)
+		return errs.New(errs.ErrInvalid, "%s", message).WithHint("give it a prefix of your own")
 	}
 	return nil
+}
+
+// hasFormOfNumber reports whether an office could give out a text as a case number, in upper or lower case.
+func hasFormOfNumber(text, officeCode string) bool {
+	prefix := officeCode + "-"
+	if len(text) <= len(prefix) {
+		return false
+	}
+	return strings.EqualFold(text[:len(prefix)], prefix) && numberTail.MatchString(text[len(prefix):])
 }
 
 // numberTail matches what follows the office's code in a case number.

@@ -18,12 +18,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Resolve resolves a unit, officer, procedure or state in a district or, for "", in all districts that the caller may
-// see.
+// Resolve returns the id of the unit, officer, procedure or state that somebody has typed. It looks in a district or,
+// for "", in all districts that the caller may see. procedure, unless it is "", limits the states to its own.
 func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedure, typed string) (string, error) {
-	if isID, err := f.isID(ctx, noun, district, typed); err != nil || isID {
+	isID, err := f.isID(ctx, noun, district, typed)
+	if err != nil {
 		return typed, err
 	}
+	if isID {
+		return typed, nil
+	}
+
 	logs, err := f.LogsInScope(ctx, f.Source, district)
 	if err != nil {
 		return "", err
@@ -32,30 +37,34 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 	if err != nil {
 		return "", err
 	}
-	var all match.Candidates
+
+	// First try what the registers have.
+	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
 		if isStaff {
-			err = f.addStaff(ctx, &all, noun, log)
+			err = f.addStaff(ctx, &candidates, noun, log)
 		} else if district != "" {
-			err = f.addInForce(ctx, &all, noun, log, procedure)
+			err = f.addInForce(ctx, &candidates, noun, log, procedure)
 		}
 		if err != nil {
 			return "", err
 		}
 	}
-	if id, err := all.Find(noun, typed); !errors.Is(err, errs.ErrNotFound) {
+	if id, err := candidates.Find(noun, typed); !errors.Is(err, errs.ErrNotFound) {
 		return id, err
 	}
+
+	// Only if nothing fits, add the staff that official lists name, or every published version.
 	if isStaff {
-		err = f.addListed(ctx, &all, noun, logs)
+		err = f.addListed(ctx, &candidates, noun, logs)
 	} else {
-		err = f.addPublished(ctx, &all, noun, procedure)
+		err = f.addPublished(ctx, &candidates, noun, procedure)
 	}
 	if err != nil {
 		return "", err
 	}
-	return all.Find(noun, typed)
+	return candidates.Find(noun, typed)
 }
 
 // Officer is [Finder.Resolve] for an officer.
@@ -66,232 +75,316 @@ func (f *Finder) Officer(ctx context.Context, district, typed string) (string, e
 // isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
 func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
 	if noun == errs.NounProcedure {
-		stored, _ := procedure.SplitOpinion(typed)
-		if versions, err := f.Node.Machines.Versions(ctx, stored); err != nil || len(versions) > 0 {
-			return true, errmap.Wrap(err)
+		published, _ := procedure.SplitOpinion(typed) // an opinion is stored within the procedure that asks for it
+		versions, err := f.Node.Machines.Versions(ctx, published)
+		if err != nil {
+			return false, errmap.Wrap(err)
+		}
+		if len(versions) > 0 {
+			return true, nil
 		}
 	}
 	if district == "" {
 		return false, nil
 	}
-	state, err := f.Districts.Register(ctx, district)
-	if errors.Is(err, errs.ErrNotFound) { // if its file is only planned, its ids are not known yet
+
+	reg, err := f.Districts.Register(ctx, district)
+	if errors.Is(err, errs.ErrNotFound) {
+		// If the district's file is only planned, its ids are not known yet, so any text may be one.
 		dates, err := f.Districts.PlannedDates(ctx, district)
 		return len(dates) > 0, err
 	}
 	if err != nil {
 		return false, err
 	}
-	org := state.Timeline.Latest()
-	return noun == errs.NounUnit && org.Unit(typed) != nil || noun == errs.NounOfficer && org.IsServing(typed), nil
+
+	org := reg.Timeline.Latest()
+	switch noun {
+	case errs.NounUnit:
+		return org.Unit(typed) != nil, nil
+	case errs.NounOfficer:
+		return org.IsServing(typed), nil
+	default:
+		return false, nil
+	}
 }
 
 // ResolveDistrict resolves a district. People use today's names for the past, too.
 func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, error) {
-	from := f.ForLookup()
-	names, err := from.Node.Directory.Names(ctx)
-	if err != nil || slices.Contains(names, typed) {
+	ids, err := f.ForLookup().Node.Directory.Names(ctx)
+	if err != nil {
 		return typed, errmap.Wrap(err)
 	}
-	logs, err := from.Node.Districts.Logs(ctx)
-	missing, err := directory.Missing(err)
-	if err != nil {
-		return "", errmap.Wrap(err)
+	if slices.Contains(ids, typed) {
+		return typed, nil
 	}
-	var all match.Candidates
-	for _, name := range missing {
-		all.Add(name, false, from.Districts.LastTitle(name))
-	}
-	metadata, err := from.Districts.ListMetadata(ctx, logs)
+
+	candidates, err := f.districtCandidates(ctx)
 	if err != nil {
 		return "", err
 	}
-	title := f.Today.Districts.TitleLookup(ctx, len(metadata))
+	return candidates.Find(errs.NounDistrict, typed)
+}
+
+// districtCandidates returns all districts with their titles, including those that do not answer or are only planned.
+func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, error) {
+	source := f.ForLookup()
+	logs, err := source.Node.Districts.Logs(ctx)
+	missing, err := directory.Missing(err)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	var candidates match.Candidates
+	for _, name := range missing {
+		candidates.Add(name, false, source.Districts.LastTitle(name))
+	}
+
+	metadata, err := source.Districts.ListMetadata(ctx, logs)
+	if err != nil {
+		return nil, err
+	}
+	titleOf := f.Today.Districts.TitleLookup(ctx, len(metadata))
 	for _, meta := range metadata {
-		all.Add(meta.District, meta.ContinuedBy != "", title(meta.District))
+		isFormer := meta.ContinuedBy != ""
+		candidates.Add(meta.District, isFormer, titleOf(meta.District))
 	}
-	plans, err := from.Districts.Items(ctx, kv.Plan, "")
+
+	// The command that names a planned district may be the one that creates it.
+	plans, err := source.Districts.Items(ctx, kv.Plan, "")
 	if _, err := directory.Missing(err); err != nil {
-		return "", errmap.Wrap(err)
+		return nil, errmap.Wrap(err)
 	}
-	for _, n := range plans { // the command that names a planned district may be the one that creates it
-		all.Add(n.District, false, i18n.Text{})
+	for _, plan := range plans {
+		candidates.Add(plan.District, false, i18n.Text{})
 	}
-	return all.Find(errs.NounDistrict, typed)
+	return candidates, nil
 }
 
 // ResolveOfficer resolves an officer of the request's district, or finds the district that has the officer. An id
 // identifies a person only within a district, so a name that matches in several districts gives an ErrInvalid that
 // lists them.
 func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
-	if district = cmp.Or(f.Within, f.Who.District); district != "" {
-		if err := f.rights.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
-			return "", "", err
-		}
-		officer, err = f.Resolve(ctx, errs.NounOfficer, district, "", typed)
-		return district, officer, err
+	district = cmp.Or(f.Within, f.Who.District)
+	if district == "" { // only the operator has no district of their own
+		return f.officerInAnyDistrict(ctx, typed)
 	}
-	districts, err := f.Districts.Lineages(ctx)
+
+	if err := f.rights.Check(ctx, auth.OpDistrictShow, district, ""); err != nil {
+		return "", "", err
+	}
+	officer, err = f.Officer(ctx, district, typed)
+	return district, officer, err
+}
+
+// officerInAnyDistrict is ResolveOfficer for a request that has no district.
+func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (district, officer string, err error) {
+	lineages, err := f.Districts.Lineages(ctx)
 	if err != nil {
 		return "", "", err
 	}
+
 	var matches match.Candidates // districts, each named after its matching officer
-	for _, candidate := range districts {
-		id, err := f.Resolve(ctx, errs.NounOfficer, candidate, "", typed)
+	for _, lineage := range lineages {
+		id, err := f.Officer(ctx, lineage, typed)
 		if errors.Is(err, errs.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return "", "", err
 		}
-		names, err := f.Districts.DisplayNames(ctx, candidate)
+
+		names, err := f.Districts.DisplayNames(ctx, lineage)
 		if err != nil {
 			return "", "", err
 		}
-		district, officer = candidate, id
-		matches.Add(candidate, false, i18n.T("%s, %s", names.Officer(id), names.District))
+		district = lineage
+		officer = id
+		matches.Add(lineage, false, i18n.T("%s, %s", names.Officer(id), names.District))
 	}
+
 	switch len(matches) {
-	case 0: // for the error with suggestions
-		_, err := f.Resolve(ctx, errs.NounOfficer, "", "", typed)
+	case 0:
+		// Ask once more across all districts, for an error that suggests similar names.
+		_, err := f.Officer(ctx, "", typed)
 		return "", "", cmp.Or(err, match.Candidates{}.Unknown(errs.NounOfficer, typed))
 	case 1:
 		return district, officer, nil
-	}
-	return "", "", &errs.Error{
-		Kind: errs.ErrInvalid, Message: i18n.T("«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
-		Hint: i18n.T("name the district"), Noun: errs.NounDistrict,
+	default:
+		return "", "", &errs.Error{
+			Kind:    errs.ErrInvalid,
+			Message: i18n.T("«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
+			Hint:    i18n.T("name the district"),
+			Noun:    errs.NounDistrict,
+		}
 	}
 }
 
 // OfficerFor is ResolveOfficer for an officer on whose work the caller may perform op.
-func (f *Finder) OfficerFor(ctx context.Context, op auth.Operation, typed string) (district, officer string, err error) {
-	if err := f.rights.Check(ctx, op, cmp.Or(f.Within, f.Who.District), ""); err != nil { // before any name is revealed
+func (f *Finder) OfficerFor(
+	ctx context.Context, op auth.Operation, typed string,
+) (district, officer string, err error) {
+	// Check once before resolving, whose errors reveal names, and again for the officer that was found.
+	if err := f.rights.Check(ctx, op, cmp.Or(f.Within, f.Who.District), ""); err != nil {
 		return "", "", err
 	}
-	if district, officer, err = f.ResolveOfficer(ctx, typed); err != nil {
+
+	district, officer, err = f.ResolveOfficer(ctx, typed)
+	if err != nil {
 		return "", "", err
 	}
 	return district, officer, f.rights.Check(ctx, op, district, officer)
 }
 
-// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty.
+// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty, and an unknown one is
+// an ErrInvalid.
 func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
-	ofProcedure := ""
-	for _, filter := range []struct {
+	filters := []struct {
 		noun  errs.Noun
 		typed *string
-	}{{errs.NounProcedure, procedure}, {errs.NounState, state}, {errs.NounUnit, unit}, {errs.NounOfficer, officer}} {
+	}{
+		{errs.NounProcedure, procedure}, // first, because a state is looked up within the procedure
+		{errs.NounState, state},
+		{errs.NounUnit, unit},
+		{errs.NounOfficer, officer},
+	}
+
+	procedureID := ""
+	for _, filter := range filters {
 		if *filter.typed == "" {
 			continue
 		}
-		id, err := f.Resolve(ctx, filter.noun, district, ofProcedure, strings.TrimSpace(*filter.typed))
+
+		id, err := f.Resolve(ctx, filter.noun, district, procedureID, strings.TrimSpace(*filter.typed))
 		if err != nil {
 			return errmap.AsInvalid(err)
 		}
 		*filter.typed = id
-		ofProcedure = *procedure
+		procedureID = *procedure
 	}
 	return nil
 }
 
 // addStaff adds the current and former units or officers of a district.
-func (f *Finder) addStaff(ctx context.Context, all *match.Candidates, noun errs.Noun, district string) error {
+func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, noun errs.Noun, district string) error {
 	reg, err := f.Districts.Register(ctx, district)
 	if err != nil {
 		return err
 	}
-	people, err := f.Districts.DisplayNames(ctx, district)
+	names, err := f.Districts.DisplayNames(ctx, district)
 	if err != nil {
 		return err
 	}
-	add := func(u *organisation.Unit, gone bool) {
+
+	add := func(unit *organisation.Unit, isFormer bool) {
 		if noun == errs.NounUnit {
-			all.Add(u.ID, gone, u.Title)
+			candidates.Add(unit.ID, isFormer, unit.Title)
 			return
 		}
-		for _, o := range append([]organisation.Officer{{ID: u.Head}}, u.Officers...) {
-			if o.ID != "" {
-				p := people.Officers[o.ID]
-				all.Add(o.ID, gone, i18n.Verbatim(p.Name), p.Login)
+		for _, officer := range append([]organisation.Officer{{ID: unit.Head}}, unit.Officers...) {
+			if officer.ID == "" { // the unit has no head
+				continue
 			}
+			person := names.Officers[officer.ID]
+			candidates.Add(officer.ID, isFormer, i18n.Verbatim(person.Name), person.Login)
 		}
 	}
-	for _, u := range reg.Timeline.Latest().Units() {
-		add(&u, false)
+	for _, unit := range reg.Timeline.Latest().Units() {
+		add(&unit, false)
 	}
+
+	// Former units and officers appear in what a unit was before each change.
 	changes, err := f.Districts.RegisterChanges(ctx, district)
-	for _, ch := range changes {
-		if ch.Kind != string(organisation.UnitFact) || ch.Before == "" {
+	if err != nil {
+		return err
+	}
+	for _, change := range changes {
+		if change.Kind != string(organisation.UnitFact) || change.Before == "" {
 			continue
 		}
-		u, err := organisation.ParseBody[organisation.Unit](ch.Before)
+
+		unit, err := organisation.ParseBody[organisation.Unit](change.Before)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		u.ID = ch.Key
-		add(&u, true)
+		unit.ID = change.Key
+		add(&unit, true)
 	}
-	return err
+	return nil
 }
 
 // addInForce adds the procedures that a district runs, or their states.
-func (f *Finder) addInForce(ctx context.Context, all *match.Candidates, noun errs.Noun, district, procedureName string) error {
-	state, err := f.Node.Registers.Refresh(ctx, district)
+func (f *Finder) addInForce(
+	ctx context.Context, candidates *match.Candidates, noun errs.Noun, district, procedureName string,
+) error {
+	reg, err := f.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
-	org := state.Timeline.Latest()
+
+	org := reg.Timeline.Latest()
 	for _, name := range org.Procedures() {
 		if procedureName != "" && procedureName != name {
 			continue
 		}
-		m, err := f.Node.Machines.Find(ctx, name, org.Version(name))
+
+		published, err := f.Node.Machines.Find(ctx, name, org.Version(name))
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		all.AddProcedure(noun, m.Machine, false)
+		candidates.AddProcedure(noun, published.Machine, false)
 	}
 	return nil
 }
 
 // addPublished adds all published procedures or their states, in all versions, because
 // cases may still run under them.
-func (f *Finder) addPublished(ctx context.Context, all *match.Candidates, noun errs.Noun, procedureName string) error {
+func (f *Finder) addPublished(
+	ctx context.Context, candidates *match.Candidates, noun errs.Noun, procedureName string,
+) error {
 	published, err := f.Node.Machines.List(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for i, p := range published {
-		if procedureName != "" && procedureName != p.Name {
+
+	for i, version := range published {
+		if procedureName != "" && procedureName != version.Name {
 			continue
 		}
-		gone := i+1 < len(published) && published[i+1].Name == p.Name
+
+		// The list is sorted by procedure and version.
+		isSuperseded := i+1 < len(published) && published[i+1].Name == version.Name
 		if noun == errs.NounProcedure {
-			all.Add(p.Name, gone, p.Title)
+			candidates.Add(version.Name, isSuperseded, version.Title)
 			continue
 		}
-		m, err := f.Node.Machines.Get(ctx, p.RulesHash)
+
+		m, err := f.Node.Machines.Get(ctx, version.RulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		all.AddProcedure(noun, m, gone)
+		candidates.AddProcedure(noun, m, isSuperseded)
 	}
 	return nil
 }
 
 // addListed adds the units or officers that the lists of official systems name.
-func (f *Finder) addListed(ctx context.Context, all *match.Candidates, noun errs.Noun, logs []string) error {
+func (f *Finder) addListed(ctx context.Context, candidates *match.Candidates, noun errs.Noun, logs []string) error {
 	externalCases, err := f.visibleExternalCases(ctx, func() ([]string, error) { return logs, nil })
+	if err != nil {
+		return err
+	}
+
 	for i := range externalCases {
 		holder := externalCases[i].Summary().Holder
+		if holder == nil {
+			continue
+		}
 		switch {
-		case holder == nil:
 		case noun == errs.NounUnit && holder.Unit != "":
-			all.Add(holder.Unit, false, i18n.Text{})
+			candidates.Add(holder.Unit, false, i18n.Text{})
 		case noun == errs.NounOfficer && holder.Officer != nil:
-			all.Add(*holder.Officer, false, i18n.Text{})
+			candidates.Add(*holder.Officer, false, i18n.Text{})
 		}
 	}
-	return err
+	return nil
 }

@@ -21,21 +21,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func (f *Finder) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
-	lower := strings.ToLower(ref)
-	logs = sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
-	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)}) {
-		n, ok := store.ParseNumber(text)
+// casesByNumber finds the cases whose whole number is ref: as it was typed, in upper case, or in lower case.
+func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	lowerRef := strings.ToLower(ref)
+	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
+	logsOfOffice := sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, beginsRef))
+
+	spellings := slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)})
+	for _, spelling := range spellings {
+		number, ok := store.ParseNumber(spelling)
 		if !ok {
 			continue
 		}
-		names, err := logs()
+		names, err := logsOfOffice()
 		if err != nil {
 			return nil, err
 		}
-		found, err = f.casesNumbered(ctx, n, names)
-		if err != nil || len(found) > 0 {
-			return found, err
+
+		found, err := f.casesNumbered(ctx, number, names)
+		if err != nil {
+			return nil, err
+		}
+		if len(found) > 0 {
+			return found, nil
 		}
 	}
 	return nil, nil
@@ -49,58 +57,79 @@ func lowerNumber(ref string) string {
 	return seriesMarks.ReplaceAllStringFunc(strings.ToLower(ref), strings.ToUpper)
 }
 
-// childrenByNumber finds a child case whose parent is outside the logs, in a district that the caller may not see, or in
-// one that does not answer.
-func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
-	n, _ := store.ParseNumber(ref)
-	if _, _, isChild := n.Parent(); !isChild {
+// childrenByNumber finds a child case whose parent is outside the logs, in a district that the caller may not see, or
+// in one that does not answer.
+func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	number, _ := store.ParseNumber(ref)
+	if !isChildNumber(number) {
 		return nil, nil
 	}
-	found, err = f.casesByNumber(ctx, ref, func() ([]string, error) {
+
+	// Look for the parent in every district, but keep only the children in logs that the caller may see.
+	allLogs := func() ([]string, error) {
 		all, err := f.AnsweringLogs(ctx)
 		return districts.NamesOf(all), err
-	})
+	}
+	found, err := f.casesByNumber(ctx, ref, allLogs)
 	if err != nil {
 		return nil, err
 	}
-	names, err := f.visibleLogs(ctx, logs)
-	found = slices.DeleteFunc(found, func(child Found) bool { return !slices.Contains(names, child.District) })
-	if err != nil || len(found) > 0 || f.UnlessMissing() == nil {
-		return found, err
+	visible, err := f.visibleLogs(ctx, logs)
+	if err != nil {
+		return nil, err
 	}
-	for _, log := range names {
+	found = slices.DeleteFunc(found, func(child Found) bool { return !slices.Contains(visible, child.District) })
+	if len(found) > 0 {
+		return found, nil
+	}
+
+	// A child is normally found through its parent. If the parent's district may be one that
+	// does not answer, scan the open cases instead.
+	if allAnswer := f.UnlessMissing() == nil; allAnswer {
+		return nil, nil
+	}
+	return f.scanOpenCases(ctx, number, visible)
+}
+
+// scanOpenCases returns the open cases of some logs that have a number. It reads the row of every open case.
+func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []string) ([]Found, error) {
+	var found []Found
+	for _, log := range logs {
 		for row, err := range store.All(ctx, f.ForLookup().Store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
-			if row.Number == n {
+			if row.Number == number {
 				found = append(found, Found{Key: store.Key{District: log, Case: row.Case}})
 			}
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.
-func (f *Finder) casesNumbered(ctx context.Context, n store.Number, logs []string) (found []Found, err error) {
-	parentNumber, _, isChild := n.Parent()
-	if !isChild {
-		for _, log := range logs {
-			id, err := f.ForLookup().Store.CaseByNumber(ctx, log, n)
-			if err == nil {
-				found = append(found, Found{Key: store.Key{District: log, Case: id}})
-			} else if !errors.Is(err, store.ErrNotFound) {
-				return nil, errmap.Wrap(err)
-			}
+func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]Found, error) {
+	if parentNumber, _, isChild := number.Parent(); isChild {
+		parents, err := f.casesNumbered(ctx, parentNumber, logs)
+		if err != nil {
+			return nil, err
 		}
-		return found, nil
+		return f.childrenNumbered(ctx, parents, childEnd.FindString(number.String()))
 	}
-	parents, err := f.casesNumbered(ctx, parentNumber, logs)
-	if err != nil {
-		return nil, err
+
+	var found []Found
+	for _, log := range logs {
+		id, err := f.ForLookup().Store.CaseByNumber(ctx, log, number)
+		if errors.Is(err, store.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		found = append(found, Found{Key: store.Key{District: log, Case: id}})
 	}
-	return f.childrenNumbered(ctx, parents, childEnd.FindString(n.String()))
+	return found, nil
 }
 
 // childEnd matches what the number of a child adds to that of its parent.
@@ -111,37 +140,50 @@ func isChildNumber(n store.Number) bool {
 	return isChild
 }
 
-// childrenNumbered returns the child of each parent whose number ends in a match of childEnd. The number of a child that
-// a restore has lost does not find the one that has its index now.
-func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, end string) (found []Found, err error) {
-	dot := strings.LastIndexByte(end, '.')
-	nth, _ := strconv.Atoi(end[dot+1:])
-	for _, p := range parents {
-		parent, err := f.ForLookup().LoadCase(ctx, p.Key)
+// childrenNumbered returns the child of each parent whose number ends in suffix, a match of childEnd. The number of a
+// child that a restore has lost does not find the one that has its index now.
+func (f *Finder) childrenNumbered(ctx context.Context, parents []Found, suffix string) ([]Found, error) {
+	digitsAt := strings.LastIndexByte(suffix, '.') + 1
+	nth, _ := strconv.Atoi(suffix[digitsAt:]) // an overflow fails the check of its range below
+
+	var found []Found
+	for _, parent := range parents {
+		stored, err := f.ForLookup().LoadCase(ctx, parent.Key)
 		if err != nil {
 			return nil, err
 		}
-		if nth >= 1 && nth <= len(parent.Children) {
-			child := parent.Children[nth-1]
-			key := record.CaseKey(child.District, child.ID)
-			if f.mayHaveSeries(ctx, p.District, key, parent.Number+strings.ToUpper(end[:dot+1])) {
-				found = append(found, Found{Key: key})
-			}
+		if nth < 1 || nth > len(stored.Children) {
+			continue
+		}
+
+		child := stored.Children[nth-1]
+		key := record.CaseKey(child.District, child.ID)
+		series := stored.Number + strings.ToUpper(suffix[:digitsAt])
+		if f.mayHaveSeries(ctx, parent.District, key, series) {
+			found = append(found, Found{Key: key})
 		}
 	}
-	return found, err
+	return found, nil
 }
 
-// mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its parent's
-// district has had an epoch, because its own district may be slow to answer.
+// mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its
+// parent's district may have had an epoch, because its own district may be slow to answer.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
-	if state, err := f.ForLookup().Node.Registers.Get(ctx, parentDistrict); err == nil && len(state.Epochs()) == 0 {
+	source := f.ForLookup()
+	if reg, err := source.Node.Registers.Get(ctx, parentDistrict); err == nil {
+		if neverRestored := len(reg.Epochs()) == 0; neverRestored {
+			return true
+		}
+	}
+
+	readChild := func(ctx context.Context, _ []string) (store.Row, error) {
+		return store.Case(ctx, source.Store, child.District, child.Case)
+	}
+	row, err := directory.Ask(ctx, source.Node.Directory, child.District, readChild)
+	if err != nil {
 		return true
 	}
-	row, err := directory.Ask(ctx, f.ForLookup().Node.Directory, child.District, func(ctx context.Context, _ []string) (store.Row, error) {
-		return store.Case(ctx, f.ForLookup().Store, child.District, child.Case)
-	})
-	return err != nil || row.Number.Series == series
+	return row.Number.Series == series
 }
 
 // MinIDLength is the fewest characters with which a part of a case's id or number is searched.
@@ -149,35 +191,50 @@ const MinIDLength = 4
 
 // casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's token in a
 // district without keys. A program's key that no case has must not lead to somebody else's case.
-func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error) {
-	if who := f.Who; !f.isTyped() {
-		if who.Channel != auth.WithToken || who.Service != nil {
-			return nil, nil
-		}
-		if hasKeys, err := f.usesKeys(ctx, cmp.Or(f.Within, who.District)); err != nil || hasKeys {
-			return nil, err
-		}
+func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	if f.isTyped() {
+		return f.casesByNumberEnd(ctx, ref, logs)
 	}
+
+	isOfficersToken := f.Who.Channel == auth.WithToken && f.Who.Service == nil
+	if !isOfficersToken {
+		return nil, nil
+	}
+	usesKeys, err := f.usesKeys(ctx, cmp.Or(f.Within, f.Who.District))
+	if err != nil {
+		return nil, err
+	}
+	if usesKeys {
+		return nil, nil
+	}
+
 	return f.casesByNumberEnd(ctx, ref, logs)
 }
 
-func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]string, error)) (found []Found, err error) {
-	if end := childEnd.FindString(ref); end != "" { // a child, as in "0001.2"
-		parents, err := f.casesByNumberEnd(ctx, strings.TrimSuffix(ref, end), logs)
+// casesByNumberEnd finds the cases whose number ends with ref. It takes from each log one more than an error can
+// suggest, which is enough to show that there are others.
+func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+	if suffix := childEnd.FindString(ref); suffix != "" { // a child, as in "0001.2"
+		parents, err := f.casesByNumberEnd(ctx, strings.TrimSuffix(ref, suffix), logs)
 		if err != nil {
 			return nil, err
 		}
-		return f.childrenNumbered(ctx, parents, end)
+		return f.childrenNumbered(ctx, parents, suffix)
 	}
+
 	end, ok := ParseNumberEnd(ref)
 	if !ok || len(ref) < MinIDLength {
 		return nil, nil
 	}
 	names, err := f.visibleLogs(ctx, logs)
+	if err != nil {
+		return nil, err
+	}
+
+	var found []Found
 	for _, log := range names {
-		ids, err := f.rights.SearchPastHidden(ctx, log, match.MaxSuggestions+1, func(limit int) ([]uuid.UUID, error) {
-			return f.Store.CasesByNumberEnd(ctx, log, end, limit)
-		})
+		search := func(limit int) ([]uuid.UUID, error) { return f.Store.CasesByNumberEnd(ctx, log, end, limit) }
+		ids, err := f.rights.SearchPastHidden(ctx, log, match.MaxSuggestions+1, search)
 		if err != nil {
 			return nil, err
 		}
@@ -185,16 +242,22 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs func() (
 			found = append(found, Found{Key: store.Key{District: log, Case: id}})
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // ParseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It
 // rejects a longer run of digits, which is the end of an id.
 func ParseNumberEnd(text string) (end store.Number, ok bool) {
-	at := strings.LastIndexByte(text, '-') + 1
-	n, err := strconv.ParseInt(text[at:], 10, 64)
-	if err != nil || n < 1 || n > store.MaxPerSeries || len(text)-at > len("0001") {
-		return end, false
+	digitsAt := strings.LastIndexByte(text, '-') + 1
+	digits := text[digitsAt:]
+	count, err := strconv.ParseInt(digits, 10, 64)
+	if err != nil {
+		return store.Number{}, false
 	}
-	return store.Number{Series: seriesMarks.ReplaceAllStringFunc(text, strings.ToUpper)[:at], Count: n}, true
+	if count < 1 || count > store.MaxPerSeries || len(digits) > len("0001") {
+		return store.Number{}, false
+	}
+
+	series := seriesMarks.ReplaceAllStringFunc(text, strings.ToUpper)[:digitsAt]
+	return store.Number{Series: series, Count: count}, true
 }

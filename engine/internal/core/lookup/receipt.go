@@ -16,14 +16,21 @@ var shortCount = regexp.MustCompile(`(\d{6}[Mm]?)[\s\p{Pd}]+(\d{1,3})(\D*)$`)
 // asDigits reads the letters that people type for digits.
 var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
 
+// dayAndCountLength is how many digits end a case number: six for the day, and four for the count within that day.
+const dayAndCountLength = len("2612010001")
+
 // SplitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
 // digits of its day and count.
 func SplitReceiptNumber(typed string) (office, end string) {
-	if m := shortCount.FindStringSubmatch(typed); m != nil {
-		typed = strings.TrimSuffix(typed, m[0]) + m[1] + strings.Repeat("0", 4-len(m[2])) + m[2] + m[3]
+	if groups := shortCount.FindStringSubmatch(typed); groups != nil {
+		day := groups[1]
+		count := strings.Repeat("0", 4-len(groups[2])) + groups[2]
+		rest := groups[3]
+		typed = strings.TrimSuffix(typed, groups[0]) + day + count + rest
 	}
-	folded := strings.TrimSuffix(i18n.Fold(typed), "tnhs")
-	at := max(0, len(folded)-len("2612010001"))
+
+	folded := strings.TrimSuffix(i18n.Fold(typed), "tnhs") // a receipt prints "/TNHS" after the number
+	at := max(0, len(folded)-dayAndCountLength)
 	return folded[:at], asDigits.Replace(folded[at:])
 }
 
@@ -33,34 +40,59 @@ var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 // CasesOnReceipt returns the cases that a typed number or key names. Without the office's code it must
 // name only one, or a single guess would try the letters of many cases.
 func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]Found, error) {
-	found, err := f.visibleMatches(ctx, f.casesByNumber, strings.TrimSpace(typed), "")
-	if err != nil || len(found) > 0 {
-		return found, err
+	ref := strings.TrimSpace(typed)
+	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
+	if err != nil {
+		return nil, err
 	}
-	found, err = f.visibleMatches(ctx, f.casesByKey, strings.TrimSpace(typed), "")
-	if len(found) > 1 {
-		found = nil
+	if len(byNumber) > 0 {
+		return byNumber, nil
 	}
+
+	byKey, err := f.visibleMatches(ctx, f.casesByKey, ref, "")
+	if err != nil {
+		return nil, err
+	}
+	if len(byKey) == 1 { // a key has no office code
+		return byKey, nil
+	}
+
+	return f.casesByLooseNumber(ctx, typed)
+}
+
+// casesByLooseNumber is CasesOnReceipt for a number that was copied inexactly: with other punctuation, with a label
+// before it, or without the office's code.
+func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]Found, error) {
 	office, end := SplitReceiptNumber(typed)
-	if err != nil || len(found) > 0 || len(end) < len("2612010001") {
-		return found, err
+	if len(end) < dayAndCountLength {
+		return nil, nil
 	}
-	isOfOffice := func(code string) bool {
-		return slices.Contains(numberLabels, office) || strings.Contains(office+end, i18n.Fold(code))
+	folded := office + end
+	lacksOfficeCode := slices.Contains(numberLabels, office)
+
+	// Find the cases with that day and count, in the districts whose code may have been meant.
+	mayBeMeant := func(code string) bool { return lacksOfficeCode || strings.Contains(folded, i18n.Fold(code)) }
+	byEnd := func(ctx context.Context, ref string, logs logLister) ([]Found, error) {
+		return f.casesByNumberEnd(ctx, ref, f.ForLookup().Districts.LogsWithCode(ctx, logs, mayBeMeant))
 	}
-	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]Found, error) {
-		return f.casesByNumberEnd(ctx, ref, f.ForLookup().Districts.LogsWithCode(ctx, logs, isOfOffice))
+	dayAndCount := strings.ToUpper(end[:6]) + "-" + end[6:]
+	candidates, err := f.visibleMatches(ctx, byEnd, dayAndCount, "")
+	if err != nil {
+		return nil, err
 	}
-	alike, err := f.visibleMatches(ctx, byEnd, strings.ToUpper(end[:6])+"-"+end[6:], "")
-	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
-		return alike, err
+	if lacksOfficeCode && len(candidates) == 1 {
+		return candidates, nil
 	}
-	for _, candidate := range alike {
+
+	// Otherwise the whole number must have been typed, with at most a label before it.
+	var found []Found
+	for _, candidate := range candidates {
 		row, err := f.Node.Cases.CaseRow(ctx, candidate.Key)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if label, ok := strings.CutSuffix(office+end, i18n.Fold(row.Number.String())); ok && slices.Contains(numberLabels, label) {
+		label, hasNumber := strings.CutSuffix(folded, i18n.Fold(row.Number.String()))
+		if hasNumber && slices.Contains(numberLabels, label) {
 			found = append(found, candidate)
 		}
 	}
