@@ -1,7 +1,6 @@
 package listing
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -11,13 +10,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -27,9 +24,9 @@ import (
 // as far as the caller reads.
 type builder struct {
 	*Lister
-	q            *view.Query
-	addsTakenIn  bool // also list what the district's desk took in for others, as its register does
-	after        *position
+	query        *view.Query
+	addsTakenIn  bool      // also list what the district's desk took in for others, as its register does
+	after        *position // the parsed Query.After, or nil for the first page
 	order        store.Order
 	descending   bool
 	logCount     int               // how many logs are merged
@@ -47,8 +44,9 @@ type builder struct {
 // page returns the cases of one page, and the cursor of the next or "".
 func (b *builder) page(ctx context.Context, district string) (page []Item, next string, err error) {
 	err = b.list(ctx, district, func(item Item) bool {
-		if b.q.Limit > 0 && len(page) == b.q.Limit {
-			next = page[len(page)-1].cursor(b.q.Order)
+		// A case beyond the limit only proves that there is another page.
+		if b.query.Limit > 0 && len(page) == b.query.Limit {
+			next = page[len(page)-1].cursor(b.query.Order)
 			return false
 		}
 		page = append(page, item)
@@ -58,8 +56,11 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	if b.q.FollowUp {
-		slices.SortStableFunc(page, func(x, y Item) int { return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0]) })
+	// Each page of follow-ups begins with its loops. The cursor was taken before this changes the order.
+	if b.query.FollowUp {
+		slices.SortStableFunc(page, func(x, y Item) int {
+			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
+		})
 	}
 	return page, next, nil
 }
@@ -70,7 +71,31 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	if err := b.parseQuery(); err != nil {
 		return err
 	}
-	q := b.q
+	if err := b.collect(ctx, district); err != nil {
+		return err
+	}
+
+	if b.query.Order == view.ByUrgency {
+		for _, stream := range b.streams {
+			if err := b.collectPastDeadline(ctx, stream); err != nil {
+				return err
+			}
+		}
+	}
+
+	// The streams are filtered and sorted by the store, and start after the cursor. Do the same for the loaded cases.
+	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
+		isOnEarlierPage := b.after != nil && !b.follows(*b.after, item.position)
+		return isOnEarlierPage || !matchesQuery(b.query, &item.View.Case)
+	})
+	slices.SortFunc(b.loaded, func(x, y Item) int { return b.compare(x.position, y.position) })
+
+	return b.merge(ctx, yield)
+}
+
+// collect fills b.loaded and b.streams from the logs of a district that the caller may list, and with what a desk took
+// in for other districts.
+func (b *builder) collect(ctx context.Context, district string) error {
 	logs, err := b.LogsInScope(ctx, b.Source, district)
 	if err != nil {
 		return err
@@ -80,86 +105,111 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		return err
 	}
 	b.logCount = len(logs)
-	if q.TakenInBy != "" {
-		if b.receivers, err = b.ForLookup().Districts.Logs(ctx, q.TakenInBy); err != nil {
+
+	if b.query.TakenInBy != "" {
+		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.TakenInBy)
+		if err != nil {
 			return err
 		}
 	}
-	collect := b.collectAll
-	switch {
-	case q.Mine != "":
-		collect = b.collectWork
-	case q.IDs != nil:
-		collect = b.collectNamed
-	case q.Text != "":
-		collect = b.collectByText
-		b.search = parseSearch(b.q.Text)
-		b.directBudget = snapshot.PageSize
-	case len(q.Values) > 0:
-		name := slices.Min(slices.Collect(maps.Keys(q.Values))) // the others only filter
-		collect = b.collectByText
-		b.search.Prefixes[0] = record.FieldSearchText(name, q.Values[name])
-		b.directBudget = snapshot.PageSize
-	case q.TakenInBy != "":
-		collect = b.collectTakenIn
-	case q.FollowUp:
-		collect = b.collectFollowUps
-	}
+
+	collectLog := b.prepareCollector()
 	for _, log := range logs {
-		if err := collect(ctx, log); err != nil {
+		if err := collectLog(ctx, log); err != nil {
 			return err
 		}
 	}
-	if q.Mine != "" && len(b.loaded)+len(b.streams) == 0 {
-		if isListed, err := b.Districts.ListsOfficer(ctx, logs, q.Mine); !isListed {
-			return cmp.Or[error](err, errs.New(errs.ErrNotFound, "no officer «%s»", q.Mine).About(errs.NounOfficer))
+
+	// An empty worklist may mean that there is no such officer.
+	foundNothing := len(b.loaded) == 0 && len(b.streams) == 0
+	if b.query.Mine != "" && foundNothing {
+		if err := b.checkOfficerIsListed(ctx, logs); err != nil {
+			return err
 		}
 	}
-	if err := b.collectElsewhere(ctx, district, logs); err != nil {
+
+	return b.collectElsewhere(ctx, district, logs)
+}
+
+// prepareCollector returns the function that collects the candidates of one log for the query. For a search it also
+// sets the terms. The order of the branches is the precedence of the query's fields.
+func (b *builder) prepareCollector() func(ctx context.Context, log string) error {
+	query := b.query
+	switch {
+	case query.Mine != "":
+		return b.collectWork
+	case query.IDs != nil:
+		return b.collectNamed
+	case query.Text != "":
+		b.search = parseSearch(query.Text)
+		b.directBudget = snapshot.PageSize
+		return b.collectByText
+	case len(query.Values) > 0:
+		field := slices.Min(slices.Collect(maps.Keys(query.Values))) // the other fields only filter
+		b.search.Prefixes[0] = record.FieldSearchText(field, query.Values[field])
+		b.directBudget = snapshot.PageSize
+		return b.collectByText
+	case query.TakenInBy != "":
+		return b.collectTakenIn
+	case query.FollowUp:
+		return b.collectFollowUps
+	default:
+		return b.collectAll
+	}
+}
+
+// checkOfficerIsListed returns an ErrNotFound unless one of the logs lists the officer Query.Mine. A log that cannot be
+// read matters only if no other lists them.
+func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error {
+	isListed, err := b.Districts.ListsOfficer(ctx, logs, b.query.Mine)
+	if isListed {
+		return nil
+	}
+	if err != nil {
 		return err
 	}
-	if q.Order == view.ByUrgency {
-		for _, s := range b.streams {
-			if err := b.collectPastDeadline(ctx, s); err != nil {
-				return err
-			}
-		}
-	}
-	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
-		return !matchesQuery(q, &item.View.Case) || b.after != nil && !b.follows(*b.after, item.position)
-	})
-	slices.SortFunc(b.loaded, func(x, y Item) int { return b.compare(x.position, y.position) })
-	return b.merge(ctx, yield)
+	return errs.New(errs.ErrNotFound, "no officer «%s»", b.query.Mine).About(errs.NounOfficer)
 }
 
 // collectExternalCases collects the external cases of a district that match.
-func (b *builder) collectExternalCases(ctx context.Context, district string, match func(*presenter.ExternalCase) bool) error {
+func (b *builder) collectExternalCases(
+	ctx context.Context, district string, matches func(*presenter.ExternalCase) bool,
+) error {
 	all, err := b.ExternalCases(ctx, district)
+	if err != nil {
+		return err
+	}
+
 	for i := range all {
-		if d := &all[i]; match(d) {
-			b.add(Item{View: &view.ListedCase{Case: d.Summary()}, External: d})
+		if external := &all[i]; matches(external) {
+			b.add(Item{View: &view.ListedCase{Case: external.Summary()}, External: external})
 		}
 	}
-	return err
+	return nil
 }
 
 // collectNamed collects the own and external cases of a district that Query.IDs names.
 func (b *builder) collectNamed(ctx context.Context, district string) error {
 	var ids []uuid.UUID
-	for _, text := range b.q.IDs {
+	for _, text := range b.query.IDs {
 		if id, err := uuid.Parse(text); err == nil {
 			ids = append(ids, id)
 		}
 	}
-	if len(ids) < len(b.q.IDs) {
-		if err := b.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return slices.Contains(b.q.IDs, d.Code()) }); err != nil {
+
+	// Whatever is not an id may be the code of an external case.
+	if len(ids) < len(b.query.IDs) {
+		isNamed := func(external *presenter.ExternalCase) bool { return slices.Contains(b.query.IDs, external.Code()) }
+		if err := b.collectExternalCases(ctx, district, isNamed); err != nil {
 			return err
 		}
 	}
+
 	return b.collectProjected(ctx, district, store.Distinct(ids, len(ids)))
 }
 
-// collectProjected is collectByID for a list that has not projected the whole district.
+// collectProjected is collectByID for a list that has not projected the whole district. It first brings each case up
+// to the time of the query.
 func (b *builder) collectProjected(ctx context.Context, district string, ids []uuid.UUID) error {
 	for _, id := range ids {
 		if err := b.ProjectCase(ctx, store.Key{District: district, Case: id}); err != nil {
@@ -171,11 +221,15 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 
 // collectAll collects the external and the own cases of a district.
 func (b *builder) collectAll(ctx context.Context, district string) error {
-	if !b.q.Own {
-		err := b.collectExternalCases(ctx, district, func(*presenter.ExternalCase) bool { return true })
-		if err != nil || b.q.External {
-			return err
-		}
+	if b.query.Own {
+		return b.collectFromSummaries(ctx, district)
+	}
+
+	if err := b.collectExternalCases(ctx, district, func(*presenter.ExternalCase) bool { return true }); err != nil {
+		return err
+	}
+	if b.query.External {
+		return nil
 	}
 	return b.collectFromSummaries(ctx, district)
 }
@@ -194,87 +248,39 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	s := b.addStream(district, setOf(slices.Concat(changed, keyed)))
-	if b.order == store.ByDue && s.Status == store.AnyStatus { // ended cases come last, from a stream of their own
-		ended := *s
-		s.Status, ended.Status = store.Open, store.Ended
+
+	// By due date, ended cases come last, from a stream of their own.
+	stream := b.addStream(district, setOf(slices.Concat(changed, keyed)))
+	if b.order == store.ByDue && stream.Status == store.AnyStatus {
+		ended := *stream
+		ended.Status = store.Ended
+		stream.Status = store.Open
 		b.streams = append(b.streams, &ended)
 	}
-	needsCheck := b.search != store.SearchTerms{}
-	if needsCheck && len(changed) > snapshot.PageSize { // no node writes summaries, or the query is about the past
+
+	// The store applies a search only to the streams, so each changed case must be checked later.
+	// There are many if no node writes summaries, or if the query is about the past. One search
+	// of the index then selects them, instead of a read of each one's private values.
+	needsTextCheck := b.search != store.SearchTerms{}
+	if needsTextCheck && len(changed) > snapshot.PageSize {
 		ids, err := b.searchIDs(ctx, district, math.MaxInt32)
 		if err != nil {
 			return err
 		}
-		found := setOf(ids)
-		changed = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] })
-		needsCheck = false
+		isFound := setOf(ids)
+		changed = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !isFound[id] })
+		needsTextCheck = false
 	}
-	before := len(b.loaded)
-	err = b.collectByID(ctx, district, store.Distinct(append(changed, keyed...), len(changed)+len(keyed)))
-	for i := before; i < len(b.loaded); i++ {
-		b.loaded[i].needsTextCheck = needsCheck
-	}
-	return err
-}
 
-// addStream adds a stream of a district's summaries that skips the loaded cases.
-func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
-	s := &summaryStream{more: true, loaded: loaded, matches: b.matchesSummary, SummaryQuery: store.SummaryQuery{
-		District: district, Procedure: b.q.Procedure, State: b.q.State, Outcome: b.q.Outcome, Unit: b.q.Unit, Officer: b.q.Officer,
-		Due: store.TimeRange(b.q.Due), Opened: store.TimeRange(b.q.Opened), Changed: store.TimeRange(b.q.Changed), Search: b.search,
-		Order: b.order, Descending: b.descending, Limit: b.batchSize()/b.logCount + 1,
-	}}
-	switch {
-	case b.q.Open || b.q.FollowUp || AsksForLoops(b.q) || b.q.Task != "":
-		s.Status = store.Open
-	case b.q.Ended:
-		s.Status = store.Ended
+	firstNew := len(b.loaded)
+	toLoad := store.Distinct(append(changed, keyed...), len(changed)+len(keyed))
+	if err := b.collectByID(ctx, district, toLoad); err != nil {
+		return err
 	}
-	if s.Outcome == string(procedure.Cancelled) {
-		s.Outcome = "" // a voided case may be stored as uncounted, so matchesSummary decides
+	for i := firstNew; i < len(b.loaded); i++ {
+		b.loaded[i].needsTextCheck = needsTextCheck
 	}
-	if b.q.Overdue {
-		s.Late = b.At
-	}
-	if b.q.Settled != "" && s.Changed.From.Before(b.settledFrom) {
-		s.Changed.From = b.settledFrom
-	}
-	if b.after != nil && !b.after.isOverdue {
-		s.After = b.pageKey(*b.after, district)
-	}
-	b.streams = append(b.streams, s)
-	return s
-}
-
-// collectPastDeadline takes the cases that have passed a deadline out of a stream, and loads them, because a summary
-// does not say which deadline that was. For the cases that remain, the orders by urgency and by due date are the same.
-func (b *builder) collectPastDeadline(ctx context.Context, s *summaryStream) error {
-	if s.Status == store.Ended {
-		return nil
-	}
-	pastDue := s.SummaryQuery // includes a missed target, which makes nobody late
-	pastDue.Due.Until = calendar.Sooner(pastDue.Due.Until, b.At)
-	late := s.SummaryQuery // includes a suspended case, which has no due date
-	late.Late = b.At
-	var ids []uuid.UUID
-	for _, query := range []store.SummaryQuery{pastDue, late} {
-		for summary, err := range store.AllSummaries(ctx, b.Store, query) {
-			if err != nil {
-				return errmap.Wrap(err)
-			}
-			if s.includes(&summary) {
-				s.loaded[summary.Case] = true
-				ids = append(ids, summary.Case)
-			}
-		}
-	}
-	before := len(b.loaded)
-	err := b.collectByID(ctx, s.District, ids)
-	for i := before; i < len(b.loaded); i++ {
-		b.loaded[i].workload = s.workload
-	}
-	return err
+	return nil
 }
 
 func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
@@ -285,26 +291,27 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 	return set
 }
 
-// batchSize returns how many cases are read at a time.
+// batchSize returns how many cases are read at a time. It is one more than a page, to see whether another follows.
 func (b *builder) batchSize() int {
-	if b.q.Limit > 0 {
-		return min(b.q.Limit+1, snapshot.PageSize)
+	if b.query.Limit > 0 {
+		return min(b.query.Limit+1, snapshot.PageSize)
 	}
 	return snapshot.PageSize
 }
 
-// collectByID loads cases of a district.
+// collectByID loads cases of a district into b.loaded. It skips those that are missing or hidden.
 func (b *builder) collectByID(ctx context.Context, district string, ids []uuid.UUID) error {
 	for chunk := range slices.Chunk(ids, snapshot.PageSize) {
 		keys := make([]store.Key, len(chunk))
 		for i, id := range chunk {
 			keys[i] = store.Key{District: district, Case: id}
 		}
-		found, err := b.loadItems(ctx, keys)
+
+		items, err := b.loadItems(ctx, keys)
 		if err != nil {
 			return err
 		}
-		for _, item := range found {
+		for _, item := range items {
 			if item.View != nil {
 				b.add(item)
 			}
@@ -321,151 +328,42 @@ func (b *builder) add(item Item) {
 
 // decode returns the item for a row, without its position. That of a hidden case has a nil view.
 func (b *builder) decode(ctx context.Context, row *store.Row) (Item, error) {
-	loaded, err := b.DecodeRow(ctx, row)
+	stored, err := b.DecodeRow(ctx, row)
 	if err != nil {
 		return Item{}, err
 	}
-	if isHidden, err := b.rights.IsHidden(ctx, loaded.Machine, loaded.Case); err != nil || isHidden {
-		return Item{}, err
-	}
-	d, err := b.read.Describe(ctx, loaded)
+
+	isHidden, err := b.rights.IsHidden(ctx, stored.Machine, stored.Case)
 	if err != nil {
 		return Item{}, err
 	}
-	return Item{View: &view.ListedCase{Case: d.Summary()}, Own: d}, nil
+	if isHidden {
+		return Item{}, nil
+	}
+
+	own, err := b.read.Describe(ctx, stored)
+	if err != nil {
+		return Item{}, err
+	}
+	return Item{View: &view.ListedCase{Case: own.Summary()}, Own: own}, nil
 }
 
-// loadItems loads cases. The item of a missing or hidden case has a nil view.
+// loadItems returns one item for each key, in the same order. The item of a missing or hidden case has a nil view.
 func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, error) {
 	rows, err := b.Node.Cases.Rows(ctx, keys)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	found := make([]Item, len(rows))
+
+	items := make([]Item, len(rows))
 	for i := range rows {
-		if rows[i].Seq == 0 {
+		if isMissing := rows[i].Seq == 0; isMissing {
 			continue
 		}
-		if found[i], err = b.decode(ctx, &rows[i]); err != nil {
+		items[i], err = b.decode(ctx, &rows[i])
+		if err != nil {
 			return nil, err
 		}
 	}
-	return found, nil
-}
-
-// merge yields the loaded cases and those of the streams in one order.
-func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
-	for {
-		var batch []Item
-		var keys []store.Key
-		for len(batch) < b.batchSize() {
-			item, ok, err := b.next(ctx)
-			if err != nil {
-				return err
-			}
-			if !ok {
-				break
-			}
-			if batch = append(batch, item); item.View == nil {
-				keys = append(keys, store.Key{District: item.log, Case: uuid.MustParse(item.id)})
-			}
-		}
-		if len(batch) == 0 {
-			return nil
-		}
-		items, err := b.loadItems(ctx, keys)
-		if err != nil {
-			return err
-		}
-		for _, item := range batch {
-			if item.View == nil {
-				items[0].position = item.position
-				items[0].workload = item.workload
-				item, items = items[0], items[1:]
-			}
-			if item.View == nil || item.workload != nil && !item.workload.includes(&item) || !matchesQuery(b.q, &item.View.Case) || !b.matchesValues(&item) {
-				continue
-			}
-			if b.q.TakenInBy != "" && !slices.Contains(b.receivers, item.View.TakenInBy) {
-				continue
-			}
-			matches, err := b.matchesText(ctx, &item)
-			if err != nil {
-				return err
-			}
-			if !matches {
-				continue
-			}
-			matches, err = b.matchesHistory(ctx, &item)
-			if err != nil {
-				return err
-			}
-			if !matches {
-				continue
-			}
-			if !yield(item) {
-				return nil
-			}
-		}
-	}
-}
-
-// next removes and returns the first remaining item.
-func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
-	var from *summaryStream
-	if len(b.loaded) > 0 {
-		first, ok = b.loaded[0], true
-	}
-	for _, s := range b.streams {
-		if err := s.fill(ctx, b.Store); err != nil {
-			return first, false, err
-		}
-		if len(s.positions) > 0 && (!ok || b.follows(s.positions[0], first.position)) {
-			first = Item{position: s.positions[0], workload: s.workload}
-			ok = true
-			from = s
-		}
-	}
-	switch {
-	case from != nil:
-		from.positions = from.positions[1:]
-	case ok:
-		b.loaded = b.loaded[1:]
-	}
-	return first, ok, nil
-}
-
-// summaryStream reads the summaries of one district page by page.
-type summaryStream struct {
-	store.SummaryQuery
-	loaded    map[uuid.UUID]bool // cases to skip, because they were loaded
-	workload  *workload          // nil unless the query has Mine
-	matches   func(*store.Summary) bool
-	positions []position
-	more      bool
-}
-
-// includes reports whether the stream yields the case of a summary.
-func (s *summaryStream) includes(summary *store.Summary) bool {
-	return !s.loaded[summary.Case] && s.matches(summary) && (s.workload == nil || s.workload.mayInclude(summary))
-}
-
-// fill reads more pages while the stream has no position left.
-func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
-	for len(s.positions) == 0 && s.more {
-		rows, err := from.Summaries(ctx, s.SummaryQuery)
-		if err != nil {
-			return errmap.Wrap(err)
-		}
-		for i := range rows {
-			m := rows[i].PageKey(s.Order)
-			s.After = &m
-			if s.includes(&rows[i]) {
-				s.positions = append(s.positions, position{at: m.At, log: s.District, id: m.Case.String()})
-			}
-		}
-		s.more = len(rows) == s.Limit
-		s.Limit = min(2*s.Limit, snapshot.PageSize) // the last page was not enough
-	}
-	return nil
+	return items, nil
 }

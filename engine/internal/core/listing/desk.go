@@ -27,21 +27,25 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 
 // takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
 // If the query can match only open cases, or those opened in a period, it leaves out most of the others.
-func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) (ids []uuid.UUID, err error) {
-	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.q.Opened)}
-	if b.q.Open || b.q.Mine != "" {
+func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
+	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
+	if b.query.Open || b.query.Mine != "" {
 		filter.Status = store.Open
 	}
-	isFiltered := filter.Status == store.Open || b.q.Opened != view.TimeRange{}
+	isFiltered := filter.Status == store.Open || b.query.Opened != view.TimeRange{}
+
+	var ids []uuid.UUID
 	for _, receiver := range receivers {
 		text := record.TakenInSearchText(receiver)
 		found, err := b.Store.Search(ctx, log, text, math.MaxInt32)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
+
 		if len(found) > 0 && isFiltered {
 			filter.Search.Prefixes[0] = text
-			if found, err = b.keepMatching(ctx, filter, found); err != nil {
+			found, err = b.keepMatching(ctx, filter, found)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -56,32 +60,35 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	mayMatch := setOf(changed)
-	for s, err := range store.AllSummaries(ctx, b.Store, filter) {
+	for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		mayMatch[s.Case] = true
+		mayMatch[summary.Case] = true
 	}
+
 	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayMatch[id] }), nil
 }
 
 // asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
 func (b *builder) asksForTakenIn(logs []string) bool {
-	q := b.q
+	query := b.query
 	switch {
-	case !b.AdmitsDesks || q.Sample != nil:
+	case !b.AdmitsDesks || query.Sample != nil:
 		return false
-	case q.TakenInBy != "":
-		return slices.Contains(logs, q.TakenInBy)
-	case q.Mine != "" || b.addsTakenIn:
+	case query.TakenInBy != "":
+		return slices.Contains(logs, query.TakenInBy)
+	case query.Mine != "" || b.addsTakenIn:
 		return true
-	case b.IsOperator:
+	case b.IsOperator: // IDs and Text search only the caller's own desk, and the operator has none
 		return false
-	case q.IDs != nil:
-		return len(b.loaded) < len(q.IDs)
+	case query.IDs != nil:
+		return len(b.loaded) < len(query.IDs) // some are not found yet
+	default:
+		return query.Text != ""
 	}
-	return q.Text != ""
 }
 
 // collectElsewhere collects the matching cases that the desk of a query's district, or else of the caller's, took in
@@ -93,14 +100,23 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 		return nil
 	}
 	receivers, err := b.ForLookup().Districts.Logs(ctx, home)
-	if err != nil || !b.asksForTakenIn(receivers) {
+	if err != nil {
 		return err
 	}
-	if b.q.Mine != "" {
-		if isAtDesk, err := b.hasDeskInProvince(ctx, home, b.q.Mine); err != nil || !isAtDesk {
+	if !b.asksForTakenIn(receivers) {
+		return nil
+	}
+
+	if b.query.Mine != "" {
+		isAtDesk, err := b.hasDeskInProvince(ctx, home, b.query.Mine)
+		if err != nil {
 			return err
 		}
+		if !isAtDesk {
+			return nil
+		}
 	}
+
 	logs, err := b.rights.LogsInProvince(ctx, home)
 	if err != nil {
 		return err
@@ -109,64 +125,87 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 		if slices.Contains(listed, log) {
 			continue
 		}
-		ids, err := b.takenInIDs(ctx, log, receivers)
-		if err != nil {
-			return err
-		}
-		if ids, err = b.narrow(ctx, log, ids); err != nil {
-			return err
-		}
-		before := len(b.loaded)
-		if err := b.collectProjected(ctx, log, ids); err != nil {
-			return err
-		}
-		if err := b.keepDesksWork(ctx, home, before); err != nil {
+		if err := b.collectTakenInFor(ctx, log, home, receivers); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// collectTakenInFor is collectElsewhere for one log of another district. receivers are the logs of home's lineage.
+func (b *builder) collectTakenInFor(ctx context.Context, log, home string, receivers []string) error {
+	ids, err := b.takenInIDs(ctx, log, receivers)
+	if err != nil {
+		return err
+	}
+	ids, err = b.narrow(ctx, log, ids)
+	if err != nil {
+		return err
+	}
+
+	firstNew := len(b.loaded)
+	if err := b.collectProjected(ctx, log, ids); err != nil {
+		return err
+	}
+	return b.keepDesksWork(ctx, home, firstNew)
+}
+
 // hasDeskInProvince reports whether a district names a province, and an officer opens cases of any procedure in that
 // district. The worklists of all other officers read no other district.
 func (b *builder) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
-	state, err := b.rights.LineageInProvince(ctx, district)
-	if state == nil {
+	reg, err := b.rights.LineageInProvince(ctx, district)
+	if err != nil {
 		return false, err
 	}
-	org := state.Timeline.Latest()
+	if reg == nil {
+		return false, nil
+	}
+
+	org := reg.Timeline.Latest()
 	runs, err := b.Today.Districts.Procedures(ctx, org)
-	return slices.ContainsFunc(runs, func(m *procedure.Machine) bool { return authz.HasOpeningRole(org, m, officer) }), err
+	if err != nil {
+		return false, err
+	}
+	mayOpen := func(m *procedure.Machine) bool { return authz.HasOpeningRole(org, m, officer) }
+	return slices.ContainsFunc(runs, mayOpen), nil
 }
 
 // narrow keeps those cases of a log that Query.IDs or Query.Text selects. It reuses the slice.
 func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	query := b.query
 	switch {
-	case len(ids) == 0 || b.q.Mine != "":
+	case len(ids) == 0 || query.Mine != "": // Mine overrides IDs and Text
 		return ids, nil
-	case b.q.IDs != nil:
-		return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !slices.Contains(b.q.IDs, id.String()) }), nil
-	case b.q.Text == "":
+	case query.IDs != nil:
+		return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !slices.Contains(query.IDs, id.String()) }), nil
+	case query.Text == "":
 		return ids, nil
 	}
+
 	found, err := b.searchIDs(ctx, log, math.MaxInt32)
+	if err != nil {
+		return nil, err
+	}
 	isFound := setOf(found)
-	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !isFound[id] }), err
+	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !isFound[id] }), nil
 }
 
-// keepDesksWork removes from a worklist those cases of other districts, loaded from an index on, that do not wait for
-// the applicant at the desk of Query.Mine.
+// keepDesksWork filters b.loaded[from:], which are cases of another district, if the query is for a worklist. It keeps
+// only those that wait for the applicant at the desk of Query.Mine.
 func (b *builder) keepDesksWork(ctx context.Context, home string, from int) error {
-	if b.q.Mine == "" {
+	if b.query.Mine == "" {
 		return nil
 	}
+
 	kept := b.loaded[:from]
 	for _, item := range b.loaded[from:] {
-		isAtDesk, err := b.rights.IsAtDeskOf(ctx, home, b.q.Mine, item.Own.Machine, item.Own.File)
+		isAtDesk, err := b.rights.IsAtDeskOf(ctx, home, b.query.Mine, item.Own.Machine, item.Own.File)
 		if err != nil {
 			return err
 		}
-		if isAtDesk && deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant) && !item.View.Suspended {
+
+		waitsForApplicant := deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant)
+		if isAtDesk && waitsForApplicant && !item.View.Suspended {
 			item.View.Why = new(view.WhyWaiting)
 			kept = append(kept, item)
 		}

@@ -2,6 +2,7 @@ package listing
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/finding"
@@ -13,15 +14,65 @@ import (
 // AsksForLoops reports whether a query selects only the cases that are in a loop.
 func AsksForLoops(q *view.Query) bool { return q.Circulating || q.Between != [2]string{} }
 
+// matchesItem reports whether an item belongs in the list. It applies the filters that may read the store last. Some
+// filters also add to the item's view what they have found out.
+func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
+	if item.View == nil { // the case is missing or hidden
+		return false, nil
+	}
+	if item.workload != nil && !item.workload.includes(item) {
+		return false, nil
+	}
+	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) {
+		return false, nil
+	}
+	if b.query.TakenInBy != "" && !slices.Contains(b.receivers, item.View.TakenInBy) {
+		return false, nil
+	}
+
+	matches, err := b.matchesText(ctx, item)
+	if err != nil {
+		return false, err
+	}
+	if !matches {
+		return false, nil
+	}
+	return b.matchesHistory(ctx, item)
+}
+
 // matchesQuery applies the filters that need only the summary of a case.
 func matchesQuery(q *view.Query, c *view.Case) bool {
-	is := func(want, got string) bool { return want == "" || want == got }
+	fits := func(want, got string) bool { return want == "" || want == got }
 	holder := deref(c.Holder)
-	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, deref(c.Outcome)) &&
-		is(q.Unit, holder.Unit) && is(q.Officer, deref(holder.Officer)) &&
-		is(string(q.WaitsFor), deref(c.WaitsFor)) && is(q.Task, c.Task) && (q.Open == q.Ended || q.Ended == (c.Outcome != nil)) &&
-		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.External || c.External != nil) && (!q.Own || c.External == nil) &&
-		q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+
+	stageFits := fits(q.Procedure, c.Procedure) && fits(q.State, c.State) && fits(q.Outcome, deref(c.Outcome))
+	holderFits := fits(q.Unit, holder.Unit) && fits(q.Officer, deref(holder.Officer))
+	waitFits := fits(string(q.WaitsFor), deref(c.WaitsFor)) && fits(q.Task, c.Task)
+	if !stageFits || !holderFits || !waitFits || !matchesFlags(q, c) {
+		return false
+	}
+
+	return q.Due.Contains(deref(c.Due)) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
+}
+
+// matchesFlags is the part of matchesQuery for the boolean filters. Each selects only if it is set.
+func matchesFlags(q *view.Query, c *view.Case) bool {
+	isEnded := c.Outcome != nil
+	isExternal := c.External != nil
+	switch {
+	case q.Open != q.Ended && q.Ended != isEnded:
+		return false
+	case q.Overdue && !c.Overdue:
+		return false
+	case q.Suspended && !c.Suspended:
+		return false
+	case q.External && !isExternal:
+		return false
+	case q.Own && isExternal:
+		return false
+	default:
+		return true
+	}
 }
 
 // deref returns *p, or the zero value if p is nil.
@@ -32,46 +83,86 @@ func deref[T any](p *T) (v T) {
 	return v
 }
 
-func (b *builder) matchesSettlement(x finding.Settlement) bool {
-	q, month := b.q, view.Period(x.Month)
-	return q.Settled == "" || !x.At.IsZero() && b.firstMonth <= month && month <= b.lastMonth &&
-		(q.SettledBy == "" || q.SettledBy == x.Unit) && (!q.OnTime || !x.IsLate) && (!q.Late || x.IsLate)
+// matchesSettlement applies Query.Settled, and the filters that narrow it.
+func (b *builder) matchesSettlement(settled finding.Settlement) bool {
+	query := b.query
+	if query.Settled == "" {
+		return true
+	}
+
+	month := view.Period(settled.Month)
+	isInPeriod := !settled.At.IsZero() && b.firstMonth <= month && month <= b.lastMonth
+	unitFits := query.SettledBy == "" || query.SettledBy == settled.Unit
+	if !isInPeriod || !unitFits {
+		return false
+	}
+
+	if settled.IsLate {
+		return !query.OnTime
+	}
+	return !query.Late
 }
 
 // matchesSummary applies the filters that the store cannot apply to a summary.
-func (b *builder) matchesSummary(s *store.Summary) bool {
-	if b.q.Outcome != "" && s.Outcome != b.q.Outcome && s.Outcome != store.Uncounted {
+func (b *builder) matchesSummary(summary *store.Summary) bool {
+	// A voided case may be stored as uncounted. Its outcome is checked once it is loaded.
+	outcome := b.query.Outcome
+	if outcome != "" && summary.Outcome != outcome && summary.Outcome != store.Uncounted {
 		return false
 	}
-	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
-	x.Month, x.Unit = s.Group().Settlement()
-	return b.matchesSettlement(x) && (!AsksForLoops(b.q) || presenter.IsCirculating(s.Group()))
+
+	settled := finding.Settlement{At: summary.Settled, IsLate: summary.SettledLate}
+	settled.Month, settled.Unit = summary.Group().Settlement()
+	if !b.matchesSettlement(settled) {
+		return false
+	}
+
+	return !AsksForLoops(b.query) || presenter.IsCirculating(summary.Group())
 }
 
-// matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
+// matchesHistory applies the filters that need the journal of a case: on follow-ups, settlement and loops. It adds to
+// the item its follow-ups, and when it was settled.
 func (b *builder) matchesHistory(ctx context.Context, item *Item) (bool, error) {
-	q, c := b.q, item.Own
-	if q.FollowUp {
-		if hasAny, err := b.addFollowUps(ctx, item); err != nil || !hasAny {
+	query := b.query
+	if query.FollowUp {
+		hasFollowUps, err := b.addFollowUps(ctx, item)
+		if err != nil {
 			return false, err
 		}
-	}
-	if q.Settled == "" && !AsksForLoops(q) {
-		return true, nil
-	}
-	if c == nil {
-		x := item.External.Settlement()
-		item.View.Settled = &x.At
-		return !AsksForLoops(q) && b.matchesSettlement(x), nil
-	}
-	if err := b.read.AddJournal(ctx, c); err != nil {
-		return false, err
-	}
-	if q.Settled != "" {
-		x := finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).Result
-		if item.View.Settled = &x.At; !b.matchesSettlement(x) {
+		if !hasFollowUps {
 			return false, nil
 		}
 	}
-	return !AsksForLoops(q) || c.IsCirculating() && (q.Between == [2]string{} || presenter.IsBetween(new(c.Loop()), q.Between)), nil
+
+	asksForLoops := AsksForLoops(query)
+	if query.Settled == "" && !asksForLoops {
+		return true, nil
+	}
+
+	own := item.Own
+	if own == nil { // an external case has no journal, and is in no loop
+		settled := item.External.Settlement()
+		item.View.Settled = &settled.At
+		return !asksForLoops && b.matchesSettlement(settled), nil
+	}
+
+	if err := b.read.AddJournal(ctx, own); err != nil {
+		return false, err
+	}
+	if query.Settled != "" {
+		settled := finding.RowOf(own.History, own.Replacement, time.Time{}, own.History.Until).Result
+		item.View.Settled = &settled.At
+		if !b.matchesSettlement(settled) {
+			return false, nil
+		}
+	}
+	return !asksForLoops || isInLoop(own, query.Between), nil
+}
+
+// isInLoop reports whether a case circulates between two units or, if between is zero, between any.
+func isInLoop(c *presenter.Case, between [2]string) bool {
+	if !c.IsCirculating() {
+		return false
+	}
+	return between == [2]string{} || presenter.IsBetween(new(c.Loop()), between)
 }

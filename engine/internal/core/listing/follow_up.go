@@ -15,56 +15,68 @@ import (
 
 // collectFollowUps collects the cases of a district that may match Query.FollowUp.
 func (b *builder) collectFollowUps(ctx context.Context, district string) error {
-	d, err := b.District(ctx, district)
+	described, err := b.District(ctx, district)
 	if err != nil {
 		return err
 	}
+
+	// Findings go only to heads and their substitutes.
 	officer := b.Who.Officer
-	org := d.Organisation()
+	org := described.Organisation()
 	if !org.HeadsAnyUnit(officer) && !slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit) {
 		return nil
 	}
-	before := len(b.streams)
+
+	firstNew := len(b.streams)
 	if err := b.collectFromSummaries(ctx, district); err != nil {
 		return err
 	}
-	for _, stream := range b.streams[before:] {
-		stream.matches = func(s *store.Summary) bool { return b.matchesSummary(s) && mayFollowUp(org, officer, s, b.At) }
+	for _, stream := range b.streams[firstNew:] {
+		stream.matches = func(summary *store.Summary) bool {
+			return b.matchesSummary(summary) && mayFollowUp(org, officer, summary, b.At)
+		}
 	}
 	return nil
 }
 
 // mayFollowUp reports whether a summary can be of a case with a finding that goes to an officer. A summary merges the
 // parties of all findings, so it decides only if each unit alone has the same recipients as all parties together.
-func mayFollowUp(org *organisation.View, officer string, s *store.Summary, now time.Time) bool {
-	var units, named []string
-	for party := range strings.FieldsSeq(s.AwaitsAnswerFrom) {
+func mayFollowUp(org *organisation.View, officer string, summary *store.Summary, now time.Time) bool {
+	var units, officers []string
+	for party := range strings.FieldsSeq(summary.AwaitsAnswerFrom) {
 		if unit, isUnit := strings.CutSuffix(party, "/"); isUnit {
 			units = append(units, unit)
 		} else {
-			named = append(named, party)
+			officers = append(officers, party)
 		}
 	}
-	heads := org.HeadsOver(units, named, now)
-	return slices.Contains(heads, officer) || slices.ContainsFunc(units, func(unit string) bool {
+
+	heads := org.HeadsOver(units, officers, now)
+	if slices.Contains(heads, officer) {
+		return true
+	}
+
+	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
-	})
+	}
+	return slices.ContainsFunc(units, mayGoElsewhere)
 }
 
 // addFollowUps adds to a listed case the findings that go to the caller, and reports whether there are any.
 func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
-	c := item.Own
-	if c == nil || c.File.Ended() {
+	own := item.Own
+	if own == nil || own.File.Ended() {
 		return false, nil
 	}
 	who := b.Who
-	if who.District != c.File.District && who.District != c.Organisation().ContinuedBy() {
+	if who.District != own.File.District && who.District != own.Organisation().ContinuedBy() {
 		return false, nil // an officer with the same id there is somebody else
 	}
-	if err := b.read.AddJournal(ctx, c); err != nil {
+
+	if err := b.read.AddJournal(ctx, own); err != nil {
 		return false, err
 	}
-	item.View.FollowUp = c.FindingsFor(who.Officer)
+	item.View.FollowUp = own.FindingsFor(who.Officer)
 	slices.SortStableFunc(item.View.FollowUp, compareFollowUps)
 	return len(item.View.FollowUp) > 0, nil
 }

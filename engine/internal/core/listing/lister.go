@@ -50,26 +50,28 @@ func (item *Item) Key() store.Key { return record.CaseKey(item.log, item.id) }
 
 // Page returns the cases of one page, and the cursor of the next or "".
 func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
-	b := builder{Lister: l, q: q}
+	b := builder{Lister: l, query: q}
 	return b.page(ctx, district)
 }
 
 // PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its register of
 // applications shows too.
-func (l *Lister) PageWithTakenIn(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
-	b := builder{Lister: l, q: q, addsTakenIn: true}
+func (l *Lister) PageWithTakenIn(
+	ctx context.Context, district string, q *view.Query,
+) (page []Item, next string, err error) {
+	b := builder{Lister: l, query: q, addsTakenIn: true}
 	return b.page(ctx, district)
 }
 
 // All yields the matching cases in order, whatever the query's limit, until yield returns false.
 func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield func(Item) bool) error {
-	b := builder{Lister: l, q: q}
+	b := builder{Lister: l, query: q}
 	return b.list(ctx, district, yield)
 }
 
 // Load returns the items of some cases, in the given order. It omits those that are missing or hidden.
 func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
-	b := builder{Lister: l, q: new(view.Query)}
+	b := builder{Lister: l, query: new(view.Query)}
 	for _, k := range keys {
 		if err := b.collectProjected(ctx, k.District, []uuid.UUID{k.Case}); err != nil {
 			return nil, err
@@ -80,32 +82,43 @@ func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
 
 // Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It is for
 // figures, so it visits no confidential case, whoever the caller is. Exactly one of visit's arguments is not nil.
-func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit func(*presenter.Case, *presenter.ExternalCase) bool) error {
+func (l *Lister) Each(
+	ctx context.Context, district string, q view.Query, visit func(*presenter.Case, *presenter.ExternalCase) bool,
+) error {
 	visited := 0
 	return l.All(ctx, district, &q, func(item Item) bool {
 		if item.Own != nil && item.Own.Machine.Confidential {
 			return true
 		}
+
 		visited++
-		return visit(item.Own, item.External) && visited != q.Limit
+		wantsMore := visit(item.Own, item.External)
+		return wantsMore && visited != q.Limit // a limit of 0 is never reached
 	})
 }
 
 // CountLogs counts the cases in each group of logs from their summaries, except confidential ones, and returns the
-// counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
-func (l *Lister) CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
-	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+// counts in the order of the groups. recounted replaces the counts of some logs, and may be nil. If some logs do not
+// answer, it returns the counts of the others together with the error.
+func (l *Lister) CountLogs(
+	ctx context.Context, groups [][]string, by store.Grouping, recounted map[string][]store.Count,
+) ([][]store.Count, error) {
+	count := func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
 		return l.Node.Summaries.Count(ctx, logs, l.At, by)
-	})
+	}
+	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(groups...), count)
+
 	byLog := map[string][]store.Count{}
-	all := make([][]store.Count, len(logs))
-	for _, part := range append(parts, recounted) {
+	for _, part := range parts {
 		maps.Copy(byLog, part)
 	}
-	for i := range logs {
-		for _, log := range logs[i] {
-			all[i] = append(all[i], byLog[log]...)
+	maps.Copy(byLog, recounted)
+
+	byGroup := make([][]store.Count, len(groups))
+	for i, logs := range groups {
+		for _, log := range logs {
+			byGroup[i] = append(byGroup[i], byLog[log]...)
 		}
 	}
-	return all, errmap.Wrap(err)
+	return byGroup, errmap.Wrap(err)
 }

@@ -50,26 +50,31 @@ func (p position) cursor(o view.Order) string {
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
 
-func parseCursor(text string, o view.Order) (p position, ok bool) {
+// parseCursor is the inverse of position.cursor. It rejects a cursor that belongs to another order.
+func parseCursor(text string, order view.Order) (p position, ok bool) {
 	parts := strings.SplitN(text, ":", 4)
-	if len(parts) != 4 || parts[0] != string(o) {
+	if len(parts) != 4 || parts[0] != string(order) {
+		return position{}, false
+	}
+
+	at, isOverdue := strings.CutPrefix(parts[1], overduePrefix)
+	p = position{log: parts[2], id: parts[3], isOverdue: isOverdue}
+	if at == "" {
+		return p, true
+	}
+
+	micros, err := strconv.ParseInt(at, 10, 64)
+	if err != nil {
 		return p, false
 	}
-	p.log, p.id = parts[2], parts[3]
-	parts[1], p.isOverdue = strings.CutPrefix(parts[1], overduePrefix)
-	if parts[1] != "" {
-		us, err := strconv.ParseInt(parts[1], 10, 64)
-		if err != nil {
-			return p, false
-		}
-		p.at = time.UnixMicro(us).UTC()
-	}
+	p.at = time.UnixMicro(micros).UTC()
 	return p, true
 }
 
+// compare orders two positions in the direction of the list.
 func (b *builder) compare(x, y position) int {
 	if b.descending {
-		x, y = y, x
+		return y.compare(x)
 	}
 	return x.compare(y)
 }
@@ -77,26 +82,37 @@ func (b *builder) compare(x, y position) int {
 // follows reports whether y comes after x.
 func (b *builder) follows(x, y position) bool { return b.compare(x, y) < 0 }
 
+// positionOf returns the position of a loaded case in the order of the list.
 func (b *builder) positionOf(c *view.ListedCase) position {
 	p := position{log: c.District, id: c.ID}
 	if c.External != nil {
 		p.log += externalSuffix
 	}
-	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: deref(c.Due), store.ByChange: c.At}[b.order]
-	if b.q.Order == view.ByUrgency {
+
+	switch {
+	case b.query.Order == view.ByUrgency:
 		p.at = c.Deadline(b.At)
 		p.isOverdue = c.ResultOverdue
+	case b.order == store.ByOpening:
+		p.at = c.Opened
+	case b.order == store.ByDue:
+		p.at = deref(c.Due)
+	case b.order == store.ByChange:
+		p.at = c.At
 	}
 	return p
 }
 
 // pageKey translates a cursor into the key after which a district's summaries continue.
 func (b *builder) pageKey(after position, district string) *store.PageKey {
-	m := store.PageKey{At: after.at}
-	if after.log == district {
-		m.Case, _ = uuid.Parse(after.id) // a made-up cursor starts anywhere
-	} else if after.log > district {
-		m.Case = uuid.Max
+	// Cases with the same time sort by log, and then by id. So at the cursor's time, all cases of
+	// an earlier log sort before the cursor, and all cases of a later log after it.
+	key := store.PageKey{At: after.at}
+	switch {
+	case district == after.log:
+		key.Case, _ = uuid.Parse(after.id) // a made-up cursor starts anywhere
+	case district < after.log:
+		key.Case = uuid.Max
 	}
-	return &m
+	return &key
 }

@@ -20,51 +20,82 @@ import (
 
 // ResolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to
 // list, or "" for all that the caller may see. A filter by officer implies that officer's district.
-func (l *Lister) ResolveQuery(ctx context.Context, q *view.Query) (district string, err error) {
-	if district = l.Within; q.Mine != "" {
-		district, q.Mine, err = l.find.OfficerFor(ctx, auth.OpWorkList, q.Mine)
-		l.rights.ActAs(q.Mine)
-	} else if _, err = l.rights.DistrictsFor(ctx, auth.OpCaseList); err == nil && q.Officer != "" && district == "" {
-		district, _, err = l.find.ResolveOfficer(ctx, q.Officer)
-		err = errmap.AsInvalid(err)
-	}
+func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district string, err error) {
+	district, err = l.authoriseQuery(ctx, query)
 	if err != nil {
 		return "", err
 	}
-	if err := l.find.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
+
+	err = l.find.ResolveFilters(ctx, district, &query.Procedure, &query.State, &query.Unit, &query.Officer)
+	if err != nil {
 		return district, err
 	}
-	if q.TakenInBy != "" {
-		if q.TakenInBy, err = l.find.ResolveDistrict(ctx, q.TakenInBy); err != nil {
+	if query.TakenInBy != "" {
+		query.TakenInBy, err = l.find.ResolveDistrict(ctx, query.TakenInBy)
+		if err != nil {
 			return district, errmap.AsInvalid(err)
 		}
 	}
-	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
-		if err := l.checkSearchable(ctx, q.Procedure, field); err != nil {
+
+	for _, field := range slices.Sorted(maps.Keys(query.Values)) {
+		if err := l.checkSearchable(ctx, query.Procedure, field); err != nil {
 			return district, err
 		}
 	}
 	return district, nil
 }
 
+// authoriseQuery checks the right to ask a query, and returns the district to list. It replaces Query.Mine with an id.
+func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (district string, err error) {
+	if query.Mine != "" {
+		district, query.Mine, err = l.find.OfficerFor(ctx, auth.OpWorkList, query.Mine)
+		if err != nil {
+			return "", err
+		}
+		l.rights.ActAs(query.Mine) // the operator sees only the confidential cases that this officer would
+		return district, nil
+	}
+
+	if _, err := l.rights.DistrictsFor(ctx, auth.OpCaseList); err != nil {
+		return "", err
+	}
+	if query.Officer == "" || l.Within != "" {
+		return l.Within, nil
+	}
+
+	// An officer's id means something only within their district.
+	district, _, err = l.find.ResolveOfficer(ctx, query.Officer)
+	if err != nil {
+		return "", errmap.AsInvalid(err)
+	}
+	return district, nil
+}
+
 // checkSearchable returns an ErrInvalid unless a version of a procedure, or for "" of any, makes a field searchable.
 func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) error {
-	candidates, err := l.Node.Machines.Mentioning(ctx, "search", field, procedure) // compiling a whole catalogue takes seconds
+	// Compile only the versions whose text mentions the field: a whole catalogue would take seconds.
+	candidates, err := l.Node.Machines.Mentioning(ctx, "search", field, procedure)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+
 	for _, rulesHash := range slices.Backward(candidates) {
 		m, err := l.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		if f := m.Field(field); f != nil && f.Search && (procedure == "" || m.Name == procedure) {
+		if procedure != "" && m.Name != procedure {
+			continue
+		}
+		if declared := m.Field(field); declared != nil && declared.Search {
 			return nil
 		}
 	}
+
 	return &errs.Error{
-		Kind: errs.ErrInvalid, Message: i18n.T("cases cannot be found by the field «%s»", field),
-		Hint: i18n.T("name a field that the procedure declares with search: true"),
+		Kind:    errs.ErrInvalid,
+		Message: i18n.T("cases cannot be found by the field «%s»", field),
+		Hint:    i18n.T("name a field that the procedure declares with search: true"),
 	}
 }
 
@@ -72,110 +103,171 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 const maxPortalCases = 1000
 
 // ConfineQuery narrows a query to what the caller may list, if that is a service.
-func (l *Lister) ConfineQuery(ctx context.Context, q *view.Query) (err error) {
+func (l *Lister) ConfineQuery(ctx context.Context, query *view.Query) (err error) {
 	who := l.Who
 	if who.Service == nil {
 		return nil
 	}
-	if q.Own = true; !who.IsOutsider() {
+	query.Own = true // a service sees no external case
+	if !who.IsOutsider() {
 		return nil
 	}
-	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || AsksForLoops(q) || q.FollowUp || q.SettledBy != "" || q.Applicants || q.Details {
+
+	if needsOfficer(query) {
 		return errs.New(errs.ErrDenied, "a service may search like this only for an officer")
 	}
 	if who.IsApplicant() {
-		q.IDs, err = l.applicantsCases(ctx)
-	} else if !who.HasTask(q.Task) {
-		err = errs.New(errs.ErrDenied, "a service lists only the cases of one of its own tasks").
+		query.IDs, err = l.applicantsCases(ctx)
+		return err
+	}
+	if !who.HasTask(query.Task) {
+		return errs.New(errs.ErrDenied, "a service lists only the cases of one of its own tasks").
 			WithHint("name the task, or specify whom the service acts for")
 	}
-	return err
+	return nil
 }
 
-// applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
+// needsOfficer reports whether a query has a field that a service may set only when it acts for an officer.
+func needsOfficer(q *view.Query) bool {
+	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil
+	namesPeople := q.Mine != "" || q.Officer != ""
+	namesOffices := q.Unit != "" || q.TakenInBy != "" || q.SettledBy != ""
+	asksForFindings := AsksForLoops(q) || q.FollowUp
+	asksForExtras := q.Applicants || q.Details
+
+	namesStaff := namesPeople || namesOffices
+	return picksCases || namesStaff || asksForFindings || asksForExtras
+}
+
+// applicantsCases returns the ids of the cases that may be those of the caller's applicant. Without an error the result
+// is never nil, because a nil Query.IDs selects all cases.
 func (l *Lister) applicantsCases(ctx context.Context) ([]string, error) {
-	who, all := l.Who, []string{}
+	who := l.Who
+	caseIDs := []string{}
 	logs, err := l.Districts.Logs(ctx, who.District)
+	if err != nil {
+		return caseIDs, err
+	}
+
 	for _, log := range logs {
 		secret, err := l.Secret(ctx, log)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
+
 		for _, name := range who.Service.Procedures {
-			ids, err := l.Store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
+			handle := record.Handle(secret, name, who.Applicant)
+			ids, err := l.Store.CasesByHandle(ctx, log, handle, maxPortalCases)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
 			for _, id := range ids {
-				all = append(all, id.String())
+				caseIDs = append(caseIDs, id.String())
 			}
 		}
 	}
-	return all, err
+	return caseIDs, nil
 }
 
 // parseQuery validates the query, and parses its order and cursor.
 func (b *builder) parseQuery() error {
-	if b.q.Order == "" {
-		switch {
-		case b.q.Mine != "":
-			b.q.Order = view.ByUrgency
-		case b.q.Text != "":
-			b.q.Order = "-" + view.ByOpening
-		default:
-			b.q.Order = view.ByOpening
-		}
-	}
-	by, descending := strings.CutPrefix(string(b.q.Order), "-")
-	if b.q.Order == view.ByUrgency {
-		by = string(view.ByDue) // see collectPastDeadline
-	}
-	at := slices.Index(view.Orders[:3], view.Order(by))
-	if at < 0 {
-		return errs.New(errs.ErrInvalid, "no sort order «%s»", string(b.q.Order)).
-			WithHint("choose urgency, opened, due or changed; put - before a time for the latest first")
-	}
-	b.order = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at]
-	b.descending = descending
-	if b.q.Open && b.q.Ended {
-		return errs.New(errs.ErrInvalid,
-			"a case cannot be both open and ended; choose one")
-	}
-	if !b.q.WaitsFor.Valid() {
-		return errs.New(errs.ErrInvalid, "a case cannot wait for «%s»", string(b.q.WaitsFor)).
-			WithHint("choose applicant, agency, child, date or program")
-	}
-	if o := b.q.Outcome; o != view.OutcomeEnded && o != view.OutcomeUnlisted && !procedure.Outcome(o).Valid() {
-		return errs.New(errs.ErrInvalid, "no outcome «%s»", o).
-			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
-	}
-	if b.q.Limit < 0 {
-		return errs.New(errs.ErrInvalid, "the maximum number of cases cannot be negative").
-			WithHint("use 0 for all")
-	}
-	if err := b.parseSettled(); err != nil || b.q.After == "" {
+	if err := b.parseOrder(); err != nil {
 		return err
 	}
-	after, ok := parseCursor(b.q.After, b.q.Order)
-	if b.after = &after; !ok {
-		return errs.New(errs.ErrInvalid, "«%s» is not a cursor of this list", b.q.After).
+	if err := checkFilters(b.query); err != nil {
+		return err
+	}
+	if err := b.parseSettled(); err != nil {
+		return err
+	}
+	if b.query.After == "" {
+		return nil
+	}
+
+	after, ok := parseCursor(b.query.After, b.query.Order)
+	if !ok {
+		return errs.New(errs.ErrInvalid, "«%s» is not a cursor of this list", b.query.After).
 			WithHint("use next from the previous page, with the same sort order")
+	}
+	b.after = &after
+	return nil
+}
+
+// parseOrder fills in the default of Query.Order, and translates the order for the store.
+func (b *builder) parseOrder() error {
+	query := b.query
+	if query.Order == "" {
+		switch {
+		case query.Mine != "":
+			query.Order = view.ByUrgency
+		case query.Text != "":
+			query.Order = "-" + view.ByOpening
+		default:
+			query.Order = view.ByOpening
+		}
+	}
+	if query.Order == view.ByUrgency {
+		b.order = store.ByDue // see collectPastDeadline
+		return nil
+	}
+
+	by, descending := strings.CutPrefix(string(query.Order), "-")
+	switch view.Order(by) {
+	case view.ByOpening:
+		b.order = store.ByOpening
+	case view.ByDue:
+		b.order = store.ByDue
+	case view.ByChange:
+		b.order = store.ByChange
+	default:
+		return errs.New(errs.ErrInvalid, "no sort order «%s»", string(query.Order)).
+			WithHint("choose urgency, opened, due or changed; put - before a time for the latest first")
+	}
+	b.descending = descending
+	return nil
+}
+
+// checkFilters returns an ErrInvalid if the filters of a query contradict each other, or have impossible values.
+func checkFilters(q *view.Query) error {
+	if q.Open && q.Ended {
+		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")
+	}
+	if !q.WaitsFor.Valid() {
+		return errs.New(errs.ErrInvalid, "a case cannot wait for «%s»", string(q.WaitsFor)).
+			WithHint("choose applicant, agency, child, date or program")
+	}
+
+	isExternalOutcome := q.Outcome == view.OutcomeEnded || q.Outcome == view.OutcomeUnlisted
+	if !isExternalOutcome && !procedure.Outcome(q.Outcome).Valid() {
+		return errs.New(errs.ErrInvalid, "no outcome «%s»", q.Outcome).
+			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
+	}
+
+	if q.Limit < 0 {
+		return errs.New(errs.ErrInvalid, "the maximum number of cases cannot be negative").
+			WithHint("use 0 for all")
 	}
 	return nil
 }
 
 // parseSettled checks the filters of settled cases, and records the months of their period.
 func (b *builder) parseSettled() error {
-	q := b.q
-	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
-		return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
-	}
-	if q.Settled == "" {
+	query := b.query
+	if query.Settled == "" {
+		if query.SettledBy != "" || query.OnTime || query.Late {
+			return errs.New(errs.ErrInvalid, "a filter on how cases were settled needs a period")
+		}
 		return nil
 	}
-	first, last, err := presenter.ParsePeriod(q.Settled)
-	b.firstMonth = view.MonthOf(first)
-	b.lastMonth = view.MonthOf(last)
-	b.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
-	return err
+
+	firstDay, lastDay, err := presenter.ParsePeriod(query.Settled)
+	if err != nil {
+		return err
+	}
+	b.firstMonth = view.MonthOf(firstDay)
+	b.lastMonth = view.MonthOf(lastDay)
+
+	// The day before, in UTC, begins before the period does in any time zone.
+	b.settledFrom = calendar.Offset(0).Zone().At(firstDay-1, 0)
+	return nil
 }

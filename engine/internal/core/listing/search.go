@@ -22,59 +22,71 @@ import (
 // minNameLength is the fewest letters with which a name is searched.
 const minNameLength = 2
 
-// collectByText collects the cases of a district that Query.Text or Query.Values finds. External cases are found by their code and by
-// the applicant in their lists.
+// collectByText collects the cases of a district that Query.Text or Query.Values finds. External cases are found by
+// their code and by the applicant in their lists.
 //
 // Personal values are searched where they are stored, outside the journal. So an erased
 // value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (b *builder) collectByText(ctx context.Context, district string) error {
-	err := b.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return b.matchesCode(d.Code()) || matchesExternal(&b.search, d) })
-	if err != nil {
+	isFound := func(external *presenter.ExternalCase) bool {
+		return b.matchesCode(external.Code()) || matchesExternal(&b.search, external)
+	}
+	if err := b.collectExternalCases(ctx, district, isFound); err != nil {
 		return err
 	}
+
+	// A common name finds too many cases to load up front. They are paged through the summaries instead.
 	ids, err := b.searchIDs(ctx, district, b.directBudget+1)
 	if err != nil {
 		return err
 	}
-	if len(ids) > b.directBudget { // a common name
+	if len(ids) > b.directBudget {
 		b.directBudget = 0
 		return b.collectFromSummaries(ctx, district)
 	}
-	if ids, err = b.withKeyed(ctx, district, ids); err != nil {
+
+	ids, err = b.withKeyed(ctx, district, ids)
+	if err != nil {
 		return err
 	}
-	before := len(b.loaded)
-	err = b.collectProjected(ctx, district, ids)
-	b.directBudget -= len(b.loaded) - before
-	return err
+
+	loadedBefore := len(b.loaded)
+	if err := b.collectProjected(ctx, district, ids); err != nil {
+		return err
+	}
+	b.directBudget -= len(b.loaded) - loadedBefore
+	return nil
 }
 
 // withKeyed adds to the ids that a search found the cases of a district whose key is the text.
 func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
-	text := strings.TrimSpace(b.q.Text)
-	if !lookup.IsKey(text) {
+	key := strings.TrimSpace(b.query.Text)
+	if !lookup.IsKey(key) {
 		return ids, nil
 	}
-	logs, err := b.Districts.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
+
+	// Start from every log of the lineage: a replacement may have taken the key of an earlier district's case.
+	logs, err := b.Districts.Logs(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	for _, log := range logs {
-		first := store.Key{District: log, Case: lookup.KeyedID(log, text)}
+		first := store.Key{District: log, Case: lookup.KeyedID(log, key)}
 		rows, err := b.Node.Cases.Rows(ctx, []store.Key{first})
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if rows[0].Seq == 0 {
+		if isMissing := rows[0].Seq == 0; isMissing {
 			continue
 		}
-		holders, err := b.find.KeyHolders(ctx, first, text)
+
+		holders, err := b.find.KeyHolders(ctx, first, key)
 		if err != nil {
 			return nil, err
 		}
-		for _, k := range holders {
-			if k.District == district && !slices.Contains(ids, k.Case) {
-				ids = append(ids, k.Case)
+		for _, holder := range holders {
+			if holder.District == district && !slices.Contains(ids, holder.Case) {
+				ids = append(ids, holder.Case)
 			}
 		}
 	}
@@ -83,39 +95,50 @@ func (b *builder) withKeyed(ctx context.Context, district string, ids []uuid.UUI
 
 // parseSearch parses a search text as the end of a number, and as words of a name. The
 // words are searched in both orders, to match the name's beginning or its end.
-func parseSearch(text string) (terms store.SearchTerms) {
-	terms.NumberEnd, _ = lookup.ParseNumberEnd(strings.TrimSpace(strings.ReplaceAll(i18n.Plain(text), "–", "-")))
-	if words := record.SearchWords(text); len(strings.Join(words, "")) >= minNameLength {
-		terms.Prefixes[0] = strings.Join(words, " ")
-		if slices.Reverse(words); len(words) > 1 {
-			terms.Prefixes[1] = strings.Join(words, " ")
-		}
+func parseSearch(text string) store.SearchTerms {
+	var terms store.SearchTerms
+	number := strings.TrimSpace(strings.ReplaceAll(i18n.Plain(text), "–", "-"))
+	terms.NumberEnd, _ = lookup.ParseNumberEnd(number) // zero if the text is no number
+
+	words := record.SearchWords(text)
+	if len(strings.Join(words, "")) < minNameLength {
+		return terms
+	}
+
+	terms.Prefixes[0] = strings.Join(words, " ")
+	if len(words) > 1 {
+		slices.Reverse(words)
+		terms.Prefixes[1] = strings.Join(words, " ")
 	}
 	return terms
 }
 
 // matchesExternal reports whether a search finds an external case by its applicant's name or telephone number, as it
 // would find one of our cases.
-func matchesExternal(terms *store.SearchTerms, d *presenter.ExternalCase) bool {
-	last := d.Last()
-	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
+func matchesExternal(terms *store.SearchTerms, external *presenter.ExternalCase) bool {
+	last := external.Last()
+	values := slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone))
+	return slices.ContainsFunc(values, terms.Matches)
 }
 
-// searchIDs returns at most limit cases in a district's log that the text finds.
+// searchIDs returns at most limit cases in a district's log that the text finds. It checks no right; matchesText does.
 func (b *builder) searchIDs(ctx context.Context, district string, limit int) (ids []uuid.UUID, err error) {
-	if id, err := uuid.Parse(strings.TrimSpace(b.q.Text)); err == nil {
+	if id, err := uuid.Parse(strings.TrimSpace(b.query.Text)); err == nil {
 		return []uuid.UUID{id}, nil
 	}
+
 	if b.search.NumberEnd.Count > 0 {
-		if ids, err = b.Store.CasesByNumberEnd(ctx, district, b.search.NumberEnd, limit); err != nil {
+		ids, err = b.Store.CasesByNumberEnd(ctx, district, b.search.NumberEnd, limit)
+		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
 	}
-	for _, text := range b.search.Prefixes {
-		if text == "" || len(ids) == limit {
+
+	for _, prefix := range b.search.Prefixes {
+		if prefix == "" || len(ids) == limit {
 			continue
 		}
-		more, err := b.Store.Search(ctx, district, text, limit)
+		more, err := b.Store.Search(ctx, district, prefix, limit)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -129,52 +152,83 @@ func (b *builder) matchesNumber(c *view.ListedCase) bool {
 	if c.External != nil {
 		return b.matchesCode(c.ID)
 	}
-	text := strings.TrimSpace(b.q.Text)
+
+	text := strings.TrimSpace(b.query.Text)
 	if c.Key != "" && c.Key == norm.NFC.String(text) {
 		return true
 	}
 	if id, err := uuid.Parse(text); err == nil {
 		return c.ID == id.String()
 	}
-	n, ok := store.ParseNumber(c.Number)
-	return ok && n.EndsWith(b.search.NumberEnd)
+
+	number, ok := store.ParseNumber(c.Number)
+	return ok && number.EndsWith(b.search.NumberEnd)
 }
 
 // matchesCode reports whether the code of an external case ends with the text.
 func (b *builder) matchesCode(code string) bool {
-	end := i18n.Fold(strings.TrimSpace(b.q.Text))
+	end := i18n.Fold(strings.TrimSpace(b.query.Text))
 	return len(end) >= lookup.MinIDLength && strings.HasSuffix(i18n.Fold(code), end)
 }
 
-// matchesText reports whether the text, if there is one, finds a case for this caller.
+// matchesText reports whether the text, if there is one, finds a collected case for this caller. A match on a personal
+// value counts only if the caller may read that value.
 func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
-	if b.q.Text == "" || b.search == (store.SearchTerms{}) || b.matchesNumber(item.View) {
+	hasTerms := b.query.Text != "" && b.search != store.SearchTerms{}
+	if !hasTerms || b.matchesNumber(item.View) {
 		return true, nil
 	}
-	if item.External != nil {
+	if item.External != nil { // its code does not match, so it was found by its applicant
 		return b.rights.MayReadExternalCase(ctx, item.External)
 	}
-	m, file := item.Own.Machine, item.Own.File
+
+	// Searchable fields are not personal, so a match on one needs no right.
+	m := item.Own.Machine
+	file := item.Own.File
 	if slices.ContainsFunc(record.FieldSearchValues(m, file.Data), b.search.Matches) {
 		return true, nil
 	}
-	mayBeStale := len(file.Former) > 0 || slices.ContainsFunc(m.Fields, func(f procedure.Field) bool { return f.Search })
-	if may, err := b.rights.MayRead(ctx, m, file); err != nil || !may || !item.needsTextCheck && !mayBeStale {
-		return may, err
+
+	mayRead, err := b.rights.MayRead(ctx, m, file)
+	if err != nil {
+		return false, err
 	}
+	if !mayRead {
+		return false, nil
+	}
+
+	// The index may have found the case by a value that a field no longer has, or by a field that
+	// only a former version made searchable. If neither is possible, it found a personal value.
+	hasSearchableField := slices.ContainsFunc(m.Fields, func(field procedure.Field) bool { return field.Search })
+	mayBeStale := hasSearchableField || len(file.Former) > 0
+	if !item.needsTextCheck && !mayBeStale {
+		return true, nil
+	}
+
 	private, err := b.Store.Private(ctx, item.log, uuid.MustParse(item.id))
-	return slices.ContainsFunc(slices.DeleteFunc(private, record.IsFieldSearchValue), b.search.Matches), errmap.Wrap(err)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	personal := slices.DeleteFunc(private, record.IsFieldSearchValue)
+	return slices.ContainsFunc(personal, b.search.Matches), nil
 }
 
 // matchesValues reports whether a case has all of Query.Values now.
 func (b *builder) matchesValues(item *Item) bool {
-	for name, value := range b.q.Values {
-		if item.Own == nil || !slices.ContainsFunc(item.Own.File.Data, func(d casefile.Datum) bool {
-			f := item.Own.Machine.Field(d.Name)
-			return d.Name == name && f != nil && f.Search && norm.NFC.String(d.Input().Text) == norm.NFC.String(value)
-		}) {
+	for name, value := range b.query.Values {
+		if item.Own == nil || !hasSearchableValue(item.Own, name, value) {
 			return false
 		}
 	}
 	return true
+}
+
+// hasSearchableValue reports whether a field of a case is declared searchable, and has a value now.
+func hasSearchableValue(c *presenter.Case, name, value string) bool {
+	if field := c.Machine.Field(name); field == nil || !field.Search {
+		return false
+	}
+	return slices.ContainsFunc(c.File.Data, func(datum casefile.Datum) bool {
+		return datum.Name == name && norm.NFC.String(datum.Input().Text) == norm.NFC.String(value)
+	})
 }

@@ -25,71 +25,90 @@ import (
 // front: those whose summaries are out of date; those with a finding that the officer must
 // answer, which may have ended or be held by others; and the open confidential ones.
 func (b *builder) collectWork(ctx context.Context, district string) error {
-	d, err := b.District(ctx, district)
+	described, err := b.District(ctx, district)
 	if err != nil {
 		return err
 	}
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
 	}
-	w := workload{org: d.Organisation(), names: d.Names, now: b.At, people: []string{b.q.Mine}, admits: map[string]bool{}}
-	w.people = append(w.people, w.org.StandsInFor(b.q.Mine, b.At)...)
-	for _, u := range w.org.Units() {
-		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool { return u.Head == p || u.ListsOfficer(p) }) {
-			w.units = append(w.units, u.ID)
-		}
-	}
+	work := newWorkload(described, b.query.Mine, b.At)
+
 	changed, err := b.Node.Summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if w.asked, err = b.casesAwaitingAnswer(ctx, w.org, district, changed); err != nil {
+	work.asked, err = b.casesAwaitingAnswer(ctx, work.org, district, changed)
+	if err != nil {
 		return err
 	}
-	loaded := setOf(changed)
-	for id := range w.asked {
-		loaded[id] = true
+
+	upFront := setOf(changed)
+	for id := range work.asked {
+		upFront[id] = true
 	}
-	if err := b.addOpenConfidential(ctx, d, loaded); err != nil {
+	if err := b.addOpenConfidential(ctx, described, upFront); err != nil {
 		return err
 	}
-	if err := b.collectByID(ctx, district, slices.Collect(maps.Keys(loaded))); err != nil {
+	if err := b.collectByID(ctx, district, slices.Collect(maps.Keys(upFront))); err != nil {
 		return err
 	}
-	for _, item := range b.loaded {
-		if own := item.Own; own != nil {
-			item.View.Confirms = w.confirms(own)
-			w.admits[own.File.ID] = deref(item.View.Holder).LacksReader && casefile.MayAdmit(own.Machine, own.Register.Timeline, own.File, b.q.Mine, b.At)
-		}
-	}
-	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool { return item.log == district && !w.includes(&item) })
-	for _, unit := range w.units {
-		s := b.addStream(district, loaded)
-		s.Unit = unit
-		s.Status = store.Open
-		s.workload = &w
+	b.keepLoadedWork(work, district)
+
+	for _, unit := range work.units {
+		stream := b.addStream(district, upFront)
+		stream.Unit = unit
+		stream.Status = store.Open
+		stream.workload = work
 	}
 	return b.collectExternalWork(ctx, district)
 }
 
-// addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
-// to be admitted, which changes with the organisation and so is in no summary.
-func (b *builder) addOpenConfidential(ctx context.Context, d *presenter.District, ids map[uuid.UUID]bool) error {
-	names, _, err := b.Node.Machines.Confidential(ctx)
-	for _, name := range names {
-		adopted, opinion := procedure.SplitOpinion(name)
-		mayBeAsked := opinion != "" && len(d.Organisation().Answers()) > 0
-		if !mayBeAsked && len(d.Register.Timeline.Versions(adopted)) == 0 {
+// keepLoadedWork removes those loaded cases of a district that are not part of a workload. It first notes in which
+// cases the officer may confirm a correction or admit a reader, because either makes a case their work.
+func (b *builder) keepLoadedWork(work *workload, district string) {
+	for _, item := range b.loaded {
+		own := item.Own
+		if own == nil {
 			continue
 		}
-		for s, err := range store.AllSummaries(ctx, b.Store, store.SummaryQuery{District: d.Register.District, Procedure: name, Status: store.Open}) {
+
+		item.View.Confirms = work.confirms(own)
+		lacksReader := deref(item.View.Holder).LacksReader
+		work.admits[own.File.ID] = lacksReader &&
+			casefile.MayAdmit(own.Machine, own.Register.Timeline, own.File, b.query.Mine, b.At)
+	}
+
+	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
+		return item.log == district && !work.includes(&item)
+	})
+}
+
+// addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
+// to be admitted, which changes with the organisation and so is in no summary.
+func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.District, ids map[uuid.UUID]bool) error {
+	names, _, err := b.Node.Machines.Confidential(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	for _, name := range names {
+		// The district has cases of a procedure only if it has adopted a version, or may be asked for that opinion.
+		adoptedName, opinion := procedure.SplitOpinion(name)
+		mayBeAsked := opinion != "" && len(district.Organisation().Answers()) > 0
+		if !mayBeAsked && len(district.Register.Timeline.Versions(adoptedName)) == 0 {
+			continue
+		}
+
+		filter := store.SummaryQuery{District: district.Register.District, Procedure: name, Status: store.Open}
+		for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
 			if err != nil {
 				return errmap.Wrap(err)
 			}
-			ids[s.Case] = true
+			ids[summary.Case] = true
 		}
 	}
-	return errmap.Wrap(err)
+	return nil
 }
 
 // workload decides which cases are the work of an officer.
@@ -100,16 +119,39 @@ type workload struct {
 	people []string           // the officer, then those they stand in for
 	units  []string           // where any of these people has a post
 	admits map[string]bool    // by id, the cases whose holder lacks a reader whom the officer may admit
-	asked  map[uuid.UUID]bool // false for a case that is there only because it awaits some head
+	asked  map[uuid.UUID]bool // the result of casesAwaitingAnswer
+}
+
+// newWorkload returns the workload of an officer in a district. Its fields admits and asked are still to be filled.
+func newWorkload(district *presenter.District, officer string, now time.Time) *workload {
+	org := district.Organisation()
+	w := &workload{
+		org:    org,
+		names:  district.Names,
+		now:    now,
+		people: append([]string{officer}, org.StandsInFor(officer, now)...),
+		admits: map[string]bool{},
+	}
+
+	for _, unit := range org.Units() {
+		hasPost := func(person string) bool { return unit.Head == person || unit.ListsOfficer(person) }
+		if w.leads(unit.ID) || slices.ContainsFunc(w.people, hasPost) {
+			w.units = append(w.units, unit.ID)
+		}
+	}
+	return w
 }
 
 // mayInclude reports whether the case of a summary can be part of the work. A summary does not say whether a
 // colleague's case is locked.
-func (w *workload) mayInclude(s *store.Summary) bool {
-	if s.Officer == "" || slices.Contains(w.people, s.Officer) || !w.org.IsCovered(s.Officer, w.now) {
+func (w *workload) mayInclude(summary *store.Summary) bool {
+	isUnclaimed := summary.Officer == ""
+	if isUnclaimed || slices.Contains(w.people, summary.Officer) || !w.org.IsCovered(summary.Officer, w.now) {
 		return true
 	}
-	unit := w.org.Unit(s.Unit)
+
+	// A colleague has it. It may only have returned to them, and then others of the unit may take it over.
+	unit := w.org.Unit(summary.Unit)
 	return unit != nil && slices.ContainsFunc(w.people, unit.ListsOfficer)
 }
 
@@ -131,78 +173,135 @@ func (w *workload) confirms(c *presenter.Case) bool {
 
 // includes reports whether a case is part of the work, and sets its Why, For and Asked.
 func (w *workload) includes(item *Item) bool {
-	c := item.View
-	isAsker := func(person string) bool { return item.Own != nil && item.Own.File.IsAsker(person) }
-	c.Asked = w.asked[uuid.MustParse(c.ID)]
-	holder := deref(c.Holder)
-	officer := deref(deref(c.Holder).Officer)
-	owner := -1
-	if c.Outcome == nil && slices.Contains(w.units, holder.Unit) && !isAsker(w.people[0]) {
-		owner = slices.IndexFunc(w.people, func(p string) bool {
-			return officer == p || officer == "" && !isAsker(p) && w.org.HasRole(p, holder.Unit, holder.Role)
-		})
-	}
-	isWaiting := c.WaitsFor != nil && !c.HasReachedDate(w.now) || c.Suspended
-	why := view.WhyHeld
+	listed := item.View
+	listed.Asked = w.asked[uuid.MustParse(listed.ID)]
+
+	owner := w.ownerOf(item)
+	var why view.Why
 	switch {
-	case w.admits[c.ID], owner < 0 && holder.Vacant && w.leads(holder.Unit):
+	case w.admits[listed.ID]:
 		why = view.WhyVacant
-	case owner < 0 && c.Outcome == nil && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
-		why = view.WhyAbsent
-	case isAsker(w.people[0]): // even as the head: the others in the unit have it in their lists
-		why = view.WhyAsked
-	case owner < 0 && c.Outcome == nil && officer == "" && c.WaitsFor == nil && !c.Suspended && w.leads(holder.Unit):
-		why = view.WhyUnclaimed
-	case owner < 0 && holder.Returned && (!isWaiting || !w.org.IsCovered(officer, w.now)) && w.hasRole(holder.Unit, holder.Role):
-		why = view.WhyReturned
-	case owner < 0:
-		why = view.WhyAsked
-	case isWaiting:
+	case owner == noOwner:
+		why = w.whyWithoutOwner(item)
+	case w.isWaiting(listed):
 		why = view.WhyWaiting
 	case owner > 0:
 		why = view.WhySubstitute
-	case officer == "":
+	case deref(deref(listed.Holder).Officer) == "":
 		why = view.WhyUnclaimed
+	default:
+		why = view.WhyHeld
 	}
-	if c.Why = &why; owner > 0 {
-		c.For = new(w.people[owner])
-		c.ForName = w.names.Officer(w.people[owner])
+
+	listed.Why = &why
+	if isSubstituting := owner > 0; isSubstituting {
+		listed.For = new(w.people[owner])
+		listed.ForName = w.names.Officer(w.people[owner])
 	}
-	return why != view.WhyAsked || c.Asked || c.Confirms
+
+	// WhyAsked is what remains if no other reason applies. It counts only if an answer or a confirmation is due.
+	return why != view.WhyAsked || listed.Asked || listed.Confirms
 }
 
-// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the findings that nobody
-// answers would fill the list year after year. They stay in the reports, and a leader's question brings a case back.
+// noOwner is the result of ownerOf for a case that belongs to none of the people.
+const noOwner = -1
+
+// ownerOf returns the index in w.people of the first person who has an open case, or has the role to claim it.
+func (w *workload) ownerOf(item *Item) int {
+	holder := deref(item.View.Holder)
+	isOpen := item.View.Outcome == nil
+	if !isOpen || !slices.Contains(w.units, holder.Unit) || item.isOpinionAskedBy(w.people[0]) {
+		return noOwner
+	}
+
+	officer := deref(holder.Officer)
+	for i, person := range w.people {
+		if officer == person {
+			return i
+		}
+		if officer == "" && !item.isOpinionAskedBy(person) && w.org.HasRole(person, holder.Unit, holder.Role) {
+			return i
+		}
+	}
+	return noOwner
+}
+
+// whyWithoutOwner returns why a case that belongs to none of the people may still be their work. It returns WhyAsked
+// if there is no such reason.
+func (w *workload) whyWithoutOwner(item *Item) view.Why {
+	c := item.View
+	holder := deref(c.Holder)
+	officer := deref(holder.Officer)
+	isOpen := c.Outcome == nil
+	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
+	mayNeedTakeOver := holder.Returned && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
+
+	switch {
+	case holder.Vacant && w.leads(holder.Unit):
+		return view.WhyVacant
+	case isOpen && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
+		return view.WhyAbsent
+	case item.isOpinionAskedBy(w.people[0]): // even as the head: the others in the unit have it in their lists
+		return view.WhyAsked
+	case awaitsClaim && w.leads(holder.Unit):
+		return view.WhyUnclaimed
+	case mayNeedTakeOver && w.hasRole(holder.Unit, holder.Role):
+		return view.WhyReturned
+	default:
+		return view.WhyAsked
+	}
+}
+
+// isWaiting reports whether a case is suspended, or waits for somebody else or for a date that has not come.
+func (w *workload) isWaiting(c *view.ListedCase) bool {
+	return c.Suspended || (c.WaitsFor != nil && !c.HasReachedDate(w.now))
+}
+
+// isOpinionAskedBy reports whether the case is an opinion that a person has asked for, and therefore cannot give.
+func (item *Item) isOpinionAskedBy(person string) bool {
+	return item.Own != nil && item.Own.File.IsAsker(person)
+}
+
+// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the findings that
+// nobody answers would fill the list year after year. They stay in the reports, and a leader's question brings a case
+// back.
 const endedCaseLife = 90 * 24 * time.Hour
 
-// casesAwaitingAnswer returns the cases with a finding or a leader's question that the officer
-// must answer. For the changed cases it reads the journal instead of the summary.
+// casesAwaitingAnswer returns, as true, the cases with a finding or a leader's question that the officer must answer.
+// It adds as false those with a pending correction, because a summary does not say who may confirm it. For the changed
+// cases it reads the journal instead of the summary.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
-	all, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLife))
+	officer := b.query.Mine
+	awaiting, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLife))
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
+	// A party is an officer, or a unit followed by "/", for which its leaders answer.
+	answersFor := func(party string) bool {
+		unit, isUnit := strings.CutSuffix(party, "/")
+		return party == officer || (isUnit && org.Leads(officer, unit))
+	}
 	asked := map[uuid.UUID]bool{}
-	for id, who := range all {
-		if strings.HasPrefix(who, record.AwaitsHead) {
+	for id, parties := range awaiting {
+		if slices.ContainsFunc(strings.Fields(parties), answersFor) {
+			asked[id] = true
+		} else if strings.HasPrefix(parties, record.AwaitsHead) {
 			asked[id] = false
 		}
-		if slices.ContainsFunc(strings.Fields(who), func(who string) bool {
-			unit, isUnit := strings.CutSuffix(who, "/")
-			return who == b.q.Mine || isUnit && org.Leads(b.q.Mine, unit)
-		}) {
-			asked[id] = true
-		}
 	}
+
 	for _, id := range changed {
 		delete(asked, id)
-		d, err := b.read.Case(ctx, store.Key{District: district, Case: id})
+		c, err := b.read.Case(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return nil, err
 		}
-		if d.File.IsAsked(b.q.Mine) || slices.ContainsFunc(casereader.OpenQuestions(d), casereader.MayAnswer(d, b.q.Mine, "", b.At)) {
+
+		mayAnswer := casereader.MayAnswer(c, officer, "", b.At)
+		if c.File.IsAsked(officer) || slices.ContainsFunc(casereader.OpenQuestions(c), mayAnswer) {
 			asked[id] = true
 		}
 	}
@@ -211,12 +310,20 @@ func (b *builder) casesAwaitingAnswer(
 
 // collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.
 func (b *builder) collectExternalWork(ctx context.Context, district string) error {
-	before := len(b.loaded)
-	err := b.collectExternalCases(ctx, district, func(d *presenter.ExternalCase) bool { return d.IsListedFor(b.q.Mine) || d.IsUnclaimedFor(b.q.Mine) })
-	for _, item := range b.loaded[before:] {
-		if item.View.Why = new(view.WhyListed); item.External.Last().Officer == "" {
-			item.View.Why = new(view.WhyUnclaimed)
-		}
+	isTheirs := func(external *presenter.ExternalCase) bool {
+		return external.IsListedFor(b.query.Mine) || external.IsUnclaimedFor(b.query.Mine)
 	}
-	return err
+	firstNew := len(b.loaded)
+	if err := b.collectExternalCases(ctx, district, isTheirs); err != nil {
+		return err
+	}
+
+	for _, item := range b.loaded[firstNew:] {
+		why := view.WhyListed
+		if item.External.Last().Officer == "" {
+			why = view.WhyUnclaimed
+		}
+		item.View.Why = &why
+	}
+	return nil
 }

@@ -1,0 +1,144 @@
+package listing
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// summaryStream reads the summaries of one district page by page.
+type summaryStream struct {
+	store.SummaryQuery
+	loaded    map[uuid.UUID]bool        // cases to skip, because they were loaded
+	workload  *workload                 // nil unless the query has Mine
+	matches   func(*store.Summary) bool // the filters that the store cannot apply
+	positions []position                // read, and not yet merged
+	more      bool                      // the store may have another page
+}
+
+// includes reports whether the stream yields the case of a summary.
+func (s *summaryStream) includes(summary *store.Summary) bool {
+	if s.loaded[summary.Case] || !s.matches(summary) {
+		return false
+	}
+	return s.workload == nil || s.workload.mayInclude(summary)
+}
+
+// fill reads more pages while the stream has no position left.
+func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
+	for len(s.positions) == 0 && s.more {
+		page, err := from.Summaries(ctx, s.SummaryQuery)
+		if err != nil {
+			return errmap.Wrap(err)
+		}
+
+		for i := range page {
+			key := page[i].PageKey(s.Order)
+			s.After = &key
+			if s.includes(&page[i]) {
+				s.positions = append(s.positions, position{at: key.At, log: s.District, id: key.Case.String()})
+			}
+		}
+
+		s.more = len(page) == s.Limit
+		s.Limit = min(2*s.Limit, snapshot.PageSize) // if another page is needed, this one was too small
+	}
+	return nil
+}
+
+// addStream adds a stream of a district's summaries that skips the loaded cases.
+func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
+	stream := &summaryStream{
+		SummaryQuery: b.summaryQuery(district),
+		loaded:       loaded,
+		matches:      b.matchesSummary,
+		more:         true,
+	}
+	b.streams = append(b.streams, stream)
+	return stream
+}
+
+// summaryQuery translates the query for the summaries of a district. The result may select more than the query does,
+// because merge checks each case again.
+func (b *builder) summaryQuery(district string) store.SummaryQuery {
+	query := b.query
+	filter := store.SummaryQuery{
+		District:   district,
+		Procedure:  query.Procedure,
+		State:      query.State,
+		Outcome:    query.Outcome,
+		Unit:       query.Unit,
+		Officer:    query.Officer,
+		Due:        store.TimeRange(query.Due),
+		Opened:     store.TimeRange(query.Opened),
+		Changed:    store.TimeRange(query.Changed),
+		Search:     b.search,
+		Order:      b.order,
+		Descending: b.descending,
+		Limit:      b.batchSize()/b.logCount + 1, // this log's share of a batch
+	}
+
+	matchesOnlyOpen := query.Open || query.FollowUp || AsksForLoops(query) || query.Task != ""
+	if matchesOnlyOpen {
+		filter.Status = store.Open
+	} else if query.Ended {
+		filter.Status = store.Ended
+	}
+	if filter.Outcome == string(procedure.Cancelled) {
+		filter.Outcome = "" // a voided case may be stored as uncounted, so matchesSummary decides
+	}
+
+	if query.Overdue {
+		filter.Late = b.At
+	}
+	if query.Settled != "" && filter.Changed.From.Before(b.settledFrom) {
+		filter.Changed.From = b.settledFrom
+	}
+
+	// Overdue cases come before all that a stream yields, so after one of them it starts at its beginning.
+	if b.after != nil && !b.after.isOverdue {
+		filter.After = b.pageKey(*b.after, district)
+	}
+	return filter
+}
+
+// collectPastDeadline takes the cases that have passed a deadline out of a stream, and loads them, because a summary
+// does not say which deadline that was. For the cases that remain, the orders by urgency and by due date are the same.
+func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream) error {
+	if stream.Status == store.Ended {
+		return nil
+	}
+
+	pastDue := stream.SummaryQuery // includes a missed target, which makes nobody late
+	pastDue.Due.Until = calendar.Sooner(pastDue.Due.Until, b.At)
+	late := stream.SummaryQuery // includes a suspended case, which has no due date
+	late.Late = b.At
+
+	var ids []uuid.UUID
+	for _, filter := range []store.SummaryQuery{pastDue, late} {
+		for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
+			if err != nil {
+				return errmap.Wrap(err)
+			}
+			if stream.includes(&summary) {
+				stream.loaded[summary.Case] = true
+				ids = append(ids, summary.Case)
+			}
+		}
+	}
+
+	firstNew := len(b.loaded)
+	if err := b.collectByID(ctx, stream.District, ids); err != nil {
+		return err
+	}
+	for i := firstNew; i < len(b.loaded); i++ {
+		b.loaded[i].workload = stream.workload
+	}
+	return nil
+}
