@@ -11,7 +11,8 @@ import (
 
 // Premises are the assumptions of a what-if [Recount]. A zero field keeps what the journal records.
 type Premises struct {
-	// Machine is the version whose limits apply. States and clocks are matched by name, after the maps of the case's migrations.
+	// Machine is the version whose limits apply. States and clocks are matched by name, after the maps of the
+	// case's migrations.
 	Machine *procedure.Machine
 	// Clocks are clocks of Machine that the case's own version lacks, or starts, pauses or stops in other states.
 	// They are run over the case's visits. A wait that Machine does not have pauses them.
@@ -23,7 +24,8 @@ type Premises struct {
 	// Predecessor is an earlier case whose due date still applies for the first run of its clock or,
 	// if the case has no such clock, of the first one.
 	Predecessor *Predecessor
-	// EarlierClock is the clock of that due date, which gains the days that were closed after the earlier case had ended.
+	// EarlierClock is the clock of that due date, which gains the days that were closed after the earlier case
+	// had ended.
 	EarlierClock *Timer
 }
 
@@ -44,185 +46,267 @@ type RecountedRun struct {
 //
 // The errors are those of [Apply] and of the calendar.
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
-	r := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
-	for i := range entries {
-		if e := &entries[i]; e.Migration != nil {
-			r.migrations = append(r.migrations, e)
-		}
+	counter := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
+	if err := counter.readJournal(entries); err != nil {
+		return nil, err
 	}
-	for i := range entries {
-		if err := r.step(&entries[i]); err != nil {
-			return nil, err
-		}
-	}
-	continued := r.continuedRun()
+
+	// The predecessor's due date concerns a run of the journal, so find that run before adding those of p.Clocks.
+	continued := counter.continuedRun()
 	for i := range p.Clocks {
-		r.runOverVisits(i)
+		counter.runOverVisits(i)
 	}
-	all := make([]RecountedRun, len(r.runs))
-	for i, run := range r.runs {
-		if r.cal = cmp.Or(p.Calendar, calendars.Calendar(run.calendar)); r.cal == nil {
+
+	all := make([]RecountedRun, len(counter.runs))
+	for i, run := range counter.runs {
+		counter.cal = cmp.Or(p.Calendar, calendars.Calendar(run.calendar))
+		if counter.cal == nil {
 			return nil, errCalendar
 		}
+
 		end := cmp.Or(run.end, now)
-		due, err := r.judge(run, end)
+		due, err := counter.judge(run, end)
 		if err != nil {
 			return nil, err
 		}
-		run.WouldBeLate = run.WouldBeLate || run == continued && r.missesEarlierDue(run, due, end)
+		if run == continued && !run.WouldBeLate {
+			run.WouldBeLate = counter.missesEarlierDue(run, due, end)
+		}
 		all[i] = run.RecountedRun
 	}
 	return all, nil
 }
 
-// recounter folds a journal and keeps its runs. Its machine, if any, is the one whose limits are tried.
+// recounter applies a journal entry by entry, and collects the runs of its timers. Its machine, if any, is the
+// tried version: the one whose limits apply instead of the recorded ones.
 type recounter struct {
 	decider
 	Premises
-	runs       []*recordedRun
-	migrations []*Entry
+	runs       []*recordedRun // in the order in which they started
+	migrations []*Entry       // all those of the journal, in order
 }
 
-// stateEntered returns the name that the tried version has for the state which an entry enters. A version that the case
-// never left is taken to have the latest names, unless it is older than the first version of the case.
+// readJournal collects the runs of a journal.
+func (r *recounter) readJournal(entries []Entry) error {
+	// The migrations come first, because a later one may rename the state of an earlier visit.
+	for i := range entries {
+		if e := &entries[i]; e.Migration != nil {
+			r.migrations = append(r.migrations, e)
+		}
+	}
+
+	for i := range entries {
+		if err := r.step(&entries[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stateEntered returns the name that the tried version has for the state which an entry enters.
 func (r *recounter) stateEntered(e *Entry) string {
 	if r.m == nil || len(r.migrations) == 0 {
 		return e.To
 	}
-	passed := slices.IndexFunc(r.migrations, func(x *Entry) bool { return x.Migration.From == r.m.Version })
-	if passed < 0 {
-		passed = len(r.migrations)
-		if r.m.Version < r.migrations[0].Migration.From && r.m.Version != r.migrations[passed-1].Migration.Version {
-			passed = 0
-		}
-	}
+	split := r.migrationsBeforeTried()
 	name := e.To
-	for _, x := range r.migrations[:passed] {
-		if x.Seq > e.Seq {
-			name = x.Migration.States.Rename(name)
+
+	// An entry from before the tried version needs the renames up to that version.
+	for _, migration := range r.migrations[:split] {
+		if migration.Seq > e.Seq {
+			name = migration.Migration.States.Rename(name)
 		}
 	}
-	for _, x := range slices.Backward(r.migrations[passed:]) {
-		if x.Seq < e.Seq {
-			name = x.Migration.States.former(name)
+
+	// An entry from after it needs the renames since then undone, the latest first.
+	for _, migration := range slices.Backward(r.migrations[split:]) {
+		if migration.Seq < e.Seq {
+			name = migration.Migration.States.former(name)
 		}
 	}
 	return name
 }
 
+// migrationsBeforeTried returns how many of the case's migrations precede the tried version. A version that the case
+// never left is taken to have the latest names, unless it is older than the first version of the case.
+func (r *recounter) migrationsBeforeTried() int {
+	leavesTried := func(e *Entry) bool { return e.Migration.From == r.m.Version }
+	if index := slices.IndexFunc(r.migrations, leavesTried); index >= 0 {
+		return index
+	}
+
+	firstVersion := r.migrations[0].Migration.From
+	lastVersion := r.migrations[len(r.migrations)-1].Migration.Version
+	if r.m.Version < firstVersion && r.m.Version != lastVersion {
+		return 0
+	}
+	return len(r.migrations)
+}
+
 // recordedRun is what a journal records about one run of a timer.
 type recordedRun struct {
 	RecountedRun
-	seq             int64 // the entry that started it
-	timer           Timer // as it was last
-	calendar        string
-	end             time.Time // zero while it lasts
-	recorded, tried procedure.Limit
-	rechosen        procedure.Limit   // what a replacement chose in place of the limit that it inherited
-	date            procedure.Value   // of a limit that lasts until a field's date
-	clockLimits     []procedure.Limit // of a visit: what each of Premises.Clocks would get if it started with it
-	isWait          bool
-	extensions      []extension
-	overdues        []int64 // the entries that record them
+	seq      int64     // the entry that started it
+	timer    Timer     // as it was last
+	calendar string    // the version under which it was last counted
+	end      time.Time // zero while it lasts
+	isWait   bool      // it is a visit in which the case waited
+
+	recorded    procedure.Limit   // the limit in the journal, without extensions
+	tried       procedure.Limit   // the limit that the tried version gives instead
+	rechosen    procedure.Limit   // what a replacement chose in place of the limit that it inherited
+	date        procedure.Value   // of a limit that lasts until a field's date
+	clockLimits []procedure.Limit // of a visit: what each of Premises.Clocks would get if it started with it
+
+	extensions []extension
+	overdues   []int64 // the entries that record it as overdue
 }
 
+// extension is time that an entry added to a run.
 type extension struct {
 	seq   int64
 	at    time.Time
 	added calendar.Limit
 }
 
-// run returns the record of a timer's current run, or nil.
+// run returns the record of a timer's current run. It returns nil if there is none, or if t is nil.
 func (r *recounter) run(t *Timer) *recordedRun {
+	if t == nil {
+		return nil
+	}
 	for _, run := range slices.Backward(r.runs) {
-		if t != nil && run.Timer == t.Name && run.timer.Run == t.Run {
+		if run.Timer == t.Name && run.timer.Run == t.Run {
 			return run
 		}
 	}
 	return nil
 }
 
+// step notes what an entry does to the runs, and applies it to the case.
 func (r *recounter) step(e *Entry) error {
-	if slices.Contains(r.Without, e.Seq) {
-		e = new(*e)
-		e.Data, e.TimerChanges = nil, nil
-	}
-	if e.Kind == Migrated && len(r.Without) > 0 {
-		// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
-		e = new(*e)
-		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), r.isOfFinishedTimer)
-	}
+	e = r.withoutIgnoredEffects(e)
 	for i := range e.TimerChanges {
-		r.change(e, &e.TimerChanges[i])
+		r.noteChange(e, &e.TimerChanges[i])
 	}
-	switch run := r.run(r.c.Timer(e.Deadline.Timer)); {
-	case e.Kind == Expired && e.Deadline.Class == Overdue && run != nil:
-		run.overdues = append(run.overdues, e.Seq)
+
+	switch {
+	case e.Kind == Expired && e.Deadline.Class == Overdue:
+		if run := r.run(r.c.Timer(e.Deadline.Timer)); run != nil {
+			run.overdues = append(run.overdues, e.Seq)
+		}
 	case e.Kind == Lifted:
 		r.drop(func(seq int64) bool { return seq == e.Deadline.Lifts })
 	case e.Kind == TakenBack, e.Kind == Reopened:
 		r.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
+
 	if err := Apply(r.c, e); err != nil {
 		return err
 	}
-	for _, t := range append([]Timer{r.c.Visit}, r.c.Clocks...) {
-		run := r.run(&t)
+	r.updateCurrentRuns()
+	return nil
+}
+
+// withoutIgnoredEffects returns the entry, or a copy of it that lacks the effects of the corrections in
+// Premises.Without.
+func (r *recounter) withoutIgnoredEffects(e *Entry) *Entry {
+	if slices.Contains(r.Without, e.Seq) {
+		e = new(*e)
+		e.Data = nil
+		e.TimerChanges = nil
+	}
+
+	// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
+	if e.Kind == Migrated && len(r.Without) > 0 {
+		e = new(*e)
+		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), r.isOfFinishedTimer)
+	}
+	return e
+}
+
+// updateCurrentRuns copies each timer of the case into the record of its current run.
+func (r *recounter) updateCurrentRuns() {
+	for _, timer := range append([]Timer{r.c.Visit}, r.c.Clocks...) {
+		run := r.run(&timer)
 		if run == nil {
 			continue
 		}
-		if t.Pauses = slices.Clone(t.Pauses); t.Active {
+
+		run.timer = timer
+		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses its slice for the next run
+		run.end = timer.Stopped
+		if timer.Active {
 			run.calendar = r.c.Calendar
-			run.date = r.c.Value(t.Limit.Until)
+			run.date = r.c.Value(timer.Limit.Until)
 		}
-		run.timer, run.end = t, t.Stopped
 	}
-	return nil
+}
+
+// noteChange notes a change of a timer that has not been applied yet.
+func (r *recounter) noteChange(e *Entry, change *TimerChange) {
+	timer := r.c.Timer(change.Timer)
+	if e.Opening != nil {
+		// The case has no timers yet, but the opening may change one that it has just inherited.
+		timer = e.Opening.Predecessor.clock(change.Timer)
+	}
+	run := r.run(timer)
+
+	switch change.Kind {
+	case TimerStart:
+		r.noteStart(e, change, run)
+	case TimerInherit:
+		r.inherit(e, change)
+	case TimerRecount:
+		r.noteRecount(e, change)
+	default:
+		if run != nil {
+			r.noteNewLimit(e, change, run)
+		}
+	}
+}
+
+// noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
+func (r *recounter) noteStart(e *Entry, change *TimerChange, previous *recordedRun) {
+	if previous != nil && previous.end.IsZero() {
+		previous.end = e.EffectiveAt()
+	}
+
+	run := &recordedRun{seq: e.Seq, timer: Timer{Run: change.Run}, calendar: e.Calendar}
+	run.Timer = change.Timer
+	if run.Timer == procedure.VisitClock {
+		run.State = r.stateEntered(e)
+		run.isWait = e.Wait != ""
+	}
+	r.runs = append(r.runs, run)
+	r.choose(run, e, change.Limit)
+
+	// Guards read the case as it is now, so choose the limits that runOverVisits may need later.
+	for _, clock := range r.Clocks {
+		r.setFacts(e, e.To, e.EffectiveAt())
+		_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
+		run.clockLimits = append(run.clockLimits, limit)
+	}
+}
+
+// noteNewLimit notes a change that gives a run another limit or more time. It ignores any other change.
+func (r *recounter) noteNewLimit(e *Entry, change *TimerChange, run *recordedRun) {
+	switch change.Kind {
+	case TimerCorrect:
+		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
+		if e.Correction == nil { // a replacement chooses the limit of a clock that it inherited
+			run.rechosen = change.Limit
+		}
+	case TimerMigrate:
+		run.recorded = change.BaseLimit
+	case TimerExtend, TimerFollow:
+		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
+	}
 }
 
 // isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
 func (r *recounter) isOfFinishedTimer(change TimerChange) bool {
 	t := r.c.Timer(change.Timer)
 	return t != nil && (t.Expired || !t.Active)
-}
-
-// change notes a change of a timer that has not been applied yet.
-func (r *recounter) change(e *Entry, change *TimerChange) {
-	run := r.run(r.c.Timer(change.Timer))
-	if e.Opening != nil { // the case has no timers yet, but the opening may change one that it has just inherited
-		run = r.run(e.Opening.Predecessor.clock(change.Timer))
-	}
-	switch {
-	case change.Kind == TimerStart:
-		next := &recordedRun{seq: e.Seq, timer: Timer{Run: change.Run}, calendar: e.Calendar}
-		if next.Timer = change.Timer; next.Timer == procedure.VisitClock {
-			next.State, next.isWait = r.stateEntered(e), e.Wait != ""
-		}
-		if run != nil && run.end.IsZero() {
-			run.end = e.EffectiveAt()
-		}
-		r.runs = append(r.runs, next)
-		r.choose(next, e, change.Limit)
-		for _, clock := range r.Clocks {
-			r.setFacts(e, e.To, e.EffectiveAt())
-			_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
-			next.clockLimits = append(next.clockLimits, limit)
-		}
-	case change.Kind == TimerInherit:
-		r.inherit(e, change)
-	case change.Kind == TimerRecount:
-		r.noteRecount(e, change)
-	case run == nil:
-	case change.Kind == TimerCorrect:
-		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
-		if e.Correction == nil {
-			run.rechosen = change.Limit
-		}
-	case change.Kind == TimerMigrate:
-		run.recorded = change.BaseLimit
-	case change.Kind == TimerExtend, change.Kind == TimerFollow:
-		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
-	}
 }
 
 // inherit notes a clock that an opening takes over while it runs, with the extensions of that run. A clock that had
@@ -235,10 +319,13 @@ func (r *recounter) inherit(e *Entry, change *TimerChange) {
 	if clock == nil || !clock.Active {
 		return
 	}
-	run := &recordedRun{RecountedRun: RecountedRun{Timer: clock.Name}, seq: e.Seq, timer: Timer{Run: clock.Run}, calendar: e.Calendar}
+
+	run := &recordedRun{seq: e.Seq, timer: Timer{Run: clock.Run}, calendar: e.Calendar}
+	run.Timer = clock.Name
 	for _, past := range clock.extensions() {
 		run.extensions = append(run.extensions, extension{e.Seq, past.Stopped, past.Added})
 	}
+
 	r.runs = append(r.runs, run)
 	r.choose(run, e, clock.unextendedLimit())
 }
@@ -250,38 +337,42 @@ func (r *recounter) noteRecount(e *Entry, change *TimerChange) {
 	}
 }
 
-// choose sets the limit that the tried version gives a run, by the facts of an entry.
+// choose sets the recorded limit of a run, and the limit that the tried version gives it by the facts of an entry.
+// It marks the run as unknown if that limit cannot be determined.
 func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit) {
-	if run.recorded = recorded; r.m == nil {
+	run.recorded = recorded
+	if r.m == nil {
 		return
 	}
-	var within *procedure.Allowance
-	if clock := r.m.Clock(run.Timer); clock != nil {
-		within = &clock.Within
-	} else if state := r.m.State(run.State); state != nil && !state.Final() {
-		within = &state.Within
-	}
-	if run.IsUnknown = within == nil; run.IsUnknown {
+
+	allowance := r.triedAllowance(run)
+	if allowance == nil {
+		run.IsUnknown = true
 		return
 	}
+
 	r.setFacts(e, e.To, e.EffectiveAt())
-	var err error
-	_, run.tried, err = r.chooseLimit(within)
-	run.IsUnknown = err != nil || run.tried.Until != "" && run.tried != recorded
+	_, tried, err := r.chooseLimit(allowance)
+	run.tried = tried
+	if err != nil {
+		run.IsUnknown = true
+		return
+	}
+
+	// The run keeps the date of its recorded limit only, and not that of another field.
+	run.IsUnknown = tried.Until != "" && tried != recorded
 }
 
-// resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
-func (r *recounter) resolveShare(step *recordedRun) (err error) {
-	var total Timer
-	for _, run := range r.runs {
-		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
-			total = Timer{Active: true, Limit: run.tried, Started: run.timer.Started}
-			total.Pauses = slices.DeleteFunc(slices.Clone(run.timer.Pauses), func(p calendar.Pause) bool { return p.Open() || p.To.After(step.timer.Started) })
-		}
+// triedAllowance returns the allowance of a run in the tried version, or nil if that version has no such clock or
+// open state.
+func (r *recounter) triedAllowance(run *recordedRun) *procedure.Allowance {
+	if clock := r.m.Clock(run.Timer); clock != nil {
+		return &clock.Within
 	}
-	total.Due, err = r.limitDue(total.Limit, total.Started, total.Pauses)
-	step.tried = r.allowedOf(step.tried, &total, step.timer.Started)
-	return err
+	if state := r.m.State(run.State); state != nil && !state.Final() {
+		return &state.Within
+	}
+	return nil
 }
 
 // drop removes what the entries that were undone had recorded.
@@ -293,10 +384,13 @@ func (r *recounter) drop(isUndone func(seq int64) bool) {
 	}
 }
 
-// runOverVisits adds the runs that one of r.Clocks would have had. It gets the extensions of any clock.
+// runOverVisits adds the runs that one of r.Clocks would have had, by starting, pausing and stopping it in the states
+// that the case has visited.
 func (r *recounter) runOverVisits(index int) {
-	clock, recorded := r.Clocks[index], r.runs
-	var run *recordedRun
+	clock := r.Clocks[index]
+	recorded := r.runs
+
+	var run *recordedRun // nil while the clock does not run
 	for _, visit := range recorded {
 		if visit.Timer != procedure.VisitClock {
 			continue
@@ -305,111 +399,47 @@ func (r *recounter) runOverVisits(index int) {
 			run = nil
 			continue
 		}
-		if run == nil && (slices.Contains(clock.Starts, visit.State) || len(clock.Starts) == 0 && visit.seq == 1) {
-			run = &recordedRun{RecountedRun: RecountedRun{Timer: clock.Name}, timer: Timer{Started: visit.timer.Started}, tried: visit.clockLimits[index]}
-			for _, other := range recorded {
-				if other.Timer != procedure.VisitClock && other.seq >= visit.seq {
-					run.extensions = append(run.extensions, other.extensions...)
-				}
+
+		if run == nil {
+			startsAtOpening := len(clock.Starts) == 0 && visit.seq == 1
+			if !startsAtOpening && !slices.Contains(clock.Starts, visit.State) {
+				continue
+			}
+			run = &recordedRun{
+				RecountedRun: RecountedRun{Timer: clock.Name},
+				timer:        Timer{Started: visit.timer.Started},
+				tried:        visit.clockLimits[index],
+				extensions:   clockExtensionsSince(recorded, visit.seq),
 			}
 			r.runs = append(r.runs, run)
 		}
-		if run == nil {
-			continue
-		}
-		pauses := visit.timer.Pauses
-		if slices.Contains(clock.PausedIn, visit.State) || visit.isWait && r.m.State(visit.State) == nil {
-			pauses = []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
-		}
-		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, pauses...))
-		run.calendar, run.end = visit.calendar, visit.end
+
+		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, r.pausesDuring(visit, clock)...))
+		run.calendar = visit.calendar
+		run.end = visit.end
 	}
 }
 
-// continuedRun returns the run for which the predecessor's due holds, or nil. In a case without clocks it is the last visit.
-func (r *recounter) continuedRun() (found *recordedRun) {
-	if r.Predecessor == nil {
-		return nil
-	}
-	for _, run := range r.runs {
-		if run.Timer == r.Predecessor.Clock {
-			return run
-		}
-		if found == nil || found.Timer == procedure.VisitClock {
-			found = run
+// clockExtensionsSince returns the extensions of the runs of all clocks that started with the given entry or later.
+func clockExtensionsSince(runs []*recordedRun, seq int64) []extension {
+	var extensions []extension
+	for _, run := range runs {
+		if run.Timer != procedure.VisitClock && run.seq >= seq {
+			extensions = append(extensions, run.extensions...)
 		}
 	}
-	return found
+	return extensions
 }
 
-// earlierDue returns the due date that the predecessor would have had under the calendar of the run.
-func (r *recounter) earlierDue() time.Time {
-	if r.EarlierClock == nil || r.EarlierClock.Limit.Until != "" {
-		return r.Predecessor.Due
+// pausesDuring returns the pauses that a clock of the tried version would have had during a visit. A wait that this
+// version does not have pauses the clock throughout.
+func (r *recounter) pausesDuring(visit *recordedRun, clock *procedure.Clock) []calendar.Pause {
+	wholeVisit := []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
+	if slices.Contains(clock.PausedIn, visit.State) {
+		return wholeVisit
 	}
-	due, err := r.timerDue(r.EarlierClock)
-	if err != nil {
-		return r.Predecessor.Due
+	if visit.isWait && r.m.State(visit.State) == nil {
+		return wholeVisit
 	}
-	return calendar.Later(due, r.Predecessor.Due)
-}
-
-// missesEarlierDue reports whether a run with a due needed the time that it gained over the predecessor.
-func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool {
-	t := &run.timer
-	earlier := r.earlierDue()
-	if t.Name == procedure.VisitClock || t.FirstDue.IsZero() {
-		return end.After(earlier)
-	}
-	gained := t.FirstDue
-	if k := r.EarlierClock; k != nil && run.rechosen.N > 0 { // an inherited clock keeps its first due date
-		longer, err := r.limitDue(run.rechosen, k.Started, k.Pauses)
-		if err == nil {
-			gained = calendar.Later(gained, longer)
-		}
-	}
-	return end.After(earlier) && gained.After(earlier) && !due.IsZero() && r.cal.Between(end, due) <= r.cal.Between(earlier, gained)
-}
-
-// judge finds out whether a run that lasted until end would have been late, and returns the due that it would have had.
-func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
-	run.WasLate = len(run.overdues) > 0
-	if run.tried.IsShare() && !run.IsUnknown {
-		if err := r.resolveShare(run); err != nil {
-			return time.Time{}, err
-		}
-	}
-	t := &run.timer
-	limit := run.recorded
-	isWait := run.isWait
-	if r.m != nil {
-		state := r.m.State(run.State)
-		limit, isWait = run.tried, state != nil && !state.Works()
-	}
-	isSame := limit == run.recorded && !run.isWait && r.Calendar == nil && len(r.Without) == 0
-	switch {
-	case isWait && !run.IsUnknown:
-		return t.Due, nil // nobody is late when a wait runs out
-	case run.IsUnknown || isSame || limit.Until != "" && len(t.Pauses) > 0:
-		run.WouldBeLate = run.WasLate
-		return t.Due, nil
-	case limit.Until != "":
-		due, err := r.valueDue(run.date)
-		run.WouldBeLate = run.WasLate || !due.IsZero() && end.After(calendar.Later(due, t.Started))
-		return due, err
-	}
-	due, err := r.limitDue(limit, t.Started, t.Pauses)
-	for _, x := range run.extensions {
-		if err != nil || due.IsZero() || x.at.After(due) { // an extension after the due comes too late
-			break
-		}
-		if x.added.Unit == limit.Unit {
-			limit.N = max(limit.N, 1) + max(x.added.N, 1)
-			due, err = r.limitDue(limit, t.Started, t.Pauses)
-		} else {
-			due, err = r.limitDue(procedure.Limit{Limit: x.added}, due, pausesAfter(&Timer{Due: due, Pauses: t.Pauses}))
-		}
-	}
-	run.WouldBeLate = !due.IsZero() && end.After(due)
-	return due, err
+	return visit.timer.Pauses
 }

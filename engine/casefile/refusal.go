@@ -13,9 +13,9 @@ import (
 // Code identifies the reason for a refusal.
 type Code string
 
-// The codes, roughly in the order in which they are checked.
+// The codes, roughly in the order in which they are checked. CodeNoBase is checked before Decide.
 const (
-	CodeNoBase      Code = "no_base"              // a program did not say which state of the case it answers; checked before Decide
+	CodeNoBase      Code = "no_base"              // a program did not say which state of the case it answers
 	CodeClosed      Code = "closed"               // the case has ended, or was never opened
 	CodeContinued   Code = "continued"            // another district has taken over from this one
 	CodeDisabled    Code = "disabled"             // the program has disabled this built-in command
@@ -30,7 +30,7 @@ const (
 	CodeAtMost      Code = "at_most"              // the move was made as often as allowed
 	CodeNeeds       Code = "needs"                // input is missing, ill-typed or not accepted
 	CodePastDate    Code = "past_date"            // a date must be in the future and is not
-	CodeClock       Code = "clock"                // a time limit cannot be changed in this way, or a wait has not run out
+	CodeClock       Code = "clock"                // a limit cannot be changed in this way, or a wait has not run out
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
@@ -44,9 +44,20 @@ const (
 // RefusalArgs lists the keys of [Refusal.Args] for each code that has any. The reference in the folder of package view
 // says what they mean. The value of "text" is the Reason, because the procedure has worded it.
 var RefusalArgs = map[Code][]string{
-	CodeClosed: {"outcome"}, CodeStale: {"seq"}, CodeNoSuchMove: {"state"}, CodeFinal: {"until"}, CodeNotYours: {"by", "officer"},
-	CodeAway: {"until"}, CodeSeparation: {"officer"}, CodeAtMost: {"limit"}, CodeNeeds: {"problem"}, CodeClock: {"limit", "nearest", "until"},
-	CodeGuard: {"condition", "text"}, CodeNameTheUnit: {"role"}, CodeLoopPolicy: {"limit", "text"}, CodeNotMigrated: {"obstacle"},
+	CodeClosed:      {"outcome"},
+	CodeStale:       {"seq"},
+	CodeNoSuchMove:  {"state"},
+	CodeFinal:       {"until"},
+	CodeNotYours:    {"by", "officer"},
+	CodeAway:        {"until"},
+	CodeSeparation:  {"officer"},
+	CodeAtMost:      {"limit"},
+	CodeNeeds:       {"problem"},
+	CodeClock:       {"limit", "nearest", "until"},
+	CodeGuard:       {"condition", "text"},
+	CodeNameTheUnit: {"role"},
+	CodeLoopPolicy:  {"limit", "text"},
+	CodeNotMigrated: {"obstacle"},
 }
 
 // Refusal tells why a command was not accepted and what the actor can do instead. It is
@@ -90,42 +101,58 @@ func (r *Refusal) Error() string { return string(r.Code) + ": " + r.Reason.EN }
 // Text returns the reason in both languages.
 func (r *Refusal) Text() i18n.Text { return r.Reason }
 
-// refuse returns a *Refusal of the command, or of the automatic move that fell due.
+// refuse returns a *Refusal of the command, or of the automatic move that fell due. names become Refusal.Names.
 func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
-	r := &Refusal{Code: code, State: d.c.State, Reason: reason, Names: slices.Sorted(slices.Values(names)), Titles: map[string]i18n.Text{}}
-	if d.cmd != nil {
-		r.Event = d.cmd.Event
+	refusal := &Refusal{
+		Code:   code,
+		State:  d.c.State,
+		Reason: reason,
+		Names:  slices.Sorted(slices.Values(names)),
+		Titles: map[string]i18n.Text{},
 	}
+	if d.cmd != nil {
+		refusal.Event = d.cmd.Event
+	}
+
+	// These arguments follow from the case. The caller adds any others with withArg.
 	switch code {
 	case CodeClosed:
-		r.Args = map[string]string{"outcome": string(d.c.Outcome)}
+		refusal.Args = map[string]string{"outcome": string(d.c.Outcome)}
 	case CodeStale:
-		r.Args = map[string]string{"seq": strconv.FormatInt(d.c.Seq, 10)}
+		refusal.Args = map[string]string{"seq": strconv.FormatInt(d.c.Seq, 10)}
 	case CodeNoSuchMove:
-		r.Args = map[string]string{"state": d.c.State}
+		refusal.Args = map[string]string{"state": d.c.State}
 	case CodeNotYours:
-		r.Args = d.notYoursArgs(builtinOption(r.Event).By)
+		refusal.Args = d.notYoursArgs(builtinOption(refusal.Event).By)
 	}
+
+	namesAreUnits := code == CodeNameTheUnit || code == CodeLoopPolicy
 	for _, name := range names {
 		title := d.titleOf(name)
-		if code == CodeNameTheUnit || code == CodeLoopPolicy {
+		if namesAreUnits {
 			title = d.unitTitle(name)
 		}
 		if title != i18n.Verbatim(name) {
-			r.Titles[name] = title
+			refusal.Titles[name] = title
 		}
 	}
-	return r
+	return refusal
 }
 
-// notYoursArgs returns the arguments of CodeNotYours. They name the holder only if the move is the holder's.
+// notYoursArgs returns the arguments of CodeNotYours. They name the holder only if the move is the holder's, and only
+// to an officer who may read the case.
 func (d *decider) notYoursArgs(by []string) map[string]string {
 	args := map[string]string{"by": strings.Join(by, ",")}
-	if slices.Contains(by, procedure.ByHolder) && d.cmd != nil && isOfficer(d.cmd.Actor) && d.isOpenTo(d.cmd.Actor) {
-		args["officer"] = ""
-		if d.c.Holder.IsLocked() {
-			args["officer"] = d.c.Holder.Officer
-		}
+	if !slices.Contains(by, procedure.ByHolder) || d.cmd == nil {
+		return args
+	}
+	if !isOfficer(d.cmd.Actor) || !d.isOpenTo(d.cmd.Actor) {
+		return args
+	}
+
+	args["officer"] = ""
+	if d.c.Holder.IsLocked() {
+		args["officer"] = d.c.Holder.Officer
 	}
 	return args
 }
@@ -171,8 +198,7 @@ func (d *decider) refuseWithNames(code Code, reason reasonFunc, names ...string)
 	return err
 }
 
-// listAllowed adds to a refusal what the actor may do instead. The actor Engine means
-// anybody.
+// listAllowed adds to a refusal what the actor may do instead. The actor Engine means anybody.
 func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
 	options := optionsFor(d.m, d.org, d.c, sender, now)
@@ -180,17 +206,21 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 		options = Options(d.m, d.view, d.c, now)
 	}
 	options = slices.DeleteFunc(options, func(o Option) bool { return o.Move != nil && d.mustWait(o.Move, now) })
-	for _, o := range slices.DeleteFunc(options, d.cmd.disables) {
-		if o.Event != r.Event || r.Code != CodeLoopPolicy && r.Code != CodeContinued { // these two refuse the event to everybody
-			r.Allowed = append(r.Allowed, o.Event)
-			r.Titles[o.Event] = o.Title
+	options = slices.DeleteFunc(options, d.cmd.disables)
+
+	// After most refusals, the same event may still succeed with other input. These two refuse it to everybody.
+	isRefusedToEverybody := r.Code == CodeLoopPolicy || r.Code == CodeContinued
+	for _, option := range options {
+		if option.Event == r.Event && isRefusedToEverybody {
+			continue
 		}
+		r.Allowed = append(r.Allowed, option.Event)
+		r.Titles[option.Event] = option.Title
 	}
 	slices.Sort(r.Allowed)
 }
 
-// titleOf returns the title of a field, document or clock. An undeclared name is its own
-// title.
+// titleOf returns the title of a field, document or clock. An undeclared name is its own title.
 func (d *decider) titleOf(name string) i18n.Text {
 	switch name {
 	case procedure.NeedReason:
@@ -198,8 +228,9 @@ func (d *decider) titleOf(name string) i18n.Text {
 	case procedure.NeedLacks:
 		return labelLacks
 	}
-	if f := d.m.Field(name); f != nil {
-		return f.Title
+
+	if field := d.m.Field(name); field != nil {
+		return field.Title
 	}
 	if doc := d.m.Document(name); doc != nil {
 		return doc.Title
@@ -207,6 +238,7 @@ func (d *decider) titleOf(name string) i18n.Text {
 	if clock := d.m.Clock(name); clock != nil {
 		return clock.Title
 	}
+
 	if title, ok := ExtraDocumentTitle(name); ok {
 		return title
 	}

@@ -24,47 +24,57 @@ const WaitParent = "parent"
 // childReopened records in a parent that a child's ending was undone. If the parent has moved or ended
 // since it learned of that ending, fireTimers then asks its head whether it returns.
 func (d *decider) childReopened(now time.Time) error {
-	from := d.cmd.Sender
-	ch := d.c.Child(from.Case)
-	if ch == nil {
+	sender := d.cmd.Sender
+	child := d.c.Child(sender.Case)
+	if child == nil {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildReopened)
 	}
-	if ch.Open() || from.Seq <= ch.heard {
+	if child.Open() || sender.Seq <= child.heard { // no ending to undo, or a repeated or outdated delivery
 		return nil
 	}
+
+	// The head is not asked about a replaced request, nor after declining once, nor if the case cannot be reopened.
+	isCurrent := d.c.IsCurrent(child)
+	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
+
 	e := d.draft(now, ChildReopened)
 	e.Event = EventChildReopened
-	e.Child = RelativeEvent{ID: ch.ID, Seq: from.Seq}
-	e.Child.WasActedOn = ch.EndedSeq < d.c.fold.visitSeq && d.c.IsCurrent(ch) && !ch.isReturnDeclined && !isTooLate
-	if ch.Replied && !d.c.Ended() && d.c.IsCurrent(ch) {
-		// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
-		e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
+	e.Child = RelativeEvent{ID: child.ID, Seq: sender.Seq}
+	e.Child.WasActedOn = hasMovedOn && isCurrent && !child.isReturnDeclined && !isTooLate
+
+	// The child was once given notice. If it had ended when that was undone, it has yet to learn that it is needed.
+	if child.Replied && !d.c.Ended() && isCurrent {
+		e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
 	return d.emit(e)
 }
 
 // applyChildReopening makes the case wait for a child again.
 func (c *Case) applyChildReopening(e *Entry) {
-	ch := c.Child(e.Child.ID)
-	if e.Child.WasActedOn && ch.doubted == 0 {
-		ch.doubted = ch.EndedSeq
+	child := c.Child(e.Child.ID)
+	if e.Child.WasActedOn && child.doubted == 0 {
+		child.doubted = child.EndedSeq
 	}
-	if ch.IsDropped {
-		ch.replaced = nil // its values went with the move that asked, and the case may have another answer since
+
+	// The values of a dropped child went with the move that asked for it, and the case may have another answer since.
+	if child.IsDropped {
+		child.replaced = nil
 	}
-	ch.heard = e.Child.Seq
-	c.undoEnding(ch)
+
+	child.heard = e.Child.Seq
+	c.undoEnding(child)
 }
 
 // undoEnding makes a child open again. It takes back the values that the child returned, unless the case
 // has moved since: a decision that stands keeps the values on which it rests.
 func (c *Case) undoEnding(ch *Child) {
-	if ch.EndedSeq > c.fold.visitSeq {
+	if endedInThisVisit := ch.EndedSeq > c.fold.visitSeq; endedInThisVisit {
 		for _, was := range ch.replaced {
 			c.restoreDatum(was.Name, ch.replaced)
 		}
 	}
+
 	ch.EndedSeq = 0
 	ch.EndState = ""
 	ch.Outcome = ""
@@ -74,23 +84,29 @@ func (c *Case) undoEnding(ch *Child) {
 	ch.IsSilent = false
 	ch.isRecalled = false
 	ch.wasReopened = true
+
+	// The child's next ending may trigger the same automatic moves again.
 	c.fold.usedMoves = slices.DeleteFunc(c.fold.usedMoves, func(m usedMove) bool { return m.child == ch.ID })
 }
 
-// restoreDatum gives a field the value that it has in a list, or none if the list has none.
+// restoreDatum gives a field the value that it has in a list. It unsets the field if the list lacks it, or has only
+// its name.
 func (c *Case) restoreDatum(name string, from []Datum) {
-	if was := findDatum(from, name); was != nil && *was != (Datum{Name: name}) {
-		c.Data = upsert(c.Data, name, *was, nameOfDatum)
-	} else {
+	was := findDatum(from, name)
+	if was == nil || *was == (Datum{Name: name}) {
 		c.Data = slices.DeleteFunc(c.Data, func(d Datum) bool { return d.Name == name })
+		return
 	}
+	c.Data = upsert(c.Data, name, *was, nameOfDatum)
 }
 
-// rememberReplaced notes the values that a child's ending or a new request is about to replace.
+// rememberReplaced notes the values that a child's ending or a new request is about to replace, so that a reopening
+// can restore them.
 func (c *Case) rememberReplaced(e *Entry) {
 	if e.Kind == ChildEnded && !e.isWithheld() {
 		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
 	}
+
 	for i := range e.ChildRequests {
 		if earlier := currentAmong(c.Children, e.ChildRequests[i].Name); earlier != nil {
 			earlier.returned = c.valuesNamed(earlier.replaced)
@@ -110,32 +126,45 @@ func (c *Case) valuesNamed(others []Datum) (values []Datum) {
 	return values
 }
 
-// rememberWait keeps a snapshot of a case that is about to leave the visit in which children have ended.
+// rememberWait keeps a snapshot of a case that is about to leave the visit in which children have ended. The case
+// can return to that snapshot if one of them is reopened.
 func (c *Case) rememberWait() {
-	var wait *Case
+	var snapshot *Case // shared by those children, and made only if there is one
 	for i := range c.Children {
-		if ch := &c.Children[i]; ch.EndedSeq > c.fold.visitSeq && ch.doubted == 0 {
-			if wait == nil {
-				wait = c.Clone()
-			}
-			ch.wait = wait
+		child := &c.Children[i]
+
+		// A child that is in doubt keeps the snapshot about which the head has yet to decide.
+		endedInThisVisit := child.EndedSeq > c.fold.visitSeq
+		if !endedInThisVisit || child.doubted != 0 {
+			continue
 		}
+
+		if snapshot == nil {
+			snapshot = c.Clone()
+		}
+		child.wait = snapshot
 	}
 }
 
-// correctWaits makes a correction outlast a return to an earlier visit. If it has recounted a clock, or
-// the entry is a migration, there is no such return any more, because those visits have other dues.
+// correctWaits makes a correction of values outlast a return to an earlier visit. After a correction that recounts
+// a clock, an earlier receipt or a migration there is no such return any more, because the snapshots have other
+// due dates.
 func (c *Case) correctWaits(e *Entry) {
-	isFinal := e.Kind != Corrected || slices.ContainsFunc(e.TimerChanges, func(t TimerChange) bool { return t.Timer != procedure.VisitClock })
+	changesClock := func(change TimerChange) bool { return change.Timer != procedure.VisitClock }
+	preventsReturn := e.Kind != Corrected || slices.ContainsFunc(e.TimerChanges, changesClock)
+
 	for i := range c.Children {
-		switch ch := &c.Children[i]; {
-		case ch.wait == nil:
-		case isFinal:
-			ch.wait = new(Case)
-		default:
-			ch.wait = ch.wait.Clone()
-			c.correctSnapshot(ch.wait, e)
+		child := &c.Children[i]
+		if child.wait == nil {
+			continue
 		}
+		if preventsReturn {
+			child.wait = new(Case) // an unstarted case, since nil would mean that the journal is needed
+			continue
+		}
+
+		child.wait = child.wait.Clone() // other children and copies of the case share the snapshot
+		c.correctSnapshot(child.wait, e)
 	}
 }
 
@@ -146,7 +175,10 @@ func (ch Child) IsInDoubt() bool { return ch.doubted > 0 }
 // IsInDoubt reports whether the case rests on a child's ending that was undone, or on a version that only
 // an unconfirmed or declined receipt gave it. This blocks no move. A voided case is never in doubt.
 func (c *Case) IsInDoubt(org *organisation.Timeline) bool {
-	return !c.Voided && (slices.ContainsFunc(c.Children, Child.IsInDoubt) || c.HasVersionOfStatedReceipt(org))
+	if c.Voided {
+		return false
+	}
+	return slices.ContainsFunc(c.Children, Child.IsInDoubt) || c.HasVersionOfStatedReceipt(org)
 }
 
 // doubtedChild returns the child about which the head must be asked now, or nil. A case has one request
@@ -166,16 +198,19 @@ func (c *Case) doubtedChild() *Child {
 // askToReturn requests that the case return to the visit in which it learned of a child's false ending.
 func (d *decider) askToReturn(ch *Child) error {
 	e := d.draft(d.c.At, CorrectionRequested)
-	e.Event, e.Child.ID = EventReopen, ch.ID
+	e.Event = EventReopen
+	e.Child.ID = ch.ID
 	e.Correction = &Correction{Event: EventReopen, Request: e.Seq}
 	return d.emit(e)
 }
 
-// returnToWait completes and emits the draft that confirms such a request.
+// returnToWait completes and emits the draft that confirms the request of askToReturn.
 func (d *decider) returnToWait(e *Entry) error {
+	now := e.At
 	wait := d.c.Child(e.Child.ID).wait
+
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
-	case e.At.After(until):
+	case now.After(until):
 		return withUntil(d.refuse(CodeFinal, textReturnTooLate(d.minute(until))), until)
 	case d.c.fold.ending.actor == Parent:
 		return d.refuse(CodeFinal, textReopenParent)
@@ -183,14 +218,16 @@ func (d *decider) returnToWait(e *Entry) error {
 		return d.refuse(CodeFinal, textFollowed)
 	case wait == nil:
 		return errNeedsJournal
-	case !wait.Started():
+	case !wait.Started(): // see correctWaits
 		return d.refuse(CodeFinal, textRecountedSince)
 	}
-	e.Gap = Gap{From: e.At, To: e.At, Holder: wait.Holder, Wait: string(procedure.WaitsForChild)}
+
+	// An open case has had a holder all along, so its gap is empty.
+	e.Gap = Gap{From: now, To: now, Holder: wait.Holder, Wait: string(procedure.WaitsForChild)}
 	if d.c.Ended() {
 		e.Gap.From = d.c.Visit.Stopped
 	}
-	now := e.At
+
 	if err := d.restore(e, wait); err != nil {
 		return err
 	}
@@ -201,14 +238,17 @@ func (d *decider) returnToWait(e *Entry) error {
 // requested are recalled, and those that such a move may have closed go on.
 func (d *decider) notifyOfReopening(e *Entry, before *Case) {
 	for i := range d.c.Children {
-		switch ch := &d.c.Children[i]; {
-		case ch.IsDropped:
-		case i >= len(before.Children):
-			if ch.Open() {
-				e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District})
-			}
-		case d.isNeededAgain(ch, before):
-			e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
+		child := &d.c.Children[i]
+		if child.IsDropped {
+			continue
+		}
+
+		isRequestCancelled := i >= len(before.Children) // children are listed in the order of their requests
+		switch {
+		case isRequestCancelled && child.Open():
+			e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District})
+		case !isRequestCancelled && d.isNeededAgain(child, before):
+			e.Notices = append(e.Notices, ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 		}
 	}
 }
@@ -218,18 +258,32 @@ func (d *decider) notifyOfReopening(e *Entry, before *Case) {
 func (d *decider) isNeededAgain(ch *Child, before *Case) bool {
 	c := d.c
 	lacksAnswer := ch.Open() || c.hasClosed(ch)
-	if !isCurrentAmong(c.Children[:len(before.Children)], ch) {
-		// A replaced request that its office had reopened was going on, so the ending gave it its first notice.
-		was := before.Child(ch.ID)
-		return c.Ended() && lacksAnswer && was.Open() && was.wasReopened && !was.Replied
+
+	wasCurrent := isCurrentAmong(c.Children[:len(before.Children)], ch)
+	if wasCurrent {
+		hadNotice := c.Ended() || !c.IsCurrent(ch)
+		return hadNotice && (lacksAnswer || ch.isRecalled)
 	}
-	hadNotice := c.Ended() || !c.IsCurrent(ch)
-	return hadNotice && (lacksAnswer || ch.isRecalled)
+
+	// A replaced request that its office had reopened was going on, so the ending gave it its first notice.
+	if !c.Ended() || !lacksAnswer {
+		return false
+	}
+	was := before.Child(ch.ID)
+	return was.Open() && was.wasReopened && !was.Replied
 }
 
 // reopens reports whether a Reopened entry undoes the ending of a child.
 func (c *Case) reopens(e *Entry, ch *Child) bool {
-	return !ch.Open() && slices.Contains(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
+	notice := ChildNotice{ID: ch.ID, District: ch.District, Reopens: true}
+	return !ch.Open() && slices.Contains(e.Notices, notice)
+}
+
+// hasChildEndedSince reports whether a child has ended by itself since a snapshot.
+func (c *Case) hasChildEndedSince(before *Case) bool {
+	return slices.ContainsFunc(c.Children, func(ch Child) bool {
+		return ch.EndedSeq > before.Seq && !ch.IsDropped && !c.hasClosed(&ch)
+	})
 }
 
 // hasClosed reports whether the ending of the case has closed a child.
@@ -237,47 +291,58 @@ func (c *Case) hasClosed(ch *Child) bool {
 	return c.Ended() && ch.EndedSeq > c.fold.ending.seq && ch.isRecalled
 }
 
-// hasNewsOfChildren reports whether a child has ended by itself since a snapshot.
-func (c *Case) hasNewsOfChildren(before *Case) bool {
-	return slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.EndedSeq > before.Seq && !ch.IsDropped && !c.hasClosed(&ch) })
-}
-
 // passChildrenTo gives a snapshot that is about to replace the case what is known of the children now.
 func (c *Case) passChildrenTo(before *Case, e *Entry) {
 	for i := range c.Children {
-		ch := &c.Children[i]
-		if i >= len(before.Children) {
-			ch.IsDropped, ch.doubted = true, 0
+		child := &c.Children[i]
+		if i >= len(before.Children) { // a move that is now cancelled requested it
+			child.IsDropped = true
+			child.doubted = 0
 		}
-		if ch.IsDropped {
+		if child.IsDropped {
 			continue
 		}
-		if c.reopens(e, ch) {
-			c.undoEnding(ch)
+
+		if c.reopens(e, child) {
+			c.undoEnding(child)
 		}
-		if ch.doubted > before.fold.visitSeq {
-			ch.doubted = 0 // the case is back where it learned of that ending
+		c.passChildTo(before, &before.Children[i], child)
+	}
+
+	before.Children = slices.Clone(c.Children)
+}
+
+// passChildTo reconciles a snapshot with one child. was is that child as the snapshot knows it.
+func (c *Case) passChildTo(before *Case, was, child *Child) {
+	// There is nothing left to doubt once the case is back where it learned of the false ending.
+	if child.doubted > before.fold.visitSeq {
+		child.doubted = 0
+	}
+
+	// If the snapshot has not acted on an answer yet, the decision that the head kept is undone.
+	hadNotActed := was.Open() || was.EndedSeq > before.fold.visitSeq
+	if was.doubted == 0 && hadNotActed {
+		child.isReturnDeclined = child.isReturnDeclined && was.isReturnDeclined
+	}
+
+	// If the child has ended or been reopened since, the snapshot swaps the answer that it has for the latest one.
+	if was.EndedSeq != child.EndedSeq {
+		before.undoEnding(was)
+		child.replaced = before.valuesNamed(child.replaced)
+
+		answer := c.Data
+		if child.returned != nil && !c.IsCurrent(child) { // c.Data may hold the answer to a later request
+			answer = child.returned
 		}
-		if was := &before.Children[i]; was.doubted == 0 && (was.Open() || was.EndedSeq > before.fold.visitSeq) {
-			ch.isReturnDeclined = ch.isReturnDeclined && was.isReturnDeclined // the decision that the head kept is undone
-		}
-		if was := &before.Children[i]; was.EndedSeq != ch.EndedSeq {
-			before.undoEnding(was)
-			ch.replaced = before.valuesNamed(ch.replaced)
-			answer := c.Data
-			if ch.returned != nil && !c.IsCurrent(ch) {
-				answer = ch.returned
-			}
-			for _, d := range ch.replaced {
-				before.restoreDatum(d.Name, answer)
-			}
-		}
-		counts := ch.doubted == 0 && !ch.isReturnDeclined && isCurrentAmong(c.Children[:len(before.Children)], ch)
-		if counts && ch.withheld != nil {
-			before.takeWithheld(ch)
+		for _, datum := range child.replaced {
+			before.restoreDatum(datum.Name, answer)
 		}
 	}
-	before.Children = slices.Clone(c.Children)
+
+	// An answer that the case did not take counts again if the request does.
+	if child.withheld != nil && !child.isSetAside() && isCurrentAmong(c.Children[:len(before.Children)], child) {
+		before.takeWithheld(child)
+	}
 }
 
 // takeWithheld gives the case the values of a child's answer that it had not taken.
@@ -291,30 +356,37 @@ func (c *Case) takeWithheld(ch *Child) {
 
 // parentReopened undoes in a child what its parent's end has caused.
 func (d *decider) parentReopened(now time.Time) error {
-	c := d.c
-	if c.Parent.Case == "" {
+	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentReopened)
 	}
-	if !c.Notified || d.cmd.Sender.Seq <= c.fold.parentHeard || c.Ended() && c.fold.ending.actor != Parent {
+
+	// An ending that the parent did not cause stands.
+	isOutdated := d.cmd.Sender.Seq <= d.c.fold.parentHeard
+	hasEndedByItself := d.c.Ended() && d.c.fold.ending.actor != Parent
+	if !d.c.Notified || isOutdated || hasEndedByItself {
 		return nil
 	}
-	before := c.beforeEnding()
-	if c.Ended() && before == nil {
+	before := d.c.beforeEnding()
+	if d.c.Ended() && before == nil {
 		return errNeedsJournal
 	}
-	e := d.draft(now, Notified)
-	e.Event = EventParentReopened
-	e.Child = RelativeEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if !c.Ended() {
-		return d.emit(e)
+
+	// A child that is still open only has its notice withdrawn.
+	draft := d.draft(now, Notified)
+	draft.Event = EventParentReopened
+	draft.Child = RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
+	if !d.c.Ended() {
+		return d.emit(draft)
 	}
-	e.Kind = Reopened
-	e.Actor = Parent
-	e.Correction = &Correction{Event: EventReopen, By: Parent}
-	if e.Gap = d.gapSinceEnding(before, now); !before.Suspended() {
-		e.Gap.Wait = WaitParent
+
+	draft.Kind = Reopened
+	draft.Actor = Parent
+	draft.Correction = &Correction{Event: EventReopen, By: Parent}
+	draft.Gap = d.gapSinceEnding(before, now)
+	if !before.Suspended() {
+		draft.Gap.Wait = WaitParent
 	}
-	return d.restore(e, before)
+	return d.restore(draft, before)
 }
 
 var (

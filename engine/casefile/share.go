@@ -9,36 +9,46 @@ import (
 )
 
 // allowedOf returns the working minutes that a share of the total gives a step which begins at start. Any other limit
-// is returned as it is. total is the procedure's clock as it is at start.
+// is returned as it is. total is the procedure's clock as it is at start. A share is a row of the published table
+// that divides the total among the steps; see [procedure.Limit].
 //
 // If the total holds fewer office hours than the rows add up to, every row shrinks in that proportion, rounded down
 // to a minute. So whoever keeps their row keeps the total. A step that begins after the total's last office minute
 // cannot keep it, and a row without a time then gets as much as the total was published with.
-func (d *decider) allowedOf(l procedure.Limit, total *Timer, start time.Time) procedure.Limit {
-	if !l.IsShare() {
-		return l
+func (d *decider) allowedOf(limit procedure.Limit, total *Timer, start time.Time) procedure.Limit {
+	if !limit.IsShare() {
+		return limit
 	}
-	minutes := l.PublishedMinutes(total.Limit)
+
+	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
-	case l.IsRest:
-		if left := int64(d.cal.Between(start, calendar.Later(start, total.Due)) / time.Minute); left > 0 {
-			minutes = left
+		// There is no due date to keep, so the published time applies.
+	case limit.IsRest:
+		left := d.cal.Between(start, calendar.Later(start, total.Due))
+		if left >= time.Minute {
+			minutes = int64(left / time.Minute)
 		}
 	default:
-		held := d.cal.Between(total.Started, total.Due)
-		for _, p := range total.Pauses {
-			if !p.Open() && p.To.Before(total.Due) {
-				held -= d.cal.Between(p.From, p.To)
-			}
-		}
-		if held := int64(held / time.Minute); held < l.Of {
-			hi, lo := bits.Mul64(uint64(l.N), uint64(held))
-			scaled, _ := bits.Div64(hi, lo, uint64(l.Of)) // cannot overflow, because held is less than Of
+		if available := d.officeMinutesOfTotal(total); available < limit.Of {
+			hi, lo := bits.Mul64(uint64(limit.N), uint64(available))
+			scaled, _ := bits.Div64(hi, lo, uint64(limit.Of)) // cannot overflow, because available is less than Of
 			minutes = int64(scaled)
 		}
 	}
+
 	return procedure.Limit{Limit: calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}}
+}
+
+// officeMinutesOfTotal returns the office minutes from the start of a clock to its due date, without its pauses.
+func (d *decider) officeMinutesOfTotal(total *Timer) int64 {
+	officeTime := d.cal.Between(total.Started, total.Due)
+	for _, pause := range total.Pauses {
+		if !pause.Open() && pause.To.Before(total.Due) {
+			officeTime -= d.cal.Between(pause.From, pause.To)
+		}
+	}
+	return int64(officeTime / time.Minute)
 }
 
 // PublishedTime returns the time that the procedure publishes for the current step of a case, if that is a share of
@@ -48,13 +58,21 @@ func (d *decider) allowedOf(l procedure.Limit, total *Timer, start time.Time) pr
 // the total, or the row has no time of its own.
 func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
 	state := m.State(c.State)
-	if state == nil || len(state.Within.Limits) == 0 || !state.Within.Limits[0].Limit.IsShare() {
+	if state == nil || len(state.Within.Limits) == 0 {
 		return calendar.Limit{}, false
 	}
-	var total procedure.Limit
-	if k := c.Clock(m.Clocks[0].Name); k != nil {
-		total = k.Limit
+	share := state.Within.Limits[0].Limit
+	if !share.IsShare() {
+		return calendar.Limit{}, false
 	}
-	l := state.Within.Limits[0].Limit
-	return calendar.Limit{N: max(l.PublishedMinutes(total), 1), Unit: calendar.WorkingMinute}, l.IsRest || l.Of > total.OfficeMinutes()
+
+	// The total is the only clock of a procedure with shares.
+	var total procedure.Limit
+	if clock := c.Clock(m.Clocks[0].Name); clock != nil {
+		total = clock.Limit
+	}
+
+	published = calendar.Limit{N: max(share.PublishedMinutes(total), 1), Unit: calendar.WorkingMinute}
+	isExcused = share.IsRest || share.Of > total.OfficeMinutes()
+	return published, isExcused
 }

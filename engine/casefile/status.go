@@ -33,53 +33,64 @@ type Status struct {
 	NoDueReason i18n.Text
 }
 
-// StatusOf returns the status of c. m is the procedure the case is pinned to, in its
-// current wording.
+// StatusOf returns the status of c. m is the procedure that the case is pinned to, with its current texts.
 func StatusOf(m *procedure.Machine, c *Case) Status {
 	if !c.Started() {
 		return Status{}
 	}
+
 	state := m.State(c.State)
-	s := Status{Title: state.Title}
+	status := Status{Title: state.Title}
 	if c.Voided {
-		s.Title = VoidedTitle
+		status.Title = VoidedTitle
 	}
-	if c.Ended() {
-		return s
+	if !c.Ended() {
+		status.describeOpenCase(m, state, c)
 	}
+	return status
+}
+
+// describeOpenCase sets all but the title, for an open case in the given state.
+func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, c *Case) {
 	s.Duty = state.Duty
 	s.Holder = c.Holder
 	s.Wait = string(c.Wait)
-	if c.Supplied {
-		s.Duty = m.SupplementMove(state).Title
-	}
-	if c.Suspended() {
-		s.Wait = WaitSuspended
-		s.NoDueReason = state.Move(c.Suspension.Event).Suspends.Reason
-		return s
-	}
 	s.NoDueReason = state.Within.Reason
-	if c.Supplied {
+	if c.Supplied { // the wait is over, and the holder owes the move that follows it
+		s.Duty = m.SupplementMove(state).Title
 		s.NoDueReason = textSupplied
 	}
+
+	if c.Suspended() { // a suspension pauses every timer
+		s.Wait = WaitSuspended
+		s.NoDueReason = state.Move(c.Suspension.Event).Suspends.Reason
+		return
+	}
+
 	s.addTimer(&c.Visit)
 	for i := range c.Clocks {
 		s.addTimer(&c.Clocks[i])
 	}
-	return s
 }
 
-// addTimer lowers Due and Limit to the timer's dates if they are earlier. A pause that
-// began after the due changes nothing.
+// addTimer lowers Due and Limit to the timer's dates if they are earlier.
 func (s *Status) addTimer(t *Timer) {
-	if !t.Active || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
+	if !t.Active {
 		return
 	}
-	if !t.Due.IsZero() && (s.Limit.IsZero() || t.Due.Before(s.Limit)) {
-		s.Limit, s.LimitTimer = t.Due, t.Name
+
+	// A clock that expired before its pause is still late. A visit is paused here only because its wait is over.
+	isExpiredClock := t.Expired && t.Name != procedure.VisitClock
+	if t.Paused() && !isExpiredClock {
+		return
+	}
+
+	if isLater(s.Limit, t.Due) {
+		s.Limit = t.Due
+		s.LimitTimer = t.Name
 	}
 	for _, at := range [...]time.Time{t.Due, t.Target} {
-		if !at.IsZero() && (s.Due.IsZero() || at.Before(s.Due)) {
+		if isLater(s.Due, at) {
 			s.Due = at
 			s.DueTimer = t.Name
 			s.IsTarget = at != t.Due
@@ -101,27 +112,30 @@ func (c *Case) IsOverdue(m *procedure.Machine) bool {
 	if c.Ended() {
 		return false
 	}
-	return c.Visit.Expired && m.State(c.State).Works() ||
-		slices.ContainsFunc(c.Clocks, func(k Timer) bool { return k.Active && k.Expired })
+	if c.Visit.Expired && m.State(c.State).Works() { // nobody is late when a wait runs out
+		return true
+	}
+	return slices.ContainsFunc(c.Clocks, func(clock Timer) bool { return clock.Active && clock.Expired })
 }
 
-// ResultTimer returns the running timer that sets the applicant's due date, or nil. Of several clocks it is the one that
-// started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
+// ResultTimer returns the running timer that sets the applicant's due date, or nil. Of several clocks it is the one
+// that started first, and then the one that ends last, as on the receipt. The others limit a part of the work.
 func (c *Case) ResultTimer() *Timer {
 	if c.Ended() {
 		return nil
 	}
-	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" {
+	if !c.IsStepTimer(procedure.VisitClock) && c.Wait == "" { // a request without a clock
 		return &c.Visit
 	}
+
 	var result *Timer
 	for i := range c.Clocks {
-		k := &c.Clocks[i]
-		if !k.Active {
+		clock := &c.Clocks[i]
+		if !clock.Active {
 			continue
 		}
-		if result == nil || cmp.Or(k.FirstStarted.Compare(result.FirstStarted), result.Due.Compare(k.Due)) < 0 {
-			result = k
+		if result == nil || cmp.Or(clock.FirstStarted.Compare(result.FirstStarted), result.Due.Compare(clock.Due)) < 0 {
+			result = clock
 		}
 	}
 	return result

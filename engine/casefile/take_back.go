@@ -30,41 +30,51 @@ type lastMove struct {
 	before *Case
 }
 
-// recordLastMove remembers the entry's move together with a snapshot of the case before
-// it. Warnings and expiries keep the previous move revocable, and any other entry
-// replaces it. An ended case keeps the snapshot from before its ending, to be reopened.
+// recordLastMove remembers the move of an entry, which is not applied yet, together with a snapshot of the case.
+// Warnings and expiries keep the previous move revocable, and any other entry replaces it. An ended case keeps the
+// snapshot from before its ending, to be reopened.
 func (c *Case) recordLastMove(e *Entry) {
-	if e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed || c.Ended() {
+	isPassingOfTime := e.Kind == Warned || e.Kind == Expired || e.Kind == TargetMissed
+	if isPassingOfTime || c.Ended() {
 		return
 	}
+
+	// Clear the last move first, so that no snapshot has one of its own. Keep its snapshot's memory for reuse.
 	before := c.fold.lastMove.before
-	c.fold.lastMove = lastMove{} // so that the snapshot has no last move of its own
+	c.fold.lastMove = lastMove{}
 	before = before.snapshot(nil)
+
 	if e.Kind == Moved {
 		c.rememberWait()
 	}
+
 	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
-	if isPersonsMove && !e.isBinding() || e.Kind == Moved && e.Outcome != "" {
+	mayBeTakenBack := isPersonsMove && !e.isBinding()
+	mayBeReopened := e.Kind == Moved && e.Outcome != ""
+	if mayBeTakenBack || mayBeReopened {
 		before = before.snapshot(c)
 	}
+
 	if isPersonsMove {
-		c.fold.lastMove = lastMove{seq: e.Seq, at: e.At, actor: e.Actor, principal: e.For, isFinal: e.isBinding()}
+		c.fold.lastMove = lastMove{seq: e.Seq, at: e.At, actor: e.Actor, principal: e.For, isFinal: !mayBeTakenBack}
 	}
 	c.fold.lastMove.before = before
 }
 
-// snapshot copies o into c and returns c. Either may be nil. An unstarted case stands
-// for "no snapshot", which lets its slices be reused.
-func (c *Case) snapshot(o *Case) *Case {
-	switch {
-	case o != nil && o.Started():
-		if c == nil {
-			c = new(Case)
+// snapshot copies source into c and returns c, which it allocates if need be. Either may be nil. An unstarted case
+// stands for "no snapshot", which lets its slices be reused.
+func (c *Case) snapshot(source *Case) *Case {
+	if source == nil || !source.Started() {
+		if c != nil {
+			c.Seq = 0
 		}
-		c.copyFrom(o)
-	case c != nil:
-		c.Seq = 0
+		return c
 	}
+
+	if c == nil {
+		c = new(Case)
+	}
+	c.copyFrom(source)
 	return c
 }
 
@@ -73,10 +83,12 @@ func (e *Entry) isMove() bool {
 	return e.Kind == Moved || e.Kind == Stayed || e.Kind == Suspended || e.Kind == Forwarded
 }
 
-// isBinding reports whether others rely on the entry at once: it issued a document,
-// requested a child, stated when the applicant came or ended the case, or its procedure says so.
+// isBinding reports whether an entry is final at once, because others rely on it or its procedure says so. A move that
+// states when the applicant came is final too, or taking it back would clear the lateness that it reveals.
 func (e *Entry) isBinding() bool {
-	return len(e.Issued)+len(e.IssuedFiles) > 0 || len(e.ChildRequests) > 0 || e.Outcome != "" || e.NoTakeBack || !e.StatedSupply().IsZero()
+	issuesDocument := len(e.Issued) > 0 || len(e.IssuedFiles) > 0
+	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || e.Outcome != ""
+	return othersRelyOnIt || e.NoTakeBack || !e.StatedSupply().IsZero()
 }
 
 // takeBack restores the case from the snapshot before its last move.
@@ -88,10 +100,10 @@ func (c *Case) takeBack(e *Entry) {
 	c.recordActivity(e)
 }
 
-// mayTakeBack reports whether the last move is still revocable at now, regardless of who
-// asks.
+// mayTakeBack reports whether the last move is still revocable at now, regardless of who asks.
 func (c *Case) mayTakeBack(now time.Time) bool {
-	return c.fold.lastMove.seq > 0 && !c.fold.lastMove.isFinal && !now.After(c.fold.lastMove.at.Add(TakeBackWithin))
+	last := &c.fold.lastMove
+	return last.seq > 0 && !last.isFinal && !now.After(last.at.Add(TakeBackWithin))
 }
 
 // checkTakeBack refuses to take back the last move if it is final at now.
@@ -102,6 +114,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 	if err := d.checkExpect(); err != nil {
 		return err
 	}
+
 	last := &d.c.fold.lastMove
 	switch {
 	case last.seq == 0:
@@ -109,39 +122,54 @@ func (d *decider) checkTakeBack(now time.Time) error {
 	case last.isFinal:
 		return d.refuse(CodeFinal, textFinal(d.m))
 	case !d.c.mayTakeBack(now):
-		return withUntil(d.refuse(CodeFinal, textTooLate), d.c.fold.lastMove.at.Add(TakeBackWithin))
-	}
-	if last.before == nil || !last.before.Started() {
+		return withUntil(d.refuse(CodeFinal, textTooLate), last.at.Add(TakeBackWithin))
+	case last.before == nil || !last.before.Started():
 		return errNeedsJournal
 	}
-	// Look at the case as it was before the move: has a limit run out, or its holder gone, since?
-	current := d.c
-	d.c = last.before
-	d.setFacts(nil, "", d.c.At)
-	missed, err := d.nextAlarm(false)
-	d.setView(now)
-	reorganised := d.reorganisedHolder() != d.c.Holder
-	d.c = current
-	if reorganised {
-		return d.refuse(CodeFinal, textReorganised)
-	}
-	if err != nil || missed.rank == rankNone || missed.at.After(now) {
-		return err
-	}
-	return d.refuse(CodeFinal, textRanOut(d.cal.Local(missed.at.Add(-calendar.Tick))))
+
+	return d.checkRestorable(last.before, now)
 }
 
-// authoriseTakeBack checks that the actor made the last move, and returns whom they
+// checkRestorable refuses to take a move back if the case as it was before the move would have lost its holder by now,
+// or a time limit of it would have run out. Work that was handed over in time must never become late.
+func (d *decider) checkRestorable(before *Case, now time.Time) error {
+	// Both questions are asked of d.c, so the snapshot stands in for the case until they are answered.
+	current := d.c
+	d.c = before
+	d.setFacts(nil, "", before.At)
+	next, err := d.nextAlarm(false)
+	d.setView(now)
+	isReorganised := d.reorganisedHolder() != before.Holder
+	d.c = current
+
+	if isReorganised {
+		return d.refuse(CodeFinal, textReorganised)
+	}
+	if err != nil {
+		return err
+	}
+	if next.rank == rankNone || next.at.After(now) {
+		return nil
+	}
+
+	ranOut := next.at.Add(-calendar.Tick) // a limit's alarm is one tick after its due time
+	return d.refuse(CodeFinal, textRanOut(d.cal.Local(ranOut)))
+}
+
+// authoriseTakeBack checks that the actor made the last move and has lost no role since, and returns whom they
 // acted for.
 func (d *decider) authoriseTakeBack(time.Time) (string, error) {
 	last := &d.c.fold.lastMove
-	if d.cmd.Actor != last.actor || d.cmd.For != "" && d.cmd.For != last.principal {
+	namesOtherPrincipal := d.cmd.For != "" && d.cmd.For != last.principal
+	if d.cmd.Actor != last.actor || namesOtherPrincipal {
 		return "", withArg(d.refuseWithNames(CodeNotYours, textNotMaker(last.actor)), "officer", last.actor)
 	}
 	if last.actor != Applicant && !d.view.IsServing(last.actor) {
 		return "", withArg(d.refuseWithNames(CodeNotYours, textNotServing(last.actor)), "officer", last.actor)
 	}
-	if then := d.org.At(last.at); lostARole(then, d.view, last.actor) || lostARole(then, d.view, last.principal) {
+
+	atMove := d.org.At(last.at)
+	if lostARole(atMove, d.view, last.actor) || lostARole(atMove, d.view, last.principal) {
 		return "", d.refuse(CodeFinal, textReorganised)
 	}
 	return last.principal, nil
@@ -149,9 +177,10 @@ func (d *decider) authoriseTakeBack(time.Time) (string, error) {
 
 // lostARole reports whether a person had a role then that they no longer have.
 func lostARole(then, now *organisation.View, person string) bool {
-	for _, u := range then.Units() {
-		for _, o := range u.Officers {
-			if o.ID == person && slices.ContainsFunc(o.Roles, func(role string) bool { return !now.HasRole(person, u.ID, role) }) {
+	for _, unit := range then.Units() {
+		isLost := func(role string) bool { return !now.HasRole(person, unit.ID, role) }
+		for _, officer := range unit.Officers {
+			if officer.ID == person && slices.ContainsFunc(officer.Roles, isLost) {
 				return true
 			}
 		}
@@ -172,21 +201,23 @@ func (d *decider) takeBack(e *Entry) error {
 	return d.emit(e)
 }
 
-// WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo
-// and the entries in between, and without the moves and expiries that a reopening cancelled. The result has gaps
-// in its sequence numbers.
+// WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo and the entries in between,
+// and without the moves and expiries that a reopening cancelled. The result has gaps in its sequence numbers.
 func WithoutTakenBack(entries []Entry) []Entry {
 	var kept []Entry
 	for _, e := range entries {
-		if e.Kind == Reopened {
-			kept = slices.DeleteFunc(kept, func(x Entry) bool { return x.Seq >= e.TakesBack && (x.isMove() || x.Kind == Expired) })
-		}
-		if e.Kind != TakenBack {
+		switch e.Kind {
+		case TakenBack:
+			for len(kept) > 0 && kept[len(kept)-1].Seq >= e.TakesBack {
+				kept = kept[:len(kept)-1]
+			}
+		case Reopened:
+			kept = slices.DeleteFunc(kept, func(earlier Entry) bool {
+				return earlier.Seq >= e.TakesBack && (earlier.isMove() || earlier.Kind == Expired)
+			})
 			kept = append(kept, e)
-			continue
-		}
-		for len(kept) > 0 && kept[len(kept)-1].Seq >= e.TakesBack {
-			kept = kept[:len(kept)-1]
+		default:
+			kept = append(kept, e)
 		}
 	}
 	return kept

@@ -93,8 +93,7 @@ func textRanOut(at time.Time) i18n.Text {
 var textEndingIsFinal = i18n.T("a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
 
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
-	t := StatusOf(m, c).Title
-	return i18n.T("the case has ended: %s; open a follow-up case if needed", t)
+	return i18n.T("the case has ended: %s; open a follow-up case if needed", StatusOf(m, c).Title)
 }
 
 // ContinuedReason returns the reason for CodeContinued with the given display names of
@@ -116,45 +115,51 @@ func textAutomatic(mv *procedure.Move) i18n.Text {
 }
 
 func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
-	t := m.State(c.State).Title
-	return i18n.T("there is no move «%s» in «%s»", event, t)
+	return i18n.T("there is no move «%s» in «%s»", event, m.State(c.State).Title)
 }
 
-// textFinal says why the last move is final. The case does not remember which move that was.
+// textFinal says why the last move is final. The case does not remember which move that was, so the reason is
+// specific only if no move of the procedure forbids taking it back.
 func textFinal(m *procedure.Machine) i18n.Text {
-	forbids := func(mv *procedure.Move) bool { return mv.NoTakeBack }
-	if slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, forbids) }) {
-		return i18n.T("the last move was final at once, so it cannot be taken back")
+	forbidsTakeBack := func(mv *procedure.Move) bool { return mv.NoTakeBack }
+	for _, state := range m.States {
+		if slices.ContainsFunc(state.Moves, forbidsTakeBack) {
+			return i18n.T("the last move was final at once, so it cannot be taken back")
+		}
 	}
 	return textBinding
 }
 
+// textNotYours says who may make a move. by is the move's list of roles and other actors.
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 	var titles []i18n.Text
-	for _, b := range by {
-		switch r := m.Role(b); {
-		case r != nil:
-			titles = append(titles, r.Title)
-		case b == procedure.ByHolder:
+	for _, actor := range by {
+		switch role := m.Role(actor); {
+		case role != nil:
+			titles = append(titles, role.Title)
+		case actor == procedure.ByHolder:
 			titles = append(titles, i18n.T("the holder of the case"))
-		case b == procedure.ByApplicant:
+		case actor == procedure.ByApplicant:
 			titles = append(titles, i18n.T("the applicant"))
-		case b == procedure.ByParent:
+		case actor == procedure.ByParent:
 			titles = append(titles, i18n.T("the parent case"))
-		case b == procedure.ByProgram:
+		case actor == procedure.ByProgram:
 			titles = append(titles, i18n.T("a program"))
 		}
 	}
+
 	return i18n.T("this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
 }
 
-func textSeparation(m *procedure.Machine, a action) reasonFunc {
-	t := m.Open.Title
-	if e := m.Event(a.event); e != nil {
-		t = e.Title
+// textSeparation names the earlier move, or the opening, that bars its maker from this one.
+func textSeparation(m *procedure.Machine, earlier action) reasonFunc {
+	title := m.Open.Title
+	if event := m.Event(earlier.event); event != nil {
+		title = event.Title
 	}
+
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.T("%s did «%s» in this case, so someone else must make this move", nameOf(a.person), t)
+		return i18n.T("%s did «%s» in this case, so someone else must make this move", nameOf(earlier.person), title)
 	}
 }
 
@@ -174,25 +179,30 @@ func textGivenTwice(what i18n.Text) i18n.Text {
 	return i18n.T("«%s» was given twice", what)
 }
 
+// textNoField says that a field does not exist. It suggests the name that was probably meant, or else lists them all.
 func textNoField(m *procedure.Machine, name string) i18n.Text {
-	known := []string{procedure.NeedReason}
-	for _, f := range m.Fields {
-		known = append(known, f.Name)
+	var fields []string
+	for _, field := range m.Fields {
+		fields = append(fields, field.Name)
 	}
+
 	reason := i18n.T("the procedure has no field «%s»", name)
-	if hinted := withNearest(reason, name, slices.Clone(known)); hinted != reason || len(m.Fields) == 0 {
+	hinted := withNearest(reason, name, append([]string{procedure.NeedReason}, fields...))
+	if hinted != reason || len(fields) == 0 {
 		return hinted
 	}
-	return i18n.T("%s; its fields are: %s", reason, strings.Join(known[1:], ", "))
+	return i18n.T("%s; its fields are: %s", reason, strings.Join(fields, ", "))
 }
 
-// withNearest adds to a reason the known name of which name is most likely a typo, if there is one.
+// withNearest adds to a reason the known name of which name is most likely a typo, if there is one. It overwrites
+// known.
 func withNearest(reason i18n.Text, name string, known []string) i18n.Text {
-	known = slices.DeleteFunc(known, func(k string) bool { return len(name) > 2*len(k) || !i18n.IsNear(name, k) })
-	if len(known) == 0 {
+	near := slices.DeleteFunc(known, func(k string) bool { return len(name) > 2*len(k) || !i18n.IsNear(name, k) })
+	if len(near) == 0 {
 		return reason
 	}
-	nearest := slices.MinFunc(known, func(a, b string) int { return i18n.Distance(name, a) - i18n.Distance(name, b) })
+
+	nearest := slices.MinFunc(near, func(a, b string) int { return i18n.Distance(name, a) - i18n.Distance(name, b) })
 	return i18n.T("%s; nearest: «%s»", reason, nearest)
 }
 
@@ -200,8 +210,7 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 	want := f.Type.Text()
 	switch f.Type {
 	case procedure.Enum:
-		values := strings.Join(f.Values, ", ")
-		want = i18n.T("one of: %s", values)
+		want = i18n.T("one of: %s", strings.Join(f.Values, ", "))
 	case procedure.String:
 		want = i18n.T("text of at most %d bytes", maxTextBytes)
 	}
@@ -228,12 +237,12 @@ func textPastDate(what i18n.Text) i18n.Text {
 	return i18n.T("«%s» must be in the future", what)
 }
 
-func textBadAmount(clock i18n.Text, x *procedure.Extension) i18n.Text {
-	if x == nil {
+// textBadAmount says how far a move may extend a clock. allowed is nil if it may not.
+func textBadAmount(clock i18n.Text, allowed *procedure.Extension) i18n.Text {
+	if allowed == nil {
 		return i18n.T("this move does not extend «%s»", clock)
 	}
-	t := x.Limit.Text()
-	return i18n.T("«%s» may be extended by at most %s", clock, t)
+	return i18n.T("«%s» may be extended by at most %s", clock, allowed.Limit.Text())
 }
 
 func textBadDate(clock i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
@@ -287,8 +296,8 @@ func textClaimed(officer string) reasonFunc {
 
 func textBadAssignee(unit, role i18n.Text, present []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		now := textPresent(present, nameOf)
-		return i18n.T("name an officer with role «%s» in unit «%s»; %s", role, unit, now)
+		available := textPresent(present, nameOf)
+		return i18n.T("name an officer with role «%s» in unit «%s»; %s", role, unit, available)
 	}
 }
 
@@ -300,8 +309,8 @@ func textNotServing(officer string) reasonFunc {
 
 func textAway(officer, day string, present []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		now := textPresent(present, nameOf)
-		return i18n.T("%s is away until %s; %s", nameOf(officer), day, now)
+		available := textPresent(present, nameOf)
+		return i18n.T("%s is away until %s; %s", nameOf(officer), day, available)
 	}
 }
 
@@ -309,10 +318,10 @@ func textPresent(present []string, nameOf func(string) string) i18n.Text {
 	if len(present) == 0 {
 		return i18n.T("nobody is available now")
 	}
+
 	var names []string
 	for _, officer := range present {
 		names = append(names, nameOf(officer))
 	}
-	list := strings.Join(names, ", ")
-	return i18n.T("available now: %s", list)
+	return i18n.T("available now: %s", strings.Join(names, ", "))
 }

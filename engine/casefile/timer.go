@@ -81,14 +81,15 @@ func (t *Timer) endedLate() bool { return !t.Active && !t.Due.IsZero() && t.Stop
 
 // extensions returns the past limits that extensions of the latest run replaced, the oldest first.
 func (t *Timer) extensions() []PastLimit {
-	return slices.DeleteFunc(slices.Clone(t.Past), func(p PastLimit) bool { return p.Run != t.Run || p.ExtendedBy == "" })
+	isOther := func(p PastLimit) bool { return p.Run != t.Run || p.ExtendedBy == "" }
+	return slices.DeleteFunc(slices.Clone(t.Past), isOther)
 }
 
 // unextendedLimit returns the limit of a clock's latest run without its extensions.
 func (t *Timer) unextendedLimit() procedure.Limit {
 	limit := t.Limit
 	for _, past := range t.extensions() {
-		limit.N -= max(past.Added.N, 1)
+		limit.N -= max(past.Added.N, 1) // "same day" may have an N of 0
 	}
 	return limit
 }
@@ -113,11 +114,18 @@ func (t *Timer) Paused() bool {
 // after the calendar does. They get one when the district has a longer calendar.
 func (c *Case) BeyondCalendar() (timers []string) {
 	add := func(t *Timer) {
-		isCounted := t.Limit.Unit != 0 || t.Limit.Until != "" && c.Value(t.Limit.Until).Type != ""
-		if t.Active && !t.Paused() && t.Due.IsZero() && isCounted {
+		if !t.Active || t.Paused() || !t.Due.IsZero() {
+			return
+		}
+
+		// A timer also lacks a due date if its limit is stated only in words, or its date is not known yet.
+		hasAmount := t.Limit.Unit != 0
+		hasDate := t.Limit.Until != "" && c.Value(t.Limit.Until).Type != ""
+		if hasAmount || hasDate {
 			timers = append(timers, t.Name)
 		}
 	}
+
 	add(&c.Visit)
 	for i := range c.Clocks {
 		add(&c.Clocks[i])
@@ -196,51 +204,72 @@ const (
 	TimerMigrate TimerChangeKind = "migrate"
 )
 
-// applyTimerChanges applies the entry's timer changes. It returns why one does not fit,
-// or "".
+// applyTimerChanges applies the entry's timer changes. It returns why one does not fit, or "".
 func (c *Case) applyTimerChanges(e *Entry) string {
-	isReception := c.isReception(e)
+	isReception := c.isReception(e) // read first, because a change may start the next visit
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		if reason := c.checkTimerChange(change); reason != "" {
 			return reason
 		}
-		t := c.Timer(change.Timer)
-		if t == nil {
-			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
-			t = c.Clock(change.Timer)
+		timer := c.ensureTimer(change.Timer)
+
+		staysExpired := timer.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead
+		if staysExpired {
+			c.fold.moveUsedDue(timer, change.Due)
 		}
-		if t.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead {
-			c.fold.moveUsedDue(t, change.Due)
+		if c.keepsReplacedLimit(timer, change) {
+			timer.keepLimit(change, e)
 		}
-		if c.keepsReplacedLimit(t, change) {
-			t.keepLimit(change, e)
-		}
-		c.changeTimer(t, change, e)
-		if change.Kind == TimerStart && change.Run == 1 && t != &c.Visit {
-			t.FromReception = isReception
+		c.changeTimer(timer, change, e)
+
+		startsClockFirstTime := change.Kind == TimerStart && change.Run == 1 && timer != &c.Visit
+		if startsClockFirstTime {
+			timer.FromReception = isReception
 		}
 	}
 	return ""
 }
 
+// ensureTimer returns the named timer. It first adds a clock that the case does not have yet.
+func (c *Case) ensureTimer(name string) *Timer {
+	if timer := c.Timer(name); timer != nil {
+		return timer
+	}
+	c.Clocks = upsert(c.Clocks, name, Timer{Name: name}, func(t *Timer) string { return t.Name })
+	return c.Clock(name)
+}
+
 // checkTimerChange returns why a change does not fit its timer, or "".
 func (c *Case) checkTimerChange(change *TimerChange) string {
-	t := c.Timer(change.Timer)
+	timer := c.Timer(change.Timer)
+
+	// Only a start and an inheritance can create a timer.
 	switch {
 	case change.Kind == TimerStart:
+		return ""
 	case change.Kind == TimerInherit:
-		if t != nil || c.Predecessor.clock(change.Timer) == nil {
+		if timer != nil || c.Predecessor.clock(change.Timer) == nil {
 			return "inherits a clock that has started, or that the voided case did not have"
 		}
-	case t == nil:
+		return ""
+	case timer == nil:
 		return "changes a timer that never started"
-	case change.Kind == TimerRecount:
-		if change.Past < 0 || change.Past > len(t.Past) || change.Past == 0 && t.Active {
+	}
+
+	switch change.Kind {
+	case TimerRecount:
+		isOutOfRange := change.Past < 0 || change.Past > len(timer.Past)
+		isStillRunning := change.Past == 0 && timer.Active
+		if isOutOfRange || isStillRunning {
 			return "recounts a limit that has not ended"
 		}
-	case change.Kind != TimerBackdate && change.Kind != TimerMigrate && !t.Active:
-		return "changes a timer that is not active"
+	case TimerBackdate, TimerMigrate:
+		// These also apply to a timer that has stopped.
+	default:
+		if !timer.Active {
+			return "changes a timer that is not active"
+		}
 	}
 	return ""
 }
@@ -280,17 +309,28 @@ func (c *Case) isStepOverdue() bool {
 
 // keepLimit adds to Past the limit that a change is about to replace.
 func (t *Timer) keepLimit(change *TimerChange, e *Entry) {
+	// Stop a copy, because the timer itself may go on.
 	old := *t
 	old.Pauses = slices.Clone(t.Pauses)
 	if old.Active {
 		old.stop(e.EffectiveAt())
 	}
-	past := PastLimit{Run: old.Run, Limit: old.Limit, Started: old.Started, Stopped: old.Stopped, Pauses: old.Pauses, Due: old.Due, seq: e.Seq}
+
+	past := PastLimit{
+		Run:     old.Run,
+		Limit:   old.Limit,
+		Started: old.Started,
+		Stopped: old.Stopped,
+		Pauses:  old.Pauses,
+		Due:     old.Due,
+		seq:     e.Seq,
+	}
 	if change.Kind == TimerExtend {
 		past.ExtendedBy = e.Event
 		past.Added = change.Added
 	}
-	t.Past = append(slices.Clip(t.Past), past)
+
+	t.Past = append(slices.Clip(t.Past), past) // clipped, because copies of the case share the list
 }
 
 // moveUsedDue keeps the automatic moves of an expired timer used up when its due moves
@@ -315,6 +355,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 	case TimerPromise:
 		t.Promised = change.Promised
 		return
+
+	// The remaining kinds also get the due dates of the change, below.
 	case TimerPause:
 		t.pause(at)
 	case TimerResume:
@@ -326,11 +368,12 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
 	case TimerCorrect:
-		if change.LimitIndex != t.LimitIndex {
+		if change.LimitIndex != t.LimitIndex { // BaseLimit stood in for the limit at the old index
 			t.BaseLimit = procedure.Limit{}
 		}
 		t.BaseLimit = cmp.Or(change.BaseLimit, t.BaseLimit)
-		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
+		t.Limit = change.Limit
+		t.LimitIndex = change.LimitIndex
 	case TimerMigrate:
 		t.Limit = change.Limit
 		t.LimitIndex = change.LimitIndex
@@ -343,7 +386,9 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 			t.FirstDue = change.FirstDue
 		}
 	}
-	t.Due, t.Target = change.Due, change.Target
+
+	t.Due = change.Due
+	t.Target = change.Target
 	if change.DueAhead {
 		t.Expired = false
 	}
@@ -351,30 +396,47 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 
 // start begins a run. The promise, the past limits and what belongs to run 1 are kept.
 func (t *Timer) start(change *TimerChange, at time.Time) {
+	// Reuse or reserve room for pauses, so that applying a later one allocates nothing.
 	pauses := t.Pauses[:0]
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, spareCapacity)
 	}
-	since := t.FirstStarted
-	first := t.FirstDue
+
+	// Each visit has a limit of its own, so it counts as a first run.
+	firstStarted := t.FirstStarted
+	firstDue := t.FirstDue
 	firstLimit := t.FirstLimit
 	if change.Run == 1 || change.Timer == procedure.VisitClock {
-		since = at
-		first = change.FirstDue
+		firstStarted = at
+		firstDue = change.FirstDue
 		firstLimit = procedure.Limit{}
 	}
+
 	*t = Timer{
-		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
-		FirstLimitIndex: change.LimitIndex, FirstLimit: firstLimit, Pauses: pauses,
-		FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
-		FromReception: t.FromReception, Past: t.Past,
+		Name:            change.Timer,
+		Active:          true,
+		Run:             change.Run,
+		Limit:           change.Limit,
+		LimitIndex:      change.LimitIndex,
+		FirstLimitIndex: change.LimitIndex,
+		FirstLimit:      firstLimit,
+		Started:         at,
+		FirstStarted:    firstStarted,
+		Pauses:          pauses,
+		FirstDue:        firstDue,
+		Due:             change.Due,
+		Target:          change.Target,
+		Promised:        t.Promised,
+		FromReception:   t.FromReception,
+		Past:            t.Past,
 	}
 }
 
 // stop ends the run, and its open pause with it.
 func (t *Timer) stop(at time.Time) {
 	t.resume(at)
-	t.Active, t.Stopped = false, at
+	t.Active = false
+	t.Stopped = at
 }
 
 // inherit makes t a copy of a voided case's clock, with the due dates of the change.
@@ -400,7 +462,8 @@ func (t *Timer) moveFirstStart(start time.Time) {
 	if t.Run == 1 {
 		t.Started = start
 	}
-	t.Past = slices.Clone(t.Past)
+
+	t.Past = slices.Clone(t.Past) // copies of the case share the list
 	for i := range t.Past {
 		if t.Past[i].Run == 1 {
 			t.Past[i].Started = start
@@ -411,10 +474,11 @@ func (t *Timer) moveFirstStart(start time.Time) {
 // applyRecount sets the due date of the stopped timer, or of one of its past limits.
 func (t *Timer) applyRecount(change *TimerChange) {
 	if change.Past > 0 {
-		t.Past = slices.Clone(t.Past)
+		t.Past = slices.Clone(t.Past) // copies of the case share the list
 		t.Past[change.Past-1].Due = change.Due
 		return
 	}
+
 	t.Due = change.Due
 	t.Expired = t.Expired && t.endedLate()
 }
@@ -424,6 +488,8 @@ func (t *Timer) clearLateness(expiry *passedDeadline) {
 	if past := t.pastLimitOf(expiry); past == nil || !past.endedLate() {
 		return
 	}
+
+	// Copies of the case share the list, so change the limit in a clone.
 	t.Past = slices.Clone(t.Past)
 	t.pastLimitOf(expiry).Due = time.Time{}
 }
@@ -439,13 +505,14 @@ func (t *Timer) pause(at time.Time) {
 
 // resume ends an open pause. A pause of zero length is removed.
 func (t *Timer) resume(at time.Time) {
-	n := len(t.Pauses)
-	if n == 0 || !t.Pauses[n-1].To.IsZero() {
+	last := len(t.Pauses) - 1
+	if last < 0 || !t.Pauses[last].To.IsZero() {
 		return
 	}
-	if t.Pauses[n-1].From.Equal(at) {
-		t.Pauses = t.Pauses[:n-1]
+
+	if t.Pauses[last].From.Equal(at) {
+		t.Pauses = t.Pauses[:last]
 		return
 	}
-	t.Pauses[n-1].To = at
+	t.Pauses[last].To = at
 }

@@ -11,20 +11,23 @@ import (
 // draftTimer returns a copy of the named timer with the draft's changes so far applied.
 // The copy is valid until the next call.
 func (d *decider) draftTimer(e *Entry, name string) *Timer {
-	t := &d.scratch
-	pauses := t.Pauses[:0]
-	*t = Timer{Name: name}
-	if now := d.c.Timer(name); now != nil {
-		*t = *now
-		pauses = append(pauses, now.Pauses...)
+	// The copy and its pauses reuse the decider's memory, so that a decision does not allocate for them.
+	timer := &d.scratch
+	pauses := timer.Pauses[:0]
+	*timer = Timer{}
+	if current := d.c.Timer(name); current != nil {
+		*timer = *current
+		pauses = append(pauses, current.Pauses...)
 	}
-	t.Name, t.Pauses = name, pauses
+	timer.Name = name
+	timer.Pauses = pauses
+
 	for i := range e.TimerChanges {
 		if e.TimerChanges[i].Timer == name {
-			d.c.changeTimer(t, &e.TimerChanges[i], e)
+			d.c.changeTimer(timer, &e.TimerChanges[i], e)
 		}
 	}
-	return t
+	return timer
 }
 
 // activeTimers returns the names of the visit's timer and of the active clocks.
@@ -53,49 +56,64 @@ func (d *decider) updateClocks(e *Entry, to *procedure.State) error {
 	return nil
 }
 
-// updateClock adds the effect of entering a state on one clock. Stop beats pause, and
-// pause beats start.
+// updateClock adds the effect of entering a state on one clock. Stopping takes precedence over pausing and starting,
+// and a clock that is active does not start again.
 func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.State) error {
-	t := d.draftTimer(e, clock.Name)
-	switch {
-	case t.Active && (to.Final() || slices.Contains(clock.Stops, to.Name)):
-		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: clock.Name, Kind: TimerStop})
+	timer := d.draftTimer(e, clock.Name)
+	if to.Final() || slices.Contains(clock.Stops, to.Name) {
+		if timer.Active {
+			e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: clock.Name, Kind: TimerStop})
+		}
 		return nil
-	case t.Active && slices.Contains(clock.PausedIn, to.Name):
-		return d.pauseTimer(e, t, to.Name)
-	case t.Active:
-		return d.resumeTimer(e, t, to.Name)
-	case to.Final() || slices.Contains(clock.Stops, to.Name):
-		return nil
-	case slices.Contains(clock.Starts, to.Name) || len(clock.Starts) == 0 && !d.c.Started():
-		return d.startTimer(e, clock.Name, t.Run+1, &clock.Within, to)
+	}
+
+	if timer.Active {
+		if slices.Contains(clock.PausedIn, to.Name) {
+			return d.pauseTimer(e, timer, to.Name)
+		}
+		return d.resumeTimer(e, timer, to.Name)
+	}
+
+	// A clock that names no state in which it starts does so at the opening.
+	startsAtOpening := len(clock.Starts) == 0 && !d.c.Started()
+	if startsAtOpening || slices.Contains(clock.Starts, to.Name) {
+		return d.startTimer(e, clock.Name, timer.Run+1, &clock.Within, to)
 	}
 	return nil
 }
 
 // startTimer adds the start of a run of a clock or a visit, with its full allowance.
-func (d *decider) startTimer(e *Entry, name string, run int, a *procedure.Allowance, to *procedure.State) error {
-	index, limit, err := d.chooseLimit(a)
+func (d *decider) startTimer(draft *Entry, name string, run int, rule *procedure.Allowance, to *procedure.State) error {
+	index, limit, err := d.chooseLimit(rule)
 	if err != nil {
 		return err
 	}
+
 	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index}
-	if name != procedure.VisitClock {
-		change.KeptStart = d.keptStart(e, run)
-	} else if change.Limit, err = d.stepLimit(e, limit, to); err != nil {
-		return err
+	isVisit := name == procedure.VisitClock
+	if isVisit {
+		change.Limit, err = d.stepLimit(draft, limit, to)
+		if err != nil {
+			return err
+		}
+	} else {
+		change.KeptStart = d.keptStart(draft, run)
 	}
-	t := d.draftTimer(e, name)
-	d.c.changeTimer(t, &change, e)
-	dates, err := d.recount(t, to.Name)
+
+	// Start a copy of the timer, to find the due dates that the change must carry.
+	timer := d.draftTimer(draft, name)
+	d.c.changeTimer(timer, &change, draft)
+	dates, err := d.recount(timer, to.Name)
 	if err != nil {
 		return err
 	}
-	change.Due, change.Target = dates.due, dates.target
-	if run == 1 || name == procedure.VisitClock {
+	change.Due = dates.due
+	change.Target = dates.target
+	if run == 1 || isVisit {
 		change.FirstDue = cmp.Or(dates.first, dates.due)
 	}
-	e.TimerChanges = append(e.TimerChanges, change)
+
+	draft.TimerChanges = append(draft.TimerChanges, change)
 	return nil
 }
 
@@ -109,11 +127,13 @@ func (d *decider) pauseTimer(e *Entry, t *Timer, state string) error {
 	return d.addTimerChange(e, t, TimerChange{Kind: TimerPause}, state, at)
 }
 
-// resumeTimer ends the timer's pause, if it has one. t comes from draftTimer.
+// resumeTimer ends the timer's pause, if it has one: when the draft takes effect, or when it states that the applicant
+// came. t comes from draftTimer.
 func (d *decider) resumeTimer(e *Entry, t *Timer, state string) error {
 	if !t.Paused() {
 		return nil
 	}
+
 	change := TimerChange{Kind: TimerResume, KeptStart: e.StatedSupply()}
 	at := cmp.Or(change.KeptStart, e.EffectiveAt())
 	t.resume(at)
@@ -127,13 +147,18 @@ func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state s
 	if err != nil {
 		return err
 	}
+
+	// recount leaves it to the caller how a pause affects an "until" limit.
 	if t.Limit.Until != "" {
-		if dates.due, err = d.untilDue(t, at); err != nil {
+		dates.due, err = d.untilDue(t, at)
+		if err != nil {
 			return err
 		}
 	}
+
 	change.Timer = t.Name
-	change.Due, change.Target = dates.due, dates.target
+	change.Due = dates.due
+	change.Target = dates.target
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
 }
@@ -154,61 +179,86 @@ func (d *decider) moveUntilDates(e *Entry) error {
 	return nil
 }
 
+// moveUntilDate moves the limit of one timer, if it lasts until a date that the draft sets. In a suspended case that is
+// left to the resumption; see untilDue.
 func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
-	if !t.Active || t.Limit.Until == "" || findDatum(e.Data, t.Limit.Until) == nil || d.c.Suspended() {
+	if !t.Active || t.Limit.Until == "" || d.c.Suspended() {
 		return nil
 	}
+	if findDatum(e.Data, t.Limit.Until) == nil {
+		return nil
+	}
+
 	due, err := d.limitDue(t.Limit, e.At, nil)
 	if err != nil {
 		return err
 	}
+
 	change := TimerChange{Timer: t.Name, Kind: TimerMove, OldDue: t.Due, Due: due}
 	change.setDueAhead(e)
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
 }
 
-// promiseDate sets the promised date of every active clock if the move issues an
-// apology.
+// promiseDate sets the promised date of every active clock if the move issues an apology for a delay.
 func (d *decider) promiseDate(e *Entry) error {
 	if !d.plan.issues(procedure.Apology) {
 		return nil
 	}
-	for i := range e.Data {
-		datum := &e.Data[i]
-		if !d.plan.needs(datum.Name) || datum.Value.Type != procedure.Date && datum.Value.Type != procedure.Instant {
+	date := d.promisedDatum(e)
+	if date == nil {
+		return nil
+	}
+
+	promised, err := d.valueDue(date.Value)
+	if err != nil {
+		return err
+	}
+
+	for i := range d.c.Clocks {
+		clock := &d.c.Clocks[i]
+		if !clock.Active {
 			continue
 		}
-		promised, err := d.valueDue(datum.Value)
-		if err != nil {
-			return err
+		e.TimerChanges = append(e.TimerChanges, TimerChange{
+			Timer:    clock.Name,
+			Kind:     TimerPromise,
+			Due:      clock.Due,
+			Promised: promised,
+			Timely:   clock.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(clock.Due),
+		})
+	}
+	return nil
+}
+
+// promisedDatum returns the date that an apology promises, or nil. It is the first date or instant in the draft that
+// the planned move needs.
+func (d *decider) promisedDatum(e *Entry) *Datum {
+	for i := range e.Data {
+		datum := &e.Data[i]
+		isTime := datum.Value.Type == procedure.Date || datum.Value.Type == procedure.Instant
+		if isTime && d.plan.needs(datum.Name) {
+			return datum
 		}
-		for j := range d.c.Clocks {
-			t := &d.c.Clocks[j]
-			if !t.Active {
-				continue
-			}
-			e.TimerChanges = append(e.TimerChanges, TimerChange{
-				Timer: t.Name, Kind: TimerPromise, Due: t.Due, Promised: promised,
-				Timely: t.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(t.Due),
-			})
-		}
-		return nil
 	}
 	return nil
 }
 
 // suspend turns the draft into a suspension, which pauses every timer.
-func (d *decider) suspend(e *Entry) (err error) {
+func (d *decider) suspend(e *Entry) error {
 	mv := d.plan.move
 	e.Kind = Suspended
 	e.Suspension.Event = mv.Event
 	e.Suspension.Limit = mv.Suspends.Limit
 	e.Suspension.Since = e.At
 	e.Suspension.By = append(e.Suspension.By, mv.By...)
-	if e.Suspension.Due, err = d.limitDue(mv.Suspends.Limit, e.At, nil); err != nil {
+
+	due, err := d.limitDue(mv.Suspends.Limit, e.At, nil)
+	if err != nil {
 		return err
 	}
+	e.Suspension.Due = due
+
 	for _, name := range d.activeTimers() {
 		if err := d.pauseTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
 			return err
@@ -223,12 +273,14 @@ func (d *decider) resume(e *Entry) error {
 	e.Event = EventResume
 	e.Suspension = d.c.Suspension
 	d.setFacts(nil, "", e.At)
+
 	state := d.c.State
-	if d.c.Supplied { // the clocks already behave as in the next state
+	if d.c.Supplied { // the clocks already behave as in the next state; see endWait
 		state = d.stateAfterWait(e).Name
 	}
+
 	for _, name := range d.activeTimers() {
-		if clock := d.m.Clock(name); clock == nil && d.c.Supplied || clock != nil && slices.Contains(clock.PausedIn, state) {
+		if d.staysPausedIn(state, name) {
 			continue
 		}
 		if err := d.resumeTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
@@ -238,12 +290,21 @@ func (d *decider) resume(e *Entry) error {
 	return d.emit(e)
 }
 
-// endWait completes and emits a Supplied entry when the last requested paper has
-// arrived, without waiting for an officer to notice. The visit's timer pauses, and every
-// clock behaves as it will in the next state, so entering that state later restarts
-// nothing.
+// staysPausedIn reports whether a timer is paused even without a suspension: a clock by the state, or the visit's timer
+// because its wait is over.
+func (d *decider) staysPausedIn(state, timer string) bool {
+	if clock := d.m.Clock(timer); clock != nil {
+		return slices.Contains(clock.PausedIn, state)
+	}
+	return d.c.Supplied
+}
+
+// endWait completes and emits a Supplied entry when the last requested document has arrived, without waiting for an
+// officer to notice. The visit's timer pauses, and every clock behaves as it will in the next state, so entering that
+// state later restarts nothing.
 func (d *decider) endWait(e *Entry) error {
 	e.Event = d.m.SupplementMove(d.m.State(d.c.State)).Event
+
 	if err := d.pauseTimer(e, d.draftTimer(e, procedure.VisitClock), d.c.State); err != nil {
 		return err
 	}
@@ -253,11 +314,12 @@ func (d *decider) endWait(e *Entry) error {
 	return d.emit(e)
 }
 
-// resumeWait makes the draft hand a paper back. The wait continues with its remaining
-// time, and the clocks behave as in the waiting state again.
+// resumeWait makes the draft hand a document back. The wait continues with its remaining time, and the clocks behave
+// as in the waiting state again.
 func (d *decider) resumeWait(e *Entry) error {
 	state := d.m.State(d.c.State)
 	e.Wait = state.WaitsFor
+
 	if err := d.resumeTimer(e, d.draftTimer(e, procedure.VisitClock), state.Name); err != nil {
 		return err
 	}
@@ -268,8 +330,13 @@ func (d *decider) resumeWait(e *Entry) error {
 // move would lead now or, if that move is not possible yet, where it may lead.
 func (d *decider) stateAfterWait(e *Entry) *procedure.State {
 	mv := d.m.SupplementMove(d.m.State(d.c.State))
-	if d.chooseBranch(mv, nil, e.EffectiveAt()) == nil && d.plan.to != nil && !d.plan.to.Final() {
-		return d.plan.to
+	if err := d.chooseBranch(mv, nil, e.EffectiveAt()); err != nil {
+		return d.m.NextOpenState(mv)
+	}
+
+	// chooseBranch has left its result in the plan.
+	if to := d.plan.to; to != nil && !to.Final() {
+		return to
 	}
 	return d.m.NextOpenState(mv)
 }

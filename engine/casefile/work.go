@@ -34,17 +34,20 @@ func (d *decider) refuseEvent() error {
 	return d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, d.c, d.cmd.Event))
 }
 
+// authoriseHolder admits whoever may act as the holder, unless the case is an opinion that they asked for.
 func (d *decider) authoriseHolder(now time.Time) (string, error) {
 	return d.unlessAsker(d.authorise(byHolder, now))
 }
 
+// authoriseClaim is authoriseHolder for a case that nobody has locked yet.
 func (d *decider) authoriseClaim(now time.Time) (string, error) {
-	if h := d.c.Holder; h.IsLocked() {
-		return "", d.refuseWithNames(CodeNotYours, textClaimed(h.Officer))
+	if holder := d.c.Holder; holder.IsLocked() {
+		return "", d.refuseWithNames(CodeNotYours, textClaimed(holder.Officer))
 	}
 	return d.authoriseHolder(now)
 }
 
+// claim locks the case to the actor, or to whom they act for. That takes it from an officer to whom it had returned.
 func (d *decider) claim(e *Entry) error {
 	e.Kind = Claimed
 	e.Holder = e.Holder.withOfficer(cmp.Or(e.For, e.Actor))
@@ -54,15 +57,19 @@ func (d *decider) claim(e *Entry) error {
 	return d.emit(e)
 }
 
+// authoriseRelease admits the officer who has the case, and those who may assign it.
 func (d *decider) authoriseRelease(now time.Time) (string, error) {
 	officer := d.c.Holder.Officer
 	if officer == "" {
 		return "", d.refuse(CodeNoSuchMove, textUnclaimed)
 	}
-	if whom, ok := d.findPrincipal(now, func(p string) bool { return p == officer || d.mayAssign(p) }); ok {
-		return whom, nil
+
+	mayRelease := func(person string) bool { return person == officer || d.mayAssign(person) }
+	whom, ok := d.findPrincipal(now, mayRelease)
+	if !ok {
+		return "", d.refuseActor(byHolder)
 	}
-	return "", d.refuseActor(byHolder)
+	return whom, nil
 }
 
 func (d *decider) release(e *Entry) error {
@@ -80,21 +87,22 @@ func (d *decider) authoriseAssign(now time.Time) (string, error) {
 
 // checkAssignee checks that the command names a present officer of the holding unit in the holder's role.
 func (d *decider) checkAssignee(now time.Time) error {
-	h, officer := d.c.Holder, d.cmd.Officer
-	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, h.Unit, h.Role) {
-		reason := textBadAssignee(d.unitTitle(h.Unit), d.holderRoleTitle(), d.presentOfficers(now))
+	holder := d.c.Holder
+	officer := d.cmd.Officer
+	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, holder.Unit, holder.Role) {
+		reason := textBadAssignee(d.unitTitle(holder.Unit), d.holderRoleTitle(), d.presentOfficers(now))
 		return d.refuseWithNames(CodeNeeds, reason, officerName)
 	}
 	if err := d.refuseIfAsker(officer); err != nil {
 		return err
 	}
-	back := BackAtWork(d.view, d.cal, officer, now)
-	if back.IsZero() {
-		return nil
+
+	if back := BackAtWork(d.view, d.cal, officer, now); !back.IsZero() {
+		present := d.presentOfficers(now)
+		reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
+		return withUntil(d.refuseWithNames(CodeAway, reason, present...), back)
 	}
-	present := d.presentOfficers(now)
-	reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
-	return withUntil(d.refuseWithNames(CodeAway, reason, present...), back)
+	return nil
 }
 
 func (d *decider) assign(e *Entry) error {
@@ -103,13 +111,17 @@ func (d *decider) assign(e *Entry) error {
 	return d.emit(e)
 }
 
+// assignForm adds the choice of the officer, and returns why the option is refused, or nil. refused is the refusal of
+// the actor, or nil.
 func (d *decider) assignForm(o *Option, refused error, now time.Time) error {
-	f := d.officerField(labelOfficer, d.presentOfficers(now))
-	o.Fields = append(o.Fields, f)
+	field := d.officerField(labelOfficer, d.presentOfficers(now))
+	o.Fields = append(o.Fields, field)
 	if refused != nil {
 		return refused
 	}
-	if !f.Filled && len(f.Choices) > 0 {
+
+	// An empty field is no fault while there is somebody to choose.
+	if !field.Filled && len(field.Choices) > 0 {
 		return nil
 	}
 	return d.checkAssignee(now)
@@ -118,13 +130,17 @@ func (d *decider) assignForm(o *Option, refused error, now time.Time) error {
 // planForward checks that the command names another unit that is bound to the owner role or to a role in
 // forward_to. That unit becomes the planned holder.
 func (d *decider) planForward(time.Time) error {
-	state, unit := d.m.State(d.c.State), d.cmd.Unit
-	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-		if unit != "" && d.c.mayGoTo(unit) && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
-			d.plan.holder = Holder{Unit: unit, Role: role}
-			return d.checkSomebodyIsLeft(d.plan.holder, "")
+	state := d.m.State(d.c.State)
+	unit := d.cmd.Unit
+	if unit != "" && d.c.mayGoTo(unit) {
+		for _, role := range rolesToForwardTo(state) {
+			if slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
+				d.plan.holder = Holder{Unit: unit, Role: role}
+				return d.checkSomebodyIsLeft(d.plan.holder, "")
+			}
 		}
 	}
+
 	allowed := forwardTargets(d.m, d.view, state, d.c)
 	if len(allowed) == 0 {
 		return d.refuse(CodeNoSuchMove, textNoReceiver)
@@ -132,30 +148,44 @@ func (d *decider) planForward(time.Time) error {
 	return d.refuse(CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
 }
 
+// rolesToForwardTo returns the roles in which a unit may receive a forward in a state, the owner first.
+func rolesToForwardTo(state *procedure.State) []string {
+	return append([]string{state.Owner}, state.ForwardTo...)
+}
+
+// forward completes and emits the draft that hands the case to the unit which planForward has checked.
 func (d *decider) forward(e *Entry) error {
 	e.Kind = Forwarded
 	d.setFacts(nil, "", e.At)
+
+	// As in a move, the case remembers the officer whom it leaves, and returns to its last one in the next unit.
 	d.planDeparture(e.Actor, e.For, byHolder)
 	d.returnToOfficer(d.m.State(d.c.State))
 	d.recordDeparture(e)
+
 	e.Holder = d.plan.holder
 	e.Handover = d.newHandover(e.Holder.Unit, false)
 	return d.emit(e)
 }
 
+// forwardForm adds the choice of the unit, and returns why the option is refused, or nil. refused is the refusal of
+// the actor, or nil.
 func (d *decider) forwardForm(o *Option, refused error, now time.Time) error {
 	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
-	f := d.unitField(unitName, labelUnit, UnitField, targets, d.cmd.Unit)
-	o.Fields = append(o.Fields, f)
+	field := d.unitField(unitName, labelUnit, UnitField, targets, d.cmd.Unit)
+	o.Fields = append(o.Fields, field)
 	if refused != nil {
 		return refused
 	}
-	if d.cmd.Unit == "" && len(f.Choices) > 0 {
+
+	// An empty field is no fault while there is a unit to choose.
+	if d.cmd.Unit == "" && len(field.Choices) > 0 {
 		return nil
 	}
 	return d.planForward(now)
 }
 
+// checkHandBack refuses to hand a document back to the applicant, unless all requested documents have arrived.
 func (d *decider) checkHandBack(now time.Time) error {
 	if err := d.checkActive(now); err != nil {
 		return err
@@ -203,6 +233,7 @@ func (d *decider) takeResume(e *Entry) error {
 	return d.resume(e)
 }
 
+// authoriseAnswer admits those whom the command's first finding concerns.
 func (d *decider) authoriseAnswer(now time.Time) (string, error) {
 	if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
 		return "", d.refuse(CodeNoFinding, textNoFinding)
@@ -217,8 +248,10 @@ func (d *decider) answerFindings(e *Entry) error {
 	return d.emit(e)
 }
 
+// authoriseErase admits the head of the unit that holds the case, or held it last.
 func (d *decider) authoriseErase(now time.Time) (string, error) {
-	if d.m.Confidential && !d.c.Ended() { // the head may be whom it is about
+	// An open confidential case may be about that head, who would then erase the evidence.
+	if d.m.Confidential && !d.c.Ended() {
 		return "", d.refuse(CodeNotYours, textErasesEvidence)
 	}
 	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
@@ -234,6 +267,7 @@ func (d *decider) presentOfficers(now time.Time) []string {
 // BackAtWork returns when an officer who is on leave at now is next at work, by their
 // leave and the calendar. It returns zero if they are not on leave.
 func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
+	// Another period of leave may have begun by the time that the office next opens.
 	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
 		back = cal.NextOpen(until.Add(calendar.Tick)).Truncate(time.Minute)
 	}
@@ -250,7 +284,7 @@ func (c *Case) mayGoTo(unit string) bool {
 // forwardTargets returns the units to which the holder may forward the case.
 func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
 	var units []string
-	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
+	for _, role := range rolesToForwardTo(state) {
 		for _, unit := range org.BoundUnits(m.Name, role) {
 			if c.mayGoTo(unit) && !slices.Contains(units, unit) {
 				units = append(units, unit)
@@ -270,13 +304,18 @@ type Question struct {
 }
 
 // questionsTo returns copies of the command's questions that concern a person.
-func (d *decider) questionsTo(person string) (list []Question) {
-	for _, q := range d.cmd.Questions {
-		if d.isConcerned(person, &q) {
-			list = append(list, Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)})
+func (d *decider) questionsTo(person string) []Question {
+	var questions []Question
+	for _, question := range d.cmd.Questions {
+		if d.isConcerned(person, &question) {
+			questions = append(questions, Question{
+				Indicator: question.Indicator,
+				Cites:     slices.Clone(question.Cites),
+				Parties:   slices.Clone(question.Parties),
+			})
 		}
 	}
-	return list
+	return questions
 }
 
 // erase completes and emits the draft of a person's command to erase personal values.
@@ -284,11 +323,15 @@ func (d *decider) erase(e *Entry) error {
 	if len(d.cmd.Documents) == 0 {
 		return d.refuse(CodeNeeds, textNoneToErase)
 	}
+
 	inputs := d.cmd.Inputs
-	if len(inputs) != 1 || inputs[0].Name != procedure.NeedReason || inputs[0].Commitment.IsZero() {
+	hasOnlyReason := len(inputs) == 1 && inputs[0].Name == procedure.NeedReason && !inputs[0].Commitment.IsZero()
+	if !hasOnlyReason {
 		return d.refuseMissing(procedure.NeedReason)
 	}
-	e.Kind, e.Reason = Erased, inputs[0].Commitment
+
+	e.Kind = Erased
+	e.Reason = inputs[0].Commitment
 	e.Documents = append(e.Documents, d.cmd.Documents...)
 	return d.emit(e)
 }

@@ -1,0 +1,178 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file has the second half of Recount. It decides whether the runs that were collected would have been late.
+
+// judge sets WasLate and WouldBeLate of a run that lasted until end, and returns the due date that it would have had.
+func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
+	timer := &run.timer
+	run.WasLate = len(run.overdues) > 0
+	if run.IsUnknown {
+		run.WouldBeLate = run.WasLate
+		return timer.Due, nil
+	}
+
+	if run.tried.IsShare() {
+		if err := r.resolveShare(run); err != nil {
+			return time.Time{}, err
+		}
+	}
+	limit := run.recorded
+	isWait := run.isWait
+	if r.m != nil {
+		state := r.m.State(run.State)
+		limit = run.tried
+		isWait = state != nil && !state.Works()
+	}
+	if isWait { // nobody is late when a wait runs out
+		return timer.Due, nil
+	}
+
+	// The journal's verdict stands if the premises change nothing for this run. It also stands for a limit that lasts
+	// until a date and was paused, because the date alone does not give its due date; see untilDue.
+	changesCounting := r.Calendar != nil || len(r.Without) > 0
+	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
+	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
+	if isUnchanged || isPausedUntilDate {
+		run.WouldBeLate = run.WasLate
+		return timer.Due, nil
+	}
+
+	if limit.Until != "" {
+		due, err := r.valueDue(run.date)
+		if err != nil {
+			return time.Time{}, err
+		}
+		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
+		run.WouldBeLate = run.WasLate || endsAfterDate
+		return due, nil
+	}
+
+	due, err := r.dueWithExtensions(run, limit)
+	if err != nil {
+		return time.Time{}, err
+	}
+	run.WouldBeLate = !due.IsZero() && end.After(due)
+	return due, nil
+}
+
+// dueWithExtensions returns when a run would be due under a limit, with those of its extensions that would have come
+// in time.
+func (r *recounter) dueWithExtensions(run *recordedRun, limit procedure.Limit) (time.Time, error) {
+	timer := &run.timer
+	due, err := r.limitDue(limit, timer.Started, timer.Pauses)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	for _, ext := range run.extensions {
+		if due.IsZero() || ext.at.After(due) { // an extension after the due date comes too late
+			break
+		}
+
+		if ext.added.Unit == limit.Unit {
+			limit.N = max(limit.N, 1) + max(ext.added.N, 1) // "same day" may have an N of 0
+			due, err = r.limitDue(limit, timer.Started, timer.Pauses)
+		} else {
+			// Different units cannot be added up, so count the extension from the due date.
+			laterPauses := pausesAfter(&Timer{Due: due, Pauses: timer.Pauses})
+			due, err = r.limitDue(procedure.Limit{Limit: ext.added}, due, laterPauses)
+		}
+		if err != nil {
+			return time.Time{}, err
+		}
+	}
+	return due, nil
+}
+
+// resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
+// The total is the only clock of a procedure with shares.
+func (r *recounter) resolveShare(step *recordedRun) error {
+	began := step.timer.Started
+	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
+
+	var total Timer
+	for _, run := range r.runs {
+		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
+			total = Timer{Active: true, Limit: run.tried, Started: run.timer.Started}
+			total.Pauses = slices.DeleteFunc(slices.Clone(run.timer.Pauses), endsAfterStepBegan)
+		}
+	}
+
+	due, err := r.limitDue(total.Limit, total.Started, total.Pauses)
+	if err != nil {
+		return err
+	}
+	total.Due = due
+	step.tried = r.allowedOf(step.tried, &total, began)
+	return nil
+}
+
+// continuedRun returns the run for which the predecessor's due date holds, or nil. That is the first run of the
+// predecessor's clock, or else of any clock. In a case without clocks it is the last visit.
+func (r *recounter) continuedRun() *recordedRun {
+	if r.Predecessor == nil {
+		return nil
+	}
+
+	var found *recordedRun
+	for _, run := range r.runs {
+		if run.Timer == r.Predecessor.Clock {
+			return run
+		}
+		if found == nil || found.Timer == procedure.VisitClock {
+			found = run
+		}
+	}
+	return found
+}
+
+// earlierDue returns the due date that the predecessor would have had under the calendar of the run. It is never
+// before the recorded one, which also stands if the clock cannot be counted again.
+func (r *recounter) earlierDue() time.Time {
+	if r.EarlierClock == nil || r.EarlierClock.Limit.Until != "" {
+		return r.Predecessor.Due
+	}
+
+	due, err := r.timerDue(r.EarlierClock)
+	if err != nil {
+		return r.Predecessor.Due
+	}
+	return calendar.Later(due, r.Predecessor.Due)
+}
+
+// missesEarlierDue reports whether a run, which ended at end and was due at due, needed the time that it gained over
+// the predecessor.
+func (r *recounter) missesEarlierDue(run *recordedRun, due, end time.Time) bool {
+	earlier := r.earlierDue()
+	if !end.After(earlier) {
+		return false
+	}
+	if run.timer.Name == procedure.VisitClock || run.timer.FirstDue.IsZero() {
+		return true
+	}
+
+	// An inherited clock keeps its first due date, so that date does not show a longer limit that was chosen since.
+	gained := run.timer.FirstDue
+	if clock := r.EarlierClock; clock != nil && run.rechosen.N > 0 {
+		longer, err := r.limitDue(run.rechosen, clock.Started, clock.Pauses)
+		if err == nil {
+			gained = calendar.Later(gained, longer)
+		}
+	}
+	if !gained.After(earlier) || due.IsZero() {
+		return false
+	}
+
+	// The run's own pauses and extensions are in due, so compare amounts of working time and not dates.
+	timeToSpare := r.cal.Between(end, due)
+	timeGained := r.cal.Between(earlier, gained)
+	return timeToSpare <= timeGained
+}
