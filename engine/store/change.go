@@ -43,19 +43,21 @@ func (c *Change) Command() uuid.UUID {
 // Row is a case as the store keeps it. It caches the fold of the journal, and an audit recomputes
 // it.
 type Row struct {
+	// District is the name of the district that owns the case.
 	District string
-	Case     uuid.UUID
-	// Seq and At are the seq and the time of the last entry.
+	// Case is the id of the case, which is unique in its district.
+	Case uuid.UUID
+	// Seq is the seq of the last entry. It is 0 only in the zero Row, which stands for a missing case.
 	Seq int64
-	At  time.Time
+	// At is the time of the last entry.
+	At time.Time
 	// Outcome is "" while the case is open.
 	Outcome string
-	// Unit and Officer are the holder. Both are empty once the case has ended, and Officer also
-	// while it is unclaimed.
-	Unit    string
+	// Unit is the unit that holds the case, or "" once the case has ended.
+	Unit string
+	// Officer is the officer who holds the case, or "" while it is unclaimed and once it has ended.
 	Officer string
-	// Follows is the case of the same district that this one follows, or
-	// uuid.Nil.
+	// Follows is the case of the same district that this one follows, or uuid.Nil.
 	Follows uuid.UUID
 	// Number is the case number. An opening gives either a series, in which the store assigns the
 	// count, or the full number of a child case. Later changes cannot alter it.

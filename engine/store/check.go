@@ -14,55 +14,76 @@ import (
 // Check returns an ErrInvalid if the change can never be stored. Every store calls it first, like
 // the other Check functions here, so that all stores reject the same input.
 func (c *Change) Check() error {
-	r := &c.Row
-	if r.District == "" || r.Case == uuid.Nil || c.Expect < 0 || c.Fence < 0 || c.Register < 0 || len(c.Entries) == 0 {
+	row := &c.Row
+	namesCase := row.District != "" && row.Case != uuid.Nil
+	hasNegativeCounter := c.Expect < 0 || c.Fence < 0 || c.Register < 0
+	if !namesCase || hasNegativeCounter || len(c.Entries) == 0 {
 		return invalid("a change needs a district, a case, an entry, and an expected sequence, register position and fence of at least 0")
 	}
-	if r.Seq != c.Expect+int64(len(c.Entries)) {
-		return invalid("the row's sequence %d does not equal the expected sequence %d plus %d entries", r.Seq, c.Expect, len(c.Entries))
+	if row.Seq != c.Expect+int64(len(c.Entries)) {
+		return invalid("the row's sequence %d does not equal the expected sequence %d plus %d entries",
+			row.Seq, c.Expect, len(c.Entries))
 	}
-	if c.Since.IsZero() != (c.Expect == 0) || r.At.IsZero() || r.At.Before(c.Since) {
-		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, r.At)
+
+	// Since is the time of the previous entry, which every change has except an opening.
+	isOpening := c.Expect == 0
+	if c.Since.IsZero() != isOpening || row.At.IsZero() || row.At.Before(c.Since) {
+		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, row.At)
 	}
-	if err := checkText(r.District, r.Outcome, r.Unit, r.Officer); err != nil {
+
+	if err := checkText(row.District, row.Outcome, row.Unit, row.Officer); err != nil {
 		return err
 	}
-	if err := checkTime(r.At, r.Wake, c.Since); err != nil {
+	if err := checkTime(row.At, row.Wake, c.Since); err != nil {
 		return err
 	}
-	if c.Expect == 0 {
-		if err := r.Number.check(); err != nil {
+	if isOpening { // a store ignores the number in later changes
+		if err := row.Number.check(); err != nil {
 			return err
 		}
 	}
-	commands := 0
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		if e.Seq != c.Expect+int64(i)+1 || len(e.Bytes) == 0 {
-			return invalid("entry %d is empty, or its sequence %d is out of order after %d", i, e.Seq, c.Expect)
-		}
-		if e.Command != uuid.Nil {
-			commands++
-		}
-	}
-	if commands > 1 {
-		return invalid("%d command ids in one change", commands)
+
+	if err := c.checkEntries(); err != nil {
+		return err
 	}
 	return c.checkPrivate()
 }
 
+// checkEntries requires entries that continue the journal without a gap, and at most one command id among them.
+func (c *Change) checkEntries() error {
+	commands := 0
+	for i := range c.Entries {
+		entry := &c.Entries[i]
+		if entry.Seq != c.Expect+int64(i)+1 || len(entry.Bytes) == 0 {
+			return invalid("entry %d is empty, or its sequence %d is out of order after %d", i, entry.Seq, c.Expect)
+		}
+		if entry.Command != uuid.Nil {
+			commands++
+		}
+	}
+
+	if commands > 1 {
+		return invalid("%d command ids in one change", commands)
+	}
+	return nil
+}
+
+// checkPrivate requires each private value to belong to an entry of the change, under a name that is unique there.
 func (c *Change) checkPrivate() error {
 	type key struct {
 		seq  int64
 		name string
 	}
+
 	seen := make(map[key]bool, len(c.Private))
-	for _, p := range c.Private {
-		k := key{p.Seq, p.Name}
-		if p.Seq <= c.Expect || p.Seq > c.Row.Seq || p.Name == "" || seen[k] {
-			return invalid("private value %q of entry %d has no such entry, has no name, or appears twice", p.Name, p.Seq)
+	for _, value := range c.Private {
+		k := key{value.Seq, value.Name}
+		hasEntry := c.Expect < value.Seq && value.Seq <= c.Row.Seq
+		if !hasEntry || value.Name == "" || seen[k] {
+			return invalid("private value %q of entry %d has no such entry, has no name, or appears twice",
+				value.Name, value.Seq)
 		}
-		if err := checkText(p.Name); err != nil {
+		if err := checkText(value.Name); err != nil {
 			return err
 		}
 		seen[k] = true
@@ -78,15 +99,19 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 	if err := checkText(district); err != nil {
 		return err
 	}
+
 	for i := range records {
-		r := &records[i]
-		if r.Position != expect+int64(i)+1 || r.Kind == "" || len(r.Bytes) == 0 || r.At.IsZero() {
+		record := &records[i]
+		isNext := record.Position == expect+int64(i)+1
+		isComplete := record.Kind != "" && len(record.Bytes) > 0 && !record.At.IsZero()
+		if !isNext || !isComplete {
 			return invalid("record %d needs the next position, a time, a kind and bytes", i)
 		}
-		if err := checkText(r.Kind); err != nil {
+
+		if err := checkText(record.Kind); err != nil {
 			return err
 		}
-		if err := checkTime(r.At); err != nil {
+		if err := checkTime(record.At); err != nil {
 			return err
 		}
 	}
@@ -94,15 +119,16 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 }
 
 // CheckDefinitions returns an ErrInvalid if the definitions are malformed or contradict each other.
-func CheckDefinitions(ds []Definition) error {
-	for i, d := range ds {
-		if d.Procedure == "" || len(d.Source) == 0 || !isDigest(d.RulesHash) || !isDigest(d.TextsHash) {
+func CheckDefinitions(definitions []Definition) error {
+	for i, def := range definitions {
+		hasHashes := isDigest(def.RulesHash) && isDigest(def.TextsHash)
+		if def.Procedure == "" || len(def.Source) == 0 || !hasHashes {
 			return invalid("a definition needs a procedure, a source, and a rules hash and a texts hash of 64 hex digits")
 		}
-		if slices.ContainsFunc(ds[:i], d.Contradicts) {
+		if slices.ContainsFunc(definitions[:i], def.Contradicts) {
 			return invalid("two definitions of one procedure and version")
 		}
-		if err := checkText(d.Procedure, d.Version); err != nil {
+		if err := checkText(def.Procedure, def.Version); err != nil {
 			return err
 		}
 	}
@@ -114,19 +140,23 @@ func CheckItems(district string, items []Item) error {
 	if district == "" {
 		return invalid("items need a district")
 	}
+
 	type key struct{ kind, name string }
 	seen := make(map[key]bool, len(items))
-	for _, n := range items {
-		k := key{n.Kind, n.Name}
-		if n.District != "" && n.District != district || n.Kind == "" || seen[k] {
-			return invalid("item %q of kind %q for district %q belongs to another district, has no kind, or appears twice", n.Name, n.Kind, district)
+	for _, item := range items {
+		k := key{item.Kind, item.Name}
+		namesOtherDistrict := item.District != "" && item.District != district
+		if namesOtherDistrict || item.Kind == "" || seen[k] {
+			return invalid("item %q of kind %q for district %q belongs to another district, has no kind, or appears twice",
+				item.Name, item.Kind, district)
 		}
-		if err := checkText(district, n.Kind, n.Name); err != nil {
+		if err := checkText(district, item.Kind, item.Name); err != nil {
 			return err
 		}
 		seen[k] = true
 	}
-	return checkText(district)
+
+	return checkText(district) // in case there are no items
 }
 
 // CheckSecret returns an ErrInvalid unless secret has 32 bytes.
@@ -171,33 +201,43 @@ func CheckCursor(district, reader string, from, to int64) error {
 
 // CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed.
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
-	if from != to {
+	if movesCursor := from != to; movesCursor {
 		if err := CheckCursor(district, reader, from, to); err != nil {
 			return err
 		}
 	}
+
 	for i := range rows {
-		r := &rows[i]
-		if r.Case == uuid.Nil || r.Opened.IsZero() || r.Changed.IsZero() || i > 0 && bytes.Compare(rows[i-1].Case[:], r.Case[:]) >= 0 {
+		row := &rows[i]
+		isComplete := row.Case != uuid.Nil && !row.Opened.IsZero() && !row.Changed.IsZero()
+		isInOrder := i == 0 || bytes.Compare(rows[i-1].Case[:], row.Case[:]) < 0
+		if !isComplete || !isInOrder {
 			return invalid("summaries need a case and its times, and must be sorted by case without duplicates")
 		}
-		if r.Outcome != "" && (r.Unit != "" || r.Officer != "" || !r.Due.IsZero() || !r.Late.IsZero()) {
+
+		// The SQL stores search only the open cases when a query asks for a holder or a due date.
+		hasHolder := row.Unit != "" || row.Officer != ""
+		hasDueDate := !row.Due.IsZero() || !row.Late.IsZero()
+		if row.Outcome != "" && (hasHolder || hasDueDate) {
 			return invalid("the summary of an ended case still has a holder or a due date")
 		}
-		if err := checkText(r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month, r.Found); err != nil {
+
+		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found)
+		if err != nil {
 			return err
 		}
-		if err := checkTime(r.RefreshAt, r.Due, r.Late, r.Settled, r.Opened, r.Changed); err != nil {
+		if err := checkTime(row.RefreshAt, row.Due, row.Late, row.Settled, row.Opened, row.Changed); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// checkText rejects strings that not every database can store as text.
 func checkText(texts ...string) error {
-	for _, s := range texts {
-		if !utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0 {
-			return invalid("text %q is not valid UTF-8 or contains NUL", s)
+	for _, text := range texts {
+		if !utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0 {
+			return invalid("text %q is not valid UTF-8 or contains NUL", text)
 		}
 	}
 	return nil
@@ -209,7 +249,10 @@ func checkTime(instants ...time.Time) error {
 		if t.IsZero() {
 			continue
 		}
-		if y := t.Year(); t.Location() != time.UTC || !t.Equal(t.Truncate(time.Microsecond)) || y < 1 || y > 9999 {
+
+		year := t.Year()
+		isTruncated := t.Equal(t.Truncate(time.Microsecond))
+		if t.Location() != time.UTC || !isTruncated || year < 1 || year > 9999 {
 			return invalid("time %v must be in UTC, truncated to microseconds, and in the years 1 to 9999", t)
 		}
 	}

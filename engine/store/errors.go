@@ -78,7 +78,8 @@ func (e *EditionError) Error() string {
 	if e.Release != "" {
 		release = "motcua " + e.Release
 	}
-	return fmt.Sprintf("the database is from an incompatible release (schema edition %d, not %d); use %s, or create a new database", e.Found, e.Wanted, release)
+	return fmt.Sprintf("the database is from an incompatible release (schema edition %d, not %d); use %s, or create a new database",
+		e.Found, e.Wanted, release)
 }
 
 // Unwrap makes an EditionError an ErrEdition, and so an ErrForeign.
@@ -92,7 +93,8 @@ type PastError struct {
 }
 
 func (e *PastError) Error() string {
-	return fmt.Sprintf("register of %q: a record cannot be dated before %s", e.District, e.NotBefore.Format(time.RFC3339Nano))
+	notBefore := e.NotBefore.Format(time.RFC3339Nano)
+	return fmt.Sprintf("register of %q: a record cannot be dated before %s", e.District, notBefore)
 }
 
 // Is makes a PastError an ErrPast.
@@ -115,7 +117,7 @@ func (e *CorruptError) Error() string {
 func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
 // Unreadable returns the CorruptError for an item whose value cannot be decoded.
-func (n *Item) Unreadable(err error) error {
-	why := i18n.T("item %q cannot be read: %v", n.Kind+" "+n.Name, err)
-	return &CorruptError{District: n.District, Why: why}
+func (item *Item) Unreadable(err error) error {
+	why := i18n.T("item %q cannot be read: %v", item.Kind+" "+item.Name, err)
+	return &CorruptError{District: item.District, Why: why}
 }

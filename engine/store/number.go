@@ -64,18 +64,23 @@ func (n Number) Part(nth int) Number {
 
 // ParseNumber is the inverse of [Number.String].
 func ParseNumber(text string) (n Number, ok bool) {
-	end := strings.LastIndexAny(text, "-.")
-	if end < 1 {
-		return n, false
+	separator := strings.LastIndexAny(text, "-.")
+	if separator < 1 {
+		return Number{}, false
 	}
-	n.Series = text[:end+1]
-	n.Count, _ = strconv.ParseInt(text[end+1:], 10, 64)
+
+	// Formatting the result again rejects both a count that is no number and one with the wrong padding.
+	n.Series = text[:separator+1]
+	n.Count, _ = strconv.ParseInt(text[separator+1:], 10, 64)
 	return n, n.String() == text
 }
 
 // check returns an ErrInvalid if an opening cannot ask for this number.
 func (n Number) check() error {
-	if n.Count < 0 || n.Series == "" && n.Count > 0 || n.Series != "" && n.isCounted() != (n.Count == 0) {
+	// A child case brings its count. Any other case has no number, or leaves the count to the store.
+	isChild := n.Series != "" && !n.isCounted()
+	hasCount := n.Count > 0
+	if n.Count < 0 || hasCount != isChild {
 		return invalid("invalid number %d in series %q", n.Count, n.Series)
 	}
 	return checkText(n.Series)

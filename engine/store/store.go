@@ -100,7 +100,9 @@ type Timers interface {
 	//
 	// For a row that cannot be read only District and Case are set; reading that case reports the
 	// error. Due holds no lock on a case.
-	Due(ctx context.Context, district string, after PageKey, now time.Time, limit int) (due []Row, next PageKey, more bool, err error)
+	Due(
+		ctx context.Context, district string, after PageKey, now time.Time, limit int,
+	) (due []Row, next PageKey, more bool, err error)
 	// NextSweeps returns, for each sweep, the earliest sweep bound after its key, or the zero time
 	// if no case is waiting. No timer is due before that bound. If none is due at the bound either,
 	// calling Due at that time then moves the bound.
@@ -280,50 +282,62 @@ func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, err
 	return rows[0], nil
 }
 
-// All yields every row that matches q. It reads q.Limit rows at a time, or 500 if that is 0. The
+// All yields every row that matches a query. It reads query.Limit rows at a time, or 500 if that is 0. The
 // sequence ends at the first error.
-func All(ctx context.Context, s Cases, q Query) iter.Seq2[Row, error] {
-	if q.Limit == 0 {
-		q.Limit = 500
+func All(ctx context.Context, s Cases, query Query) iter.Seq2[Row, error] {
+	if query.Limit == 0 {
+		query.Limit = defaultPageSize
 	}
+
 	return func(yield func(Row, error) bool) {
-		for more := true; more; {
-			rows, err := s.List(ctx, q)
+		for {
+			rows, err := s.List(ctx, query)
 			if err != nil {
 				yield(Row{}, err)
 				return
 			}
+
 			for i := range rows {
 				if !yield(rows[i], nil) {
 					return
 				}
-				q.After = rows[i].Case
+				query.After = rows[i].Case
 			}
-			more = len(rows) == q.Limit
+			if len(rows) != query.Limit {
+				return
+			}
 		}
 	}
 }
+
+// defaultPageSize is how many rows [All] and [AllSummaries] read at a time.
+const defaultPageSize = 500
 
 // AllSummaries yields every summary that matches a query, whose After and Limit it sets. The sequence ends at the
 // first error.
 func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
-		q := query
-		q.After, q.Limit = nil, 500
-		for more := true; more; {
-			rows, err := s.Summaries(ctx, q)
+		page := query
+		page.After = nil
+		page.Limit = defaultPageSize
+
+		for {
+			rows, err := s.Summaries(ctx, page)
 			if err != nil {
 				yield(Summary{}, err)
 				return
 			}
+
 			for i := range rows {
 				if !yield(rows[i], nil) {
 					return
 				}
-				last := rows[i].PageKey(q.Order)
-				q.After = &last
+				last := rows[i].PageKey(page.Order)
+				page.After = &last
 			}
-			more = len(rows) == q.Limit
+			if len(rows) != page.Limit {
+				return
+			}
 		}
 	}
 }
@@ -335,7 +349,8 @@ type Checker interface {
 	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
 	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
-	// counts of the summaries, and the time of the last epoch. It also finds a summary without a case. Others may write meanwhile.
+	// counts of the summaries, and the time of the last epoch. It also finds a summary without a case. Others may
+	// write meanwhile.
 	CheckDistrict(ctx context.Context, district string) error
 }
 
@@ -373,7 +388,8 @@ func Distinct(ids []uuid.UUID, limit int) (distinct []uuid.UUID) {
 	seen := make(map[uuid.UUID]bool, len(ids))
 	for _, id := range ids {
 		if len(distinct) < limit && !seen[id] {
-			distinct, seen[id] = append(distinct, id), true
+			distinct = append(distinct, id)
+			seen[id] = true
 		}
 	}
 	return distinct

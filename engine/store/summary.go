@@ -78,10 +78,13 @@ type SearchTerms struct {
 	Prefixes [2]string
 }
 
-// Matches reports whether p is a search value that begins with one of the prefixes.
-func (s *SearchTerms) Matches(p PrivateValue) bool {
-	return strings.HasPrefix(p.Name, SearchPrefix) && slices.ContainsFunc(s.Prefixes[:], func(text string) bool {
-		return text != "" && strings.HasPrefix(string(p.Value), text)
+// Matches reports whether value is a search value that begins with one of the prefixes.
+func (s *SearchTerms) Matches(value PrivateValue) bool {
+	if !strings.HasPrefix(value.Name, SearchPrefix) {
+		return false
+	}
+	return slices.ContainsFunc(s.Prefixes[:], func(prefix string) bool {
+		return prefix != "" && strings.HasPrefix(string(value.Value), prefix)
 	})
 }
 
@@ -89,8 +92,14 @@ func (s *SearchTerms) Matches(p PrivateValue) bool {
 type TimeRange struct{ From, Until time.Time }
 
 // Contains reports whether t is within the range. Only the zero TimeRange contains the zero time.
-func (s TimeRange) Contains(t time.Time) bool {
-	return s == (TimeRange{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
+func (r TimeRange) Contains(t time.Time) bool {
+	if r == (TimeRange{}) {
+		return true
+	}
+	if t.IsZero() || t.Before(r.From) {
+		return false
+	}
+	return r.Until.IsZero() || t.Before(r.Until)
 }
 
 // Order sorts cases by one of their timestamps, with the zero time last, and then by id.
@@ -106,16 +115,17 @@ const (
 )
 
 // PageKey returns the summary's key in an order.
-func (s *Summary) PageKey(o Order) PageKey {
-	return PageKey{[...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}[o], s.Case}
+func (s *Summary) PageKey(order Order) PageKey {
+	times := [...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}
+	return PageKey{At: times[order], Case: s.Case}
 }
 
 // Compare orders keys by time, with the zero time last, and then by id.
-func (k PageKey) Compare(o PageKey) int {
-	if k.At.IsZero() != o.At.IsZero() {
-		return o.At.Compare(k.At)
+func (k PageKey) Compare(other PageKey) int {
+	if k.At.IsZero() != other.At.IsZero() {
+		return other.At.Compare(k.At) // reversed, because the zero time is the earliest
 	}
-	return cmp.Or(k.At.Compare(o.At), bytes.Compare(k.Case[:], o.Case[:]))
+	return cmp.Or(k.At.Compare(other.At), bytes.Compare(k.Case[:], other.Case[:]))
 }
 
 // Grouping selects the fields by which cases are counted.
@@ -123,7 +133,11 @@ type Grouping struct{ Procedure, Month, Unit, Found bool }
 
 // StoredGroupings are the groupings whose counts the SQL stores maintain, each under its index
 // here. The first two serve reports on whole cities; every other grouping is summed from the last.
-var StoredGroupings = [3]Grouping{{Found: true}, {Procedure: true}, {Procedure: true, Month: true, Unit: true, Found: true}}
+var StoredGroupings = [3]Grouping{
+	{Found: true},
+	{Procedure: true},
+	{Procedure: true, Month: true, Unit: true, Found: true},
+}
 
 // StoredIndex returns the index of the stored grouping from which this one is summed.
 func (by Grouping) StoredIndex() int {
