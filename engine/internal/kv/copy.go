@@ -29,9 +29,10 @@ const (
 // backup must not lose them, and an audit copy must not reveal them, so they count as [ToBackup].
 func isCopied(item store.Item, forAudit bool) bool {
 	rule := ToBackup
-	if t, ok := tableOf(item.Kind); ok {
-		rule = t.copy
+	if table, ok := tableOf(item.Kind); ok {
+		rule = table.copy
 	}
+
 	switch rule {
 	case ToBackup:
 		return !forAudit
@@ -48,9 +49,11 @@ type Snapshot struct{ items []store.Item }
 // set. It reads those of the named districts, or of the whole store if districts is nil.
 func ReadSnapshot(ctx context.Context, s store.Items, districts []string, forAudit bool) (Snapshot, error) {
 	items, err := s.Items(ctx, "", "")
-	return Snapshot{slices.DeleteFunc(items, func(item store.Item) bool {
-		return !isCopied(item, forAudit) || districts != nil && !slices.Contains(districts, item.District)
-	})}, err
+	items = slices.DeleteFunc(items, func(item store.Item) bool {
+		isSelected := districts == nil || slices.Contains(districts, item.District)
+		return !isSelected || !isCopied(item, forAudit)
+	})
+	return Snapshot{items}, err
 }
 
 // CopyTo writes the items to another store, one at a time.
@@ -70,9 +73,12 @@ func Clear(ctx context.Context, s store.Items, district string, except Table) er
 	if err != nil {
 		return err
 	}
-	items = slices.DeleteFunc(items, func(item store.Item) bool { return item.District != district || item.Kind == except.kind })
-	for i := range items {
-		items[i].Value = nil
+
+	deletions := slices.DeleteFunc(items, func(item store.Item) bool {
+		return item.District != district || item.Kind == except.kind
+	})
+	for i := range deletions {
+		deletions[i].Value = nil
 	}
-	return s.PutItems(ctx, district, items)
+	return s.PutItems(ctx, district, deletions)
 }

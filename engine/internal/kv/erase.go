@@ -43,35 +43,31 @@ type Eraser func() (found bool, err error)
 //
 // erasers must have an entry for each table whose rule is [OfficerInValue]. If one is missing, the
 // error is store.ErrInvalid.
-func ForgetOfficer(ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser) (found bool, err error) {
-	for _, t := range tables {
-		if t.erasureRule != OfficerInValue {
+func ForgetOfficer(
+	ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser,
+) (found bool, err error) {
+	for _, table := range tables {
+		if table.erasureRule != OfficerInValue {
 			continue
 		}
-		if erasers[t] == nil {
-			return false, fmt.Errorf("%w: table %q has no eraser", store.ErrInvalid, t.kind)
+
+		erase := erasers[table]
+		if erase == nil {
+			return false, fmt.Errorf("%w: table %q has no eraser", store.ErrInvalid, table.kind)
 		}
-		erased, err := erasers[t]()
+		erased, err := erase()
 		if err != nil {
 			return false, err
 		}
 		found = found || erased
 	}
+
 	for _, district := range districts {
 		hasName, err := Name.Has(ctx, s, district, officer)
 		if err != nil {
 			return false, err
 		}
-		var deletions []store.Item
-		for _, t := range tables {
-			switch {
-			case t.erasureRule == OfficerByID:
-				deletions = append(deletions, t.Deletion(officer))
-			case t.erasureRule == DerivedFromNames && hasName:
-				deletions = append(deletions, t.Deletion(""))
-			}
-		}
-		if err := Write(ctx, s, district, deletions...); err != nil {
+		if err := Write(ctx, s, district, officerDeletions(officer, hasName)...); err != nil {
 			return false, err
 		}
 		found = found || hasName
@@ -79,26 +75,43 @@ func ForgetOfficer(ctx context.Context, s store.Items, districts []string, offic
 	return found, nil
 }
 
+// officerDeletions returns the deletions that the rules [OfficerByID] and [DerivedFromNames] ask for in one district.
+// hasName says whether the officer has an item in that district's table [Name].
+func officerDeletions(officer string, hasName bool) []store.Item {
+	var deletions []store.Item
+	for _, table := range tables {
+		switch {
+		case table.erasureRule == OfficerByID:
+			deletions = append(deletions, table.Deletion(officer))
+		case table.erasureRule == DerivedFromNames && hasName:
+			deletions = append(deletions, table.Deletion(""))
+		}
+	}
+	return deletions
+}
+
 // EraseCase deletes the items that may quote a personal value of a case: those of the case in each
 // table whose rule is [CaseByPrefix]. It writes nothing if there are none.
-func EraseCase(ctx context.Context, s store.Items, k store.Key) error {
+func EraseCase(ctx context.Context, s store.Items, key store.Key) error {
 	var deletions []store.Item
-	for _, t := range tables {
-		if t.erasureRule != CaseByPrefix {
+	for _, table := range tables {
+		if table.erasureRule != CaseByPrefix {
 			continue
 		}
-		items, err := t.Items(ctx, s, k.District)
+
+		items, err := table.Items(ctx, s, key.District)
 		if err != nil {
 			return err
 		}
 		for _, item := range items {
-			if strings.HasPrefix(item.Name, k.Case.String()) {
-				deletions = append(deletions, t.Deletion(item.Name))
+			if strings.HasPrefix(item.Name, key.Case.String()) {
+				deletions = append(deletions, table.Deletion(item.Name))
 			}
 		}
 	}
+
 	if len(deletions) == 0 {
 		return nil
 	}
-	return Write(ctx, s, k.District, deletions...)
+	return Write(ctx, s, key.District, deletions...)
 }

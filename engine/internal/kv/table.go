@@ -26,18 +26,22 @@ var tables []Table
 
 // declare adds a table to the list. It panics if the kind is taken or a rule is missing.
 func declare(kind string, copyRule Copy, erasureRule ErasureRule) Table {
-	if _, isTaken := tableOf(kind); isTaken || copyRule == 0 || erasureRule == 0 {
+	_, isTaken := tableOf(kind)
+	if isTaken || copyRule == 0 || erasureRule == 0 {
 		panic("kv: table " + kind + " is declared twice or lacks a rule")
 	}
-	t := Table{kind, copyRule, erasureRule}
-	tables = append(tables, t)
-	return t
+
+	table := Table{kind, copyRule, erasureRule}
+	tables = append(tables, table)
+	return table
 }
 
 // tableOf returns the table of a kind, and whether there is one.
 func tableOf(kind string) (Table, bool) {
-	if i := slices.IndexFunc(tables, func(t Table) bool { return t.kind == kind }); i >= 0 {
-		return tables[i], true
+	for _, table := range tables {
+		if table.kind == kind {
+			return table, true
+		}
 	}
 	return Table{}, false
 }
@@ -121,12 +125,14 @@ func Values(items []store.Item) map[string][]byte {
 func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {
 	items = slices.Clone(items)
 	for i, item := range items {
-		t, ok := tableOf(item.Kind)
+		table, ok := tableOf(item.Kind)
 		if !ok {
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
-		// Items about a case are replaced all day. Their copies go when the values of the case are erased.
-		items[i].IsErasure = t.erasureRule != Nobody && t.erasureRule != CaseByPrefix
+
+		// An erasure is slow, and items about a case are replaced all day. Their copies go when the values of the
+		// case are erased.
+		items[i].IsErasure = table.erasureRule != Nobody && table.erasureRule != CaseByPrefix
 	}
 	return s.PutItems(ctx, district, items)
 }

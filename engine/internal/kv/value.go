@@ -17,11 +17,18 @@ type Decoded[T any] struct {
 // and found is false.
 func Get[T any](ctx context.Context, s store.Items, t Table, district, name string) (v T, found bool, err error) {
 	value, err := t.Bytes(ctx, s, district, name)
-	if value == nil {
+	if err != nil {
 		return v, false, err
 	}
+	if value == nil {
+		return v, false, nil
+	}
+
 	v, err = Decode[T](store.Item{District: district, Kind: t.kind, Name: name, Value: value})
-	return v, err == nil, err
+	if err != nil {
+		return v, false, err
+	}
+	return v, true, nil
 }
 
 // All returns the decoded items of a table in a district, or in all districts for "". They are sorted
@@ -31,13 +38,14 @@ func All[T any](ctx context.Context, s store.Items, t Table, district string) ([
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]Decoded[T], len(items))
 	for i, item := range items {
-		v, err := Decode[T](item)
+		value, err := Decode[T](item)
 		if err != nil {
 			return nil, err
 		}
-		all[i] = Decoded[T]{item.District, item.Name, v}
+		all[i] = Decoded[T]{District: item.District, Name: item.Name, Value: value}
 	}
 	return all, nil
 }
