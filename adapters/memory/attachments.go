@@ -29,7 +29,7 @@ type attachment struct {
 }
 
 // Put implements [store.Attachments].
-func (p *Attachments) Put(_ context.Context, write func(io.Writer) (string, error)) error {
+func (a *Attachments) Put(_ context.Context, write func(io.Writer) (string, error)) error {
 	var content bytes.Buffer
 	name, err := write(&content)
 	if err != nil {
@@ -38,19 +38,25 @@ func (p *Attachments) Put(_ context.Context, write func(io.Writer) (string, erro
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.all == nil {
-		p.all = map[string]*attachment{}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.all == nil {
+		a.all = map[string]*attachment{}
 	}
-	p.all[name] = &attachment{content: content.Bytes(), stored: time.Now()}
+	a.all[name] = &attachment{content: content.Bytes(), stored: time.Now()}
 	return nil
 }
 
 // Open implements [store.Attachments].
-func (p *Attachments) Open(_ context.Context, name string) (found *store.Attachment, err error) {
-	err = p.with(name, func(x *attachment) {
-		found = &store.Attachment{ReadSeekCloser: nopCloser{bytes.NewReader(x.content)}, Size: int64(len(x.content)), Stored: x.stored, Attached: x.attached}
+func (a *Attachments) Open(_ context.Context, name string) (found *store.Attachment, err error) {
+	err = a.with(name, func(file *attachment) {
+		found = &store.Attachment{
+			ReadSeekCloser: nopCloser{bytes.NewReader(file.content)},
+			Size:           int64(len(file.content)),
+			Stored:         file.stored,
+			Attached:       file.attached,
+		}
 	})
 	return found, err
 }
@@ -61,38 +67,41 @@ type nopCloser struct{ *bytes.Reader }
 func (nopCloser) Close() error { return nil }
 
 // Attach implements [store.Attachments].
-func (p *Attachments) Attach(_ context.Context, name string) error {
-	return p.with(name, func(x *attachment) { x.attached = true })
+func (a *Attachments) Attach(_ context.Context, name string) error {
+	return a.with(name, func(file *attachment) { file.attached = true })
 }
 
-func (p *Attachments) with(name string, do func(*attachment)) error {
+// with calls do with the named file under the lock, or returns ErrNotFound.
+func (a *Attachments) with(name string, do func(*attachment)) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	x := p.all[name]
-	if x == nil {
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	file := a.all[name]
+	if file == nil {
 		return fmt.Errorf("attachment %.8s: %w", name, store.ErrNotFound)
 	}
-	do(x)
+	do(file)
 	return nil
 }
 
 // Remove implements [store.Attachments].
-func (p *Attachments) Remove(_ context.Context, name string) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.all, name)
+func (a *Attachments) Remove(_ context.Context, name string) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.all, name)
 	return nil
 }
 
 // Unattached implements [store.Attachments].
-func (p *Attachments) Unattached(_ context.Context, before time.Time) (names []string, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(p.all)) {
-		if x := p.all[name]; !x.attached && x.stored.Before(before) {
+func (a *Attachments) Unattached(_ context.Context, before time.Time) (names []string, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	for _, name := range slices.Sorted(maps.Keys(a.all)) {
+		if file := a.all[name]; !file.attached && file.stored.Before(before) {
 			names = append(names, name)
 		}
 	}

@@ -19,9 +19,9 @@ import (
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	return read(ctx, s, func() ([]store.Row, error) {
 		rows := make([]store.Row, len(keys))
-		for i, k := range keys {
-			if d := s.districts[k.District]; d != nil && d.cases[k.Case] != nil {
-				rows[i] = copyRow(d.cases[k.Case].row)
+		for i, key := range keys {
+			if stored := s.districtOrEmpty(key.District).cases[key.Case]; stored != nil {
+				rows[i] = copyRow(stored.row)
 			}
 		}
 		return rows, nil
@@ -29,15 +29,16 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 }
 
 // List implements [store.Cases].
-func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	if err := store.CheckLimit(q.Limit); err != nil {
+func (s *Store) List(ctx context.Context, query store.Query) ([]store.Row, error) {
+	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
 	}
-	return readDistrict(ctx, s, q.District, func(d *district) (rows []store.Row, _ error) {
-		ids := d.caseIDs(func(r *store.Row) bool {
-			return compareIDs(r.Case, q.After) > 0 && hasStatus(q.Status, r.Outcome)
+
+	return readDistrict(ctx, s, query.District, func(d *district) (rows []store.Row, _ error) {
+		ids := d.caseIDs(func(row *store.Row) bool {
+			return compareIDs(row.Case, query.After) > 0 && hasStatus(query.Status, row.Outcome)
 		})
-		for _, id := range truncate(ids, q.Limit) {
+		for _, id := range truncate(ids, query.Limit) {
 			rows = append(rows, copyRow(d.cases[id].row))
 		}
 		return rows, nil
@@ -63,21 +64,35 @@ func (s *Store) Followers(ctx context.Context, name string, id uuid.UUID) ([]uui
 }
 
 // CaseByNumber implements [store.Cases].
-func (s *Store) CaseByNumber(ctx context.Context, name string, n store.Number) (uuid.UUID, error) {
+func (s *Store) CaseByNumber(ctx context.Context, name string, number store.Number) (uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) (uuid.UUID, error) {
-		if cases := d.numbers[n.Series]; n.Count > 0 && n.Count <= int64(len(cases)) {
-			return cases[n.Count-1], nil
+		id, found := d.caseByNumber(number)
+		if !found {
+			return uuid.Nil, fmt.Errorf("number %s in %q: %w", number, name, store.ErrNotFound)
 		}
-		return uuid.Nil, fmt.Errorf("number %s in %q: %w", n, name, store.ErrNotFound)
+		return id, nil
 	})
 }
 
+// caseByNumber returns the case to which the store assigned a number, and whether there is one.
+func (d *district) caseByNumber(number store.Number) (uuid.UUID, bool) {
+	cases := d.numbers[number.Series]
+	if number.Count < 1 || number.Count > int64(len(cases)) {
+		return uuid.Nil, false
+	}
+	return cases[number.Count-1], true
+}
+
 // CasesByNumberEnd implements [store.Cases].
-func (s *Store) CasesByNumberEnd(ctx context.Context, name string, n store.Number, limit int) ([]uuid.UUID, error) {
+func (s *Store) CasesByNumberEnd(ctx context.Context, name string, end store.Number, limit int) ([]uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
-		for _, series := range slices.Backward(slices.Sorted(maps.Keys(d.numbers))) {
-			if cases := d.numbers[series]; strings.HasSuffix(series, n.Series) && n.Count > 0 && n.Count <= int64(len(cases)) {
-				ids = append(ids, cases[n.Count-1])
+		allSeries := slices.Sorted(maps.Keys(d.numbers))
+		for _, series := range slices.Backward(allSeries) {
+			if !strings.HasSuffix(series, end.Series) {
+				continue
+			}
+			if id, found := d.caseByNumber(store.Number{Series: series, Count: end.Count}); found {
+				ids = append(ids, id)
 			}
 		}
 		return truncate(ids, limit), nil
@@ -99,10 +114,12 @@ func (s *Store) Journals(ctx context.Context, name string, ids []uuid.UUID) ([][
 	return readDistrict(ctx, s, name, func(d *district) ([][]store.Record, error) {
 		journals := make([][]store.Record, len(ids))
 		for i, id := range ids {
-			if c := d.cases[id]; c != nil {
-				for _, rec := range c.entries {
-					journals[i] = append(journals[i], copyRecord(*rec))
-				}
+			stored := d.cases[id]
+			if stored == nil {
+				continue
+			}
+			for _, entry := range stored.entries {
+				journals[i] = append(journals[i], copyRecord(*entry))
 			}
 		}
 		return journals, nil
@@ -115,10 +132,9 @@ func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([
 		all := make([]store.Dependents, len(ids))
 		for i, id := range ids {
 			all[i] = store.Dependents{Private: d.private(id), Summary: d.summaries[id]}
-			if c := d.cases[id]; c != nil {
-				cases := d.numbers[c.row.Number.Series]
-				n := c.row.Number.Count
-				all[i].NumberResolves = n > 0 && n <= int64(len(cases)) && cases[n-1] == id
+			if stored := d.cases[id]; stored != nil {
+				numbered, found := d.caseByNumber(stored.row.Number)
+				all[i].NumberResolves = found && numbered == id
 			}
 		}
 		return all, nil
@@ -132,20 +148,25 @@ func (s *Store) Log(ctx context.Context, name string, after int64) iter.Seq2[sto
 
 // stream yields copies of the entries of an append-only list, skipping the first after of them.
 // It takes the lock for each entry, so that the caller may write between two.
-func (s *Store) stream(ctx context.Context, name string, after int64, list func(*district) []*store.Record) iter.Seq2[store.Record, error] {
+func (s *Store) stream(
+	ctx context.Context, name string, after int64, list func(*district) []*store.Record,
+) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for i := max(after, 0); ; i++ {
 			found := false
 			entry, err := readDistrict(ctx, s, name, func(d *district) (store.Record, error) {
 				entries := list(d)
-				if found = i < int64(len(entries)); !found {
+				if i >= int64(len(entries)) {
 					return store.Record{}, nil
 				}
+				found = true
 				return copyRecord(*entries[i]), nil
 			})
 			if err != nil {
-				yield(entry, err)
+				yield(store.Record{}, err)
+				return
 			}
+
 			if !found || !yield(entry, nil) {
 				return
 			}
@@ -164,29 +185,35 @@ func (s *Store) Command(ctx context.Context, name string, command uuid.UUID) (st
 }
 
 // Due implements [store.Timers].
-func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
+func (s *Store) Due(
+	ctx context.Context, name string, after store.PageKey, now time.Time, limit int,
+) (due []store.Row, next store.PageKey, more bool, err error) {
 	if err := store.CheckLimit(limit); err != nil {
 		return nil, after, false, err
 	}
-	more := false
-	due, err := readDistrict(ctx, s, name, func(d *district) (due []store.Row, _ error) {
-		keys := slices.DeleteFunc(d.sweepKeys(after), func(k store.PageKey) bool { return k.At.After(now) })
+
+	next = after
+	due, err = readDistrict(ctx, s, name, func(d *district) (rows []store.Row, _ error) {
+		keys := slices.DeleteFunc(d.sweepKeys(after), func(key store.PageKey) bool { return key.At.After(now) })
 		slices.SortFunc(keys, store.PageKey.Compare)
+
 		more = len(keys) > limit
-		for _, after = range truncate(keys, limit) {
-			due = append(due, copyRow(d.cases[after.Case].row))
+		for _, key := range truncate(keys, limit) {
+			rows = append(rows, copyRow(d.cases[key.Case].row))
+			next = key
 		}
-		return due, nil
+		return rows, nil
 	})
-	return due, after, more, err
+	return due, next, more, err
 }
 
 // NextSweeps implements [store.Timers].
 func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	return read(ctx, s, func() ([]time.Time, error) {
 		next := make([]time.Time, len(sweeps))
-		for i, w := range sweeps {
-			if keys := s.districtOrEmpty(w.District).sweepKeys(w.After); len(keys) > 0 {
+		for i, sweep := range sweeps {
+			keys := s.districtOrEmpty(sweep.District).sweepKeys(sweep.After)
+			if len(keys) > 0 {
 				next[i] = slices.MinFunc(keys, store.PageKey.Compare).At
 			}
 		}
@@ -197,12 +224,17 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 // sweepKeys returns the keys after the given one of all cases with a wake time, in no order. The
 // sweep bound in this store is the wake time itself, or the last entry's instant if that is later.
 func (d *district) sweepKeys(after store.PageKey) (keys []store.PageKey) {
-	for id, c := range d.cases {
-		key := store.PageKey{At: c.row.Wake, Case: id}
-		if key.At.Before(c.row.At) {
-			key.At = c.row.At
+	isFirstPage := after.At.IsZero() // Compare would sort this key last
+	for id, stored := range d.cases {
+		if stored.row.Wake.IsZero() {
+			continue
 		}
-		if !c.row.Wake.IsZero() && (after.At.IsZero() || after.Compare(key) < 0) {
+
+		key := store.PageKey{At: stored.row.Wake, Case: id}
+		if key.At.Before(stored.row.At) {
+			key.At = stored.row.At
+		}
+		if isFirstPage || after.Compare(key) < 0 {
 			keys = append(keys, key)
 		}
 	}
@@ -214,8 +246,13 @@ func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 // matches reports whether a value passes a filter. The empty filter passes everything.
 func matches(filter, value string) bool { return filter == "" || filter == value }
 
+// hasStatus reports whether a case with this outcome passes a filter by status.
 func hasStatus(status store.Status, outcome string) bool {
-	return status == store.AnyStatus || (status == store.Ended) == (outcome != "")
+	if status == store.AnyStatus {
+		return true
+	}
+	hasEnded := outcome != ""
+	return hasEnded == (status == store.Ended)
 }
 
 func truncate[T any](s []T, limit int) []T { return s[:min(len(s), max(limit, 0))] }

@@ -27,36 +27,44 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []
 
 // decide returns the outcome of one change and applies it if it wins. Replays are checked before
 // conflicts, because a replayed change expects an outdated seq.
-func (s *Store) decide(c *store.Change) store.Outcome {
-	if err := c.Check(); err != nil {
+func (s *Store) decide(change *store.Change) store.Outcome {
+	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	d := s.districts[c.Row.District]
+
+	name := change.Row.District
+	d := s.districts[name]
 	if d == nil {
-		return store.Outcome{Kind: store.Failed, Err: unknownDistrict(c.Row.District)}
+		return store.Outcome{Kind: store.Failed, Err: unknownDistrict(name)}
 	}
-	if first := d.replay(c); first != nil {
+
+	if first := d.replay(change); first != nil {
 		return store.Outcome{Kind: store.Replayed, First: copyRecord(*first)}
 	}
-	if c.Fence != 0 && c.Fence != d.lease.fence {
-		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced)}
+	if lostLease := change.Fence != 0 && change.Fence != d.lease.fence; lostLease {
+		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
+		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	if !d.isCurrent(c) || !d.knewRegister(c) {
-		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), Register: int64(len(d.register))}
+	if !d.isCurrent(change) || !d.knewRegister(change) {
+		return store.Outcome{Kind: store.Conflict, Seq: d.seq(change.Row.Case), Register: int64(len(d.register))}
 	}
-	return s.apply(d, c)
+
+	return s.apply(d, change)
 }
 
-// apply writes a change that has passed all checks.
-func (s *Store) apply(d *district, c *store.Change) store.Outcome {
-	n, err := d.assignNumber(c)
+// apply writes a change that has passed the checks of decide. An opening still fails if its series is full.
+func (s *Store) apply(d *district, change *store.Change) store.Outcome {
+	number, err := d.assignNumber(change)
 	if err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	s.advanceClock(c.Row.At)
-	won := store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Position: d.write(c, n)}
-	if c.Expect == 0 {
-		won.Count = n.Count
+
+	s.advanceClock(change.Row.At)
+	position := d.write(change, number)
+
+	won := store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Position: position}
+	if isOpening := change.Expect == 0; isOpening {
+		won.Count = number.Count
 	}
 	return won
 }
@@ -64,73 +72,93 @@ func (s *Store) apply(d *district, c *store.Change) store.Outcome {
 // replay returns the entry that the change's command created earlier, or nil.
 func (d *district) replay(c *store.Change) *store.Record { return d.commands[c.Command()] }
 
+// seq returns the seq of a case, or 0 if the case does not exist.
 func (d *district) seq(id uuid.UUID) int64 {
-	if f := d.cases[id]; f != nil {
-		return f.row.Seq
+	if stored := d.cases[id]; stored != nil {
+		return stored.row.Seq
 	}
 	return 0
 }
 
 // isCurrent reports whether the case is unchanged since the decision.
-func (d *district) isCurrent(c *store.Change) bool {
-	var row store.Row
-	if f := d.cases[c.Row.Case]; f != nil {
-		row = f.row
+func (d *district) isCurrent(change *store.Change) bool {
+	var row store.Row // an opening expects the zero row
+	if stored := d.cases[change.Row.Case]; stored != nil {
+		row = stored.row
 	}
-	return row.Seq == c.Expect && row.At.Equal(c.Since)
+	return row.Seq == change.Expect && row.At.Equal(change.Since)
 }
 
 // knewRegister reports whether the decision saw the district's epoch, and every register record made
 // before its last entry.
-func (d *district) knewRegister(c *store.Change) bool {
-	n := int64(len(d.register))
-	return c.Epoch.Equal(d.epoch) && (c.Register == n || c.Register < n && !d.register[c.Register].At.Before(c.Row.At))
+func (d *district) knewRegister(change *store.Change) bool {
+	if !change.Epoch.Equal(d.epoch) {
+		return false
+	}
+	if size := int64(len(d.register)); change.Register >= size {
+		return change.Register == size
+	}
+
+	// Records are in order of time, so only the first one that the decision missed needs a look.
+	firstMissed := &d.register[change.Register]
+	return !firstMissed.At.Before(change.Row.At)
 }
 
 // assignNumber returns the number of the case, and counts it in its series if the change opens it.
-func (d *district) assignNumber(c *store.Change) (store.Number, error) {
-	if c.Expect > 0 {
-		return d.cases[c.Row.Case].row.Number, nil
+func (d *district) assignNumber(change *store.Change) (store.Number, error) {
+	if change.Expect > 0 {
+		return d.cases[change.Row.Case].row.Number, nil
 	}
-	n := c.Row.Number
-	if n.Series != "" && n.Count == 0 {
-		if n.Count = int64(len(d.numbers[n.Series])) + 1; n.Count > store.MaxPerSeries {
-			return n, fmt.Errorf("series %q: %w", n.Series, store.ErrFull)
-		}
-		d.numbers[n.Series] = append(d.numbers[n.Series], c.Row.Case)
+
+	number := change.Row.Number
+	needsCount := number.Series != "" && number.Count == 0 // a child case brings its own
+	if !needsCount {
+		return number, nil
 	}
-	return n, nil
+
+	number.Count = int64(len(d.numbers[number.Series])) + 1
+	if number.Count > store.MaxPerSeries {
+		return number, fmt.Errorf("series %q: %w", number.Series, store.ErrFull)
+	}
+	d.numbers[number.Series] = append(d.numbers[number.Series], change.Row.Case)
+	return number, nil
 }
 
-// write appends the entries and replaces the row. It returns the position of the
-// first entry.
-func (d *district) write(c *store.Change, n store.Number) int64 {
-	first := int64(len(d.log)) + 1
-	f := d.cases[c.Row.Case]
-	if f == nil {
-		f = &storedCase{}
-		d.cases[c.Row.Case] = f
+// write appends the entries and replaces the row. It returns the position of the first entry.
+func (d *district) write(change *store.Change, number store.Number) int64 {
+	id := change.Row.Case
+	stored := d.cases[id]
+	if stored == nil {
+		stored = &storedCase{}
+		d.cases[id] = stored
 	}
-	f.row = copyRow(c.Row)
-	f.row.Number = n
-	for i := range c.Entries {
-		e := copyRecord(c.Entries[i])
-		e.Case, e.Position = c.Row.Case, first+int64(i)
-		f.entries = append(f.entries, &e)
-		d.log = append(d.log, &e)
-		if e.Command != uuid.Nil {
-			d.commands[e.Command] = &e
+	stored.row = copyRow(change.Row)
+	stored.row.Number = number
+
+	firstPosition := int64(len(d.log)) + 1
+	for i := range change.Entries {
+		entry := copyRecord(change.Entries[i])
+		entry.Case = id
+		entry.Position = firstPosition + int64(i)
+
+		stored.entries = append(stored.entries, &entry)
+		d.log = append(d.log, &entry)
+		if entry.Command != uuid.Nil {
+			d.commands[entry.Command] = &entry
 		}
 	}
-	for _, p := range c.Private {
-		f.private = append(f.private, copyPrivate(p))
-		d.addToIndex(c.Row.Case, p)
-		if p.Name == store.HandleName {
-			d.handles[string(p.Value)] = append(d.handles[string(p.Value)], c.Row.Case)
+
+	for _, private := range change.Private {
+		stored.private = append(stored.private, copyPrivate(private))
+		d.addToIndex(id, private)
+		if private.Name == store.HandleName {
+			handle := string(private.Value)
+			d.handles[handle] = append(d.handles[handle], id)
 		}
 	}
-	if c.Row.At.After(d.last) {
-		d.last = c.Row.At
+
+	if change.Row.At.After(d.last) {
+		d.last = change.Row.At
 	}
-	return first
+	return firstPosition
 }

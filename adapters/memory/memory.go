@@ -88,17 +88,23 @@ type lease struct {
 }
 
 // New returns an empty store.
-func New(c Config) *Store {
-	if c.Now == nil {
-		c.Now = time.Now
+func New(config Config) *Store {
+	if config.Now == nil {
+		config.Now = time.Now
 	}
-	return &Store{virtual: c.Virtual, wall: c.Now, districts: map[string]*district{}, items: map[string]map[itemKey][]byte{}}
+	return &Store{
+		virtual:   config.Virtual,
+		wall:      config.Now,
+		districts: map[string]*district{},
+		items:     map[string]map[itemKey][]byte{},
+	}
 }
 
 // Close discards all data.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.closed = true
 	s.districts = nil
 	s.definitions = nil
@@ -152,10 +158,11 @@ func (s *Store) write(ctx context.Context, f func() error) error {
 // writeDistrict calls f under the write lock. An unknown district is an error.
 func (s *Store) writeDistrict(ctx context.Context, name string, f func(*district) error) error {
 	return s.write(ctx, func() error {
-		if d := s.districts[name]; d != nil {
-			return f(d)
+		d := s.districts[name]
+		if d == nil {
+			return unknownDistrict(name)
 		}
-		return unknownDistrict(name)
+		return f(d)
 	})
 }
 
@@ -178,7 +185,12 @@ func (s *Store) Districts(ctx context.Context, names ...string) ([]store.Distric
 	return read(ctx, s, func() (all []store.District, _ error) {
 		for _, name := range s.existing(names) {
 			d := s.districts[name]
-			all = append(all, store.District{Name: name, Log: int64(len(d.log)), Register: int64(len(d.register)), Last: d.last})
+			all = append(all, store.District{
+				Name:     name,
+				Log:      int64(len(d.log)),
+				Register: int64(len(d.register)),
+				Last:     d.last,
+			})
 		}
 		return all, nil
 	})
@@ -194,14 +206,17 @@ func (s *Store) existing(names []string) []string {
 }
 
 // Now implements [store.Clock].
-func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
-	now, err := read(ctx, s, func() (time.Time, error) {
+func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
+	now, err = read(ctx, s, func() (time.Time, error) {
 		if s.virtual {
 			return s.clock, nil
 		}
 		return s.wallNow(), nil
 	})
-	return now, s.virtual && err == nil, err
+	if err != nil {
+		return time.Time{}, false, err
+	}
+	return now, s.virtual, nil
 }
 
 // Advance implements [store.Clock].
@@ -229,6 +244,7 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 	if err := store.CheckLease(owner, life); err != nil {
 		return 0, err
 	}
+
 	err = s.writeDistrict(ctx, name, func(d *district) error {
 		now := s.wallNow()
 		if d.lease.owner != owner {
@@ -236,8 +252,9 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
 			}
 			d.lease.owner = owner
-			d.lease.fence++
+			d.lease.fence++ // the changes of the previous owner fail from now on
 		}
+
 		d.lease.until = now.Add(life)
 		fence = d.lease.fence
 		return nil

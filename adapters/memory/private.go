@@ -20,10 +20,13 @@ func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store
 
 // private returns sorted copies of the private values of a case.
 func (d *district) private(id uuid.UUID) (values []store.PrivateValue) {
-	if c := d.cases[id]; c != nil {
-		for _, p := range c.private {
-			values = append(values, copyPrivate(p))
-		}
+	stored := d.cases[id]
+	if stored == nil {
+		return nil
+	}
+
+	for _, value := range stored.private {
+		values = append(values, copyPrivate(value))
 	}
 	slices.SortFunc(values, func(a, b store.PrivateValue) int {
 		return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
@@ -32,7 +35,8 @@ func (d *district) private(id uuid.UUID) (values []store.PrivateValue) {
 }
 
 func copyPrivate(p store.PrivateValue) store.PrivateValue {
-	p.Salt, p.Value = bytes.Clone(p.Salt), bytes.Clone(p.Value)
+	p.Salt = bytes.Clone(p.Salt)
+	p.Value = bytes.Clone(p.Value)
 	return p
 }
 
@@ -41,29 +45,44 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	isNamed := func(name string) bool { return len(names) == 0 || slices.Contains(names, name) }
 	err = s.write(ctx, func() error {
 		d := s.districtOrEmpty(name)
-		c := d.cases[id]
-		if c == nil {
+		stored := d.cases[id]
+		if stored == nil {
 			return nil
 		}
-		c.private = slices.DeleteFunc(c.private, func(p store.PrivateValue) bool {
-			if source, ok := strings.CutPrefix(p.Name, store.SearchPrefix); ok && isNamed(source[min(len(source), 1):]) {
+
+		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
+			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {
 				return true // search values are not counted
 			}
-			if !isNamed(p.Name) {
+			if !isNamed(value.Name) {
 				return false
 			}
-			clear(p.Salt)
-			clear(p.Value)
+
+			clear(value.Salt)
+			clear(value.Value)
 			erased++
 			return true
 		})
+
+		// The index does not know the names of its values, so the case is indexed anew.
 		d.index = slices.DeleteFunc(d.index, func(v *searchValue) bool { return v.id == id })
-		for _, p := range c.private {
-			d.addToIndex(id, p)
+		for _, value := range stored.private {
+			d.addToIndex(id, value)
 		}
 		return nil
 	})
 	return erased, err
+}
+
+// searchSource returns the name of the value from which a search value was derived; see [store.SearchPrefix].
+// It reports false if name is not that of a search value.
+func searchSource(name string) (source string, ok bool) {
+	marked, ok := strings.CutPrefix(name, store.SearchPrefix)
+	if !ok {
+		return "", false
+	}
+	markLength := min(len(marked), 1)
+	return marked[markLength:], true
 }
 
 // searchValue is an entry of the index that Search reads.
@@ -77,13 +96,14 @@ func compareSearchValues(a, b *searchValue) int {
 }
 
 // addToIndex adds a private value of a case to the index, if it is a search value.
-func (d *district) addToIndex(id uuid.UUID, p store.PrivateValue) {
-	if !strings.HasPrefix(p.Name, store.SearchPrefix) {
+func (d *district) addToIndex(id uuid.UUID, private store.PrivateValue) {
+	if !strings.HasPrefix(private.Name, store.SearchPrefix) {
 		return
 	}
-	v := &searchValue{string(p.Value), id}
-	at, _ := slices.BinarySearchFunc(d.index, v, compareSearchValues)
-	d.index = slices.Insert(d.index, at, v)
+
+	value := &searchValue{text: string(private.Value), id: id}
+	at, _ := slices.BinarySearchFunc(d.index, value, compareSearchValues)
+	d.index = slices.Insert(d.index, at, value)
 }
 
 // Search implements [store.PrivateValues].
@@ -96,6 +116,7 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 			}
 			ids = append(ids, v.id)
 		}
+
 		return store.Distinct(ids, limit), nil
 	})
 }
@@ -104,11 +125,13 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 func (s *Store) CasesByHandle(ctx context.Context, name string, handle []byte, limit int) ([]uuid.UUID, error) {
 	isHandle := func(p store.PrivateValue) bool { return p.Name == store.HandleName && bytes.Equal(p.Value, handle) }
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
+		// d.handles still lists the cases whose handle has been erased.
 		for _, id := range d.handles[string(handle)] {
 			if slices.ContainsFunc(d.cases[id].private, isHandle) {
 				ids = append(ids, id)
 			}
 		}
+
 		slices.SortFunc(ids, func(a, b uuid.UUID) int { return compareIDs(b, a) })
 		return truncate(ids, limit), nil
 	})
@@ -129,6 +152,7 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
+
 	return s.writeDistrict(ctx, name, func(d *district) error {
 		if len(d.log) > 0 {
 			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)

@@ -16,31 +16,36 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	if err := store.CheckRegister(name, expect, records); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func() error {
-		d := s.districts[name]
-		if d == nil {
-			d = newDistrict()
+		district := s.districts[name]
+		if district == nil {
+			district = newDistrict()
 		}
-		if size := int64(len(d.register)); size != expect {
+		if size := int64(len(district.register)); size != expect {
 			return fmt.Errorf("register of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
 		}
-		last := d.last
-		for _, r := range records {
-			if r.At.Before(last) {
+
+		// Nothing can be rolled back here, so all records are checked before the first is added.
+		last := district.last
+		for _, record := range records {
+			if record.At.Before(last) {
 				return &store.PastError{District: name, NotBefore: last}
 			}
-			last = r.At
+			last = record.At
 		}
-		for _, r := range records {
-			r.Bytes = bytes.Clone(r.Bytes)
-			d.register = append(d.register, r)
-			if r.Kind == store.EpochKind {
-				d.epoch = r.At
+
+		for _, record := range records {
+			record.Bytes = bytes.Clone(record.Bytes)
+			district.register = append(district.register, record)
+			if record.Kind == store.EpochKind {
+				district.epoch = record.At
 			}
 		}
-		d.last = last
+
+		district.last = last
 		s.advanceClock(last)
-		s.districts[name] = d
+		s.districts[name] = district
 		return nil
 	})
 }
@@ -48,15 +53,19 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 // Register implements [store.Registers].
 func (s *Store) Register(ctx context.Context, name string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return func(yield func(store.RegisterRecord, error) bool) {
+		// Records never change, so the slice can be read after the lock is released.
 		records, err := readDistrict(ctx, s, name, func(d *district) ([]store.RegisterRecord, error) {
-			return d.register[min(max(after, 0), int64(len(d.register))):], nil // records never change
+			skipped := min(max(after, 0), int64(len(d.register)))
+			return d.register[skipped:], nil
 		})
 		if err != nil {
 			yield(store.RegisterRecord{}, err)
+			return
 		}
-		for _, r := range records {
-			r.Bytes = bytes.Clone(r.Bytes)
-			if !yield(r, nil) {
+
+		for _, record := range records {
+			record.Bytes = bytes.Clone(record.Bytes)
+			if !yield(record, nil) {
 				return
 			}
 		}
@@ -64,21 +73,27 @@ func (s *Store) Register(ctx context.Context, name string, after int64) iter.Seq
 }
 
 // PutDefinitions implements [store.Definitions].
-func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	if err := store.CheckDefinitions(ds); err != nil {
+func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
+	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func() error {
-		all := slices.Clone(s.definitions)
-		for _, d := range ds {
-			if slices.ContainsFunc(all, d.Contradicts) {
-				return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
+		all := slices.Clone(s.definitions) // so that a conflict stores nothing
+		for _, def := range definitions {
+			if slices.ContainsFunc(all, def.Contradicts) {
+				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
-			if !slices.ContainsFunc(all, func(o store.Definition) bool { return o.RulesHash == d.RulesHash && o.TextsHash == d.TextsHash }) {
-				d.Source = bytes.Clone(d.Source)
-				all = append(all, d)
+
+			isStored := slices.ContainsFunc(all, func(other store.Definition) bool {
+				return other.RulesHash == def.RulesHash && other.TextsHash == def.TextsHash
+			})
+			if !isStored {
+				def.Source = bytes.Clone(def.Source)
+				all = append(all, def)
 			}
 		}
+
 		s.definitions = all
 		return nil
 	})
@@ -102,15 +117,18 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	if err := store.CheckItems(district, items); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func() error {
 		if s.items[district] == nil {
 			s.items[district] = map[itemKey][]byte{}
 		}
-		for _, n := range items {
-			if key := (itemKey{n.Kind, n.Name}); len(n.Value) == 0 {
+
+		for _, item := range items {
+			key := itemKey{item.Kind, item.Name}
+			if len(item.Value) == 0 {
 				delete(s.items[district], key)
 			} else {
-				s.items[district][key] = bytes.Clone(n.Value)
+				s.items[district][key] = bytes.Clone(item.Value)
 			}
 		}
 		return nil
@@ -136,10 +154,12 @@ func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item,
 			}
 			for key, value := range items {
 				if matches(kind, key.kind) {
-					all = append(all, store.Item{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)})
+					item := store.Item{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)}
+					all = append(all, item)
 				}
 			}
 		}
+
 		slices.SortFunc(all, func(a, b store.Item) int {
 			return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 		})

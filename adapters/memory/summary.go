@@ -43,16 +43,18 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	if err := store.CheckSummaries(name, reader, from, to, rows); err != nil {
 		return err
 	}
+
 	return s.writeDistrict(ctx, name, func(d *district) error {
-		if from != to {
+		if movesCursor := from != to; movesCursor {
 			if d.cursors[reader] != from {
 				return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)
 			}
 			d.cursors[reader] = to
 		}
-		for _, r := range rows {
-			if old, ok := d.summaries[r.Case]; !ok || old.Seq <= r.Seq {
-				d.summaries[r.Case] = r
+
+		for _, row := range rows {
+			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
+				d.summaries[row.Case] = row
 			}
 		}
 		return nil
@@ -60,44 +62,75 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 }
 
 // Summaries implements [store.Summaries].
-func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
-	if err := store.CheckLimit(q.Limit); err != nil {
+func (s *Store) Summaries(ctx context.Context, query store.SummaryQuery) ([]store.Summary, error) {
+	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
 	}
+
 	compare := store.PageKey.Compare
-	if q.Descending {
+	if query.Descending {
 		compare = func(a, b store.PageKey) int { return b.Compare(a) }
 	}
-	return readDistrict(ctx, s, q.District, func(d *district) (rows []store.Summary, _ error) {
-		for _, r := range d.summaries {
-			if (q.After == nil || compare(*q.After, r.PageKey(q.Order)) < 0) && d.matchesQuery(&q, &r) {
-				rows = append(rows, r)
+
+	return readDistrict(ctx, s, query.District, func(d *district) (rows []store.Summary, _ error) {
+		for _, row := range d.summaries {
+			isOnEarlierPage := query.After != nil && compare(*query.After, row.PageKey(query.Order)) >= 0
+			if !isOnEarlierPage && d.matchesQuery(&query, &row) {
+				rows = append(rows, row)
 			}
 		}
-		slices.SortFunc(rows, func(a, b store.Summary) int { return compare(a.PageKey(q.Order), b.PageKey(q.Order)) })
-		return truncate(rows, q.Limit), nil
+
+		slices.SortFunc(rows, func(a, b store.Summary) int {
+			return compare(a.PageKey(query.Order), b.PageKey(query.Order))
+		})
+		return truncate(rows, query.Limit), nil
 	})
 }
 
-func (d *district) matchesQuery(q *store.SummaryQuery, r *store.Summary) bool {
-	if q.Search != (store.SearchTerms{}) {
-		c := d.cases[r.Case]
-		if c == nil || !c.row.Number.EndsWith(q.Search.NumberEnd) && !slices.ContainsFunc(c.private, q.Search.Matches) {
-			return false
-		}
+// matchesQuery reports whether a summary passes all filters of a query.
+func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) bool {
+	if !d.matchesSearch(&query.Search, row.Case) {
+		return false
 	}
-	return matches(q.Procedure, r.Procedure) && matches(q.State, r.State) && matches(q.Outcome, r.Outcome) &&
-		matches(q.Unit, r.Unit) && matches(q.Officer, r.Officer) && hasStatus(q.Status, r.Outcome) &&
-		store.TimeRange{Until: q.Late}.Contains(r.Late) && q.Due.Contains(r.Due) && q.Opened.Contains(r.Opened) && q.Changed.Contains(r.Changed)
+
+	if !matches(query.Procedure, row.Procedure) || !matches(query.State, row.State) {
+		return false
+	}
+	if !matches(query.Outcome, row.Outcome) || !hasStatus(query.Status, row.Outcome) {
+		return false
+	}
+	if !matches(query.Unit, row.Unit) || !matches(query.Officer, row.Officer) {
+		return false
+	}
+
+	late := store.TimeRange{Until: query.Late}
+	return late.Contains(row.Late) &&
+		query.Due.Contains(row.Due) &&
+		query.Opened.Contains(row.Opened) &&
+		query.Changed.Contains(row.Changed)
+}
+
+// matchesSearch reports whether the terms find a case by its number or by a search value. Empty terms find all cases.
+func (d *district) matchesSearch(terms *store.SearchTerms, id uuid.UUID) bool {
+	if *terms == (store.SearchTerms{}) {
+		return true
+	}
+
+	stored := d.cases[id]
+	if stored == nil {
+		return false
+	}
+	return stored.row.Number.EndsWith(terms.NumberEnd) || slices.ContainsFunc(stored.private, terms.Matches)
 }
 
 // AwaitingAnswer implements [store.Summaries].
 func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time) (map[uuid.UUID]string, error) {
 	return readDistrict(ctx, s, name, func(d *district) (map[uuid.UUID]string, error) {
 		awaiting := map[uuid.UUID]string{}
-		for id, r := range d.summaries {
-			if r.AwaitsAnswerFrom != "" && (r.Outcome == "" || !r.Changed.Before(since)) {
-				awaiting[id] = r.AwaitsAnswerFrom
+		for id, row := range d.summaries {
+			endedLongAgo := row.Outcome != "" && row.Changed.Before(since)
+			if row.AwaitsAnswerFrom != "" && !endedLongAgo {
+				awaiting[id] = row.AwaitsAnswerFrom
 			}
 		}
 		return awaiting, nil
@@ -105,20 +138,26 @@ func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time
 }
 
 // Outdated implements [store.Summaries].
-func (s *Store) Outdated(ctx context.Context, name string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+func (s *Store) Outdated(
+	ctx context.Context, name string, edition int64, now time.Time, limit int,
+) ([]uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
-		for id, r := range d.summaries {
-			if r.Edition < edition || r.Edition == edition && !r.RefreshAt.IsZero() && !r.RefreshAt.After(now) {
+		for id, row := range d.summaries {
+			needsRefresh := row.Edition == edition && !row.RefreshAt.IsZero() && !row.RefreshAt.After(now)
+			if row.Edition < edition || needsRefresh {
 				ids = append(ids, id)
 			}
 		}
+
 		slices.SortFunc(ids, compareIDs)
 		return truncate(ids, limit), nil
 	})
 }
 
 // Count implements [store.Summaries].
-func (s *Store) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
+func (s *Store) Count(
+	ctx context.Context, districts []string, now time.Time, by store.Grouping,
+) (map[string][]store.Count, error) {
 	return read(ctx, s, func() (map[string][]store.Count, error) {
 		all := map[string][]store.Count{}
 		for _, name := range districts {
@@ -128,22 +167,27 @@ func (s *Store) Count(ctx context.Context, districts []string, now time.Time, by
 	})
 }
 
+// count adds up the district's summaries by group. The result is in no order.
 func (d *district) count(now time.Time, by store.Grouping) []store.Count {
-	counts := map[store.Group]store.Count{}
-	for _, r := range d.summaries {
-		group, one := by.Reduce(r.Group()), r.Count()
-		c := counts[group]
-		c.Group = group
-		c.Cases++
-		c.Settled += one.Settled
-		c.SettledLate += one.SettledLate
-		if r.Outcome == "" && !r.Late.IsZero() && r.Late.Before(now) {
-			c.Late++
-			if c.LateSince.IsZero() || r.Late.Before(c.LateSince) {
-				c.LateSince = r.Late
+	totals := map[store.Group]store.Count{}
+	for _, row := range d.summaries {
+		group := by.Reduce(row.Group())
+		contribution := row.Count()
+
+		total := totals[group]
+		total.Group = group
+		total.Cases++
+		total.Settled += contribution.Settled
+		total.SettledLate += contribution.SettledLate
+
+		isLate := row.Outcome == "" && !row.Late.IsZero() && row.Late.Before(now)
+		if isLate {
+			total.Late++
+			if total.LateSince.IsZero() || row.Late.Before(total.LateSince) {
+				total.LateSince = row.Late
 			}
 		}
-		counts[group] = c
+		totals[group] = total
 	}
-	return slices.Collect(maps.Values(counts))
+	return slices.Collect(maps.Values(totals))
 }
