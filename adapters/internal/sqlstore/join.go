@@ -8,21 +8,34 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// RunProgram calls the function of [store.Joiner.CommitWith] in a savepoint of t. It returns a *store.ProgramError if
-// the function is to blame, and any other error if ctx has ended or the database has failed.
+// RunProgram calls program, the function of [store.Joiner.CommitWith], in a savepoint of tx. It returns a
+// *store.ProgramError if the function is to blame, and any other error if ctx has ended or the database has failed.
 //
-// after is sent with the release of the savepoint, and may be empty. isLost reports whether an error of those
-// statements is the database's. abort must roll t back; it is called on another goroutine when the time is up.
-func RunProgram(ctx context.Context, t *sql.Tx, program func(context.Context, *sql.Tx) error, after string, isLost func(error) bool, abort func()) error {
-	if _, err := t.ExecContext(ctx, "savepoint motcua_program"); err != nil {
+// after is SQL that is sent with the release of the savepoint, and may be empty. isDatabaseFailure reports whether an
+// error of those statements is the database's. abort must roll tx back; it is called on another goroutine when the
+// time is up.
+func RunProgram(
+	ctx context.Context,
+	tx *sql.Tx,
+	program func(context.Context, *sql.Tx) error,
+	after string,
+	isDatabaseFailure func(error) bool,
+	abort func(),
+) error {
+	if _, err := tx.ExecContext(ctx, "savepoint motcua_program"); err != nil {
 		return err
 	}
+
+	// The function may ignore its context, so the rollback does not wait for it to return.
 	limited, cancel := context.WithTimeout(ctx, store.JoinTimeout)
 	defer cancel()
-	stop := context.AfterFunc(limited, abort)
-	defer stop()
-	err := program(limited, t)
-	switch isInTime := stop() && limited.Err() == nil; {
+	preventAbort := context.AfterFunc(limited, abort)
+	defer preventAbort()
+
+	err := program(limited, tx)
+	isAbortPrevented := preventAbort()
+	isInTime := isAbortPrevented && limited.Err() == nil
+	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case !isInTime:
@@ -30,12 +43,18 @@ func RunProgram(ctx context.Context, t *sql.Tx, program func(context.Context, *s
 	case err != nil:
 		return &store.ProgramError{Err: err}
 	}
+
 	// The savepoint is gone if the function has ended the transaction, even if it has begun another.
-	_, err = t.ExecContext(ctx, "release savepoint motcua_program; "+after)
-	if err != nil && ctx.Err() == nil && (err == sql.ErrTxDone || !isLost(err)) {
-		return Unusable(err)
+	if _, err := tx.ExecContext(ctx, "release savepoint motcua_program; "+after); err != nil {
+		if ctx.Err() != nil {
+			return err
+		}
+		if isProgramsFault := err == sql.ErrTxDone || !isDatabaseFailure(err); isProgramsFault {
+			return Unusable(err)
+		}
+		return err
 	}
-	return err
+	return nil
 }
 
 // Unusable returns the error for a transaction that a program's function has kept from committing.
@@ -44,11 +63,12 @@ func Unusable(cause error) error {
 }
 
 // JoinedOutcome returns the results of CommitWith for the error of its transaction, which translate converts.
-func JoinedOutcome(out store.Outcome, err error, translate func(error) error) (store.Outcome, error) {
-	if _, isProgram := err.(*store.ProgramError); isProgram {
+func JoinedOutcome(outcome store.Outcome, err error, translate func(error) error) (store.Outcome, error) {
+	if _, isProgramsFault := err.(*store.ProgramError); isProgramsFault {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return store.Outcome{}, translate(err)
 	}
-	return out, nil
+	return outcome, nil
 }

@@ -46,20 +46,25 @@ func (m Migrations) Count() (int64, error) {
 	return int64(len(files)), err
 }
 
-// IsComplete reports whether a database with done migrations applied has all that this program
-// knows. If it has more, get reads whether they allow this program, and otherwise the error is
+// IsComplete reports whether a database, given the number of migrations applied to it, has all that this
+// program knows. If it has more, get reads whether they allow this program, and otherwise the error is
 // ErrNewer.
-func (m Migrations) IsComplete(ctx context.Context, done int64, get Query) (bool, error) {
+func (m Migrations) IsComplete(ctx context.Context, applied int64, get Query) (bool, error) {
 	known, err := m.Count()
-	if err != nil || done <= known {
-		return done == known, err
-	}
-	var oldest int64
-	if err := get(ctx, &oldest, sqlOldestProgram, done); err != nil {
+	if err != nil {
 		return false, err
 	}
-	if known < oldest {
-		return false, fmt.Errorf("%w: its schema needs a program that knows %d migrations, this one knows %d", store.ErrNewer, oldest, known)
+	if applied <= known {
+		return applied == known, nil
+	}
+
+	var required int64
+	if err := get(ctx, &required, sqlOldestProgram, applied); err != nil {
+		return false, err
+	}
+	if known < required {
+		return false, fmt.Errorf("%w: its schema needs a program that knows %d migrations, this one knows %d",
+			store.ErrNewer, required, known)
 	}
 	return true, nil
 }
@@ -67,15 +72,16 @@ func (m Migrations) IsComplete(ctx context.Context, done int64, get Query) (bool
 // notForReaders is the line by which a migration says that a program can read a database that lacks it.
 const notForReaders = "-- Readers do not need this migration.\n"
 
-// CheckReadable returns ErrOlder unless a database with done migrations applied can be read as it is.
-// Backups and audit copies are never migrated, so they stay usable only while that holds.
-func (m Migrations) CheckReadable(done int64) error {
+// CheckReadable returns ErrOlder unless a database, given the number of migrations applied to it, can be read as it
+// is. Backups and audit copies are never migrated, so they stay usable only while that holds.
+func (m Migrations) CheckReadable(applied int64) error {
 	files, err := fs.Glob(m, "migration/*.sql")
 	if err != nil {
 		return err
 	}
-	for ; done < int64(len(files)); done++ {
-		text, err := fs.ReadFile(m, files[done])
+
+	for pending := applied; pending < int64(len(files)); pending++ {
+		text, err := fs.ReadFile(m, files[pending])
 		if err != nil {
 			return err
 		}
@@ -88,15 +94,20 @@ func (m Migrations) CheckReadable(done int64) error {
 
 // Apply applies the pending migrations, each in its own transaction, so that the next call finishes
 // an interrupted run.
-func (m Migrations) Apply(ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption) error {
+func (m Migrations) Apply(
+	ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption,
+) error {
 	files, err := fs.Sub(m, "migration")
 	if err != nil {
 		return err
 	}
-	p, err := goose.NewProvider(dialect, db, files, append(options, goose.WithDisableGlobalRegistry(true))...)
+
+	options = append(options, goose.WithDisableGlobalRegistry(true))
+	provider, err := goose.NewProvider(dialect, db, files, options...)
 	if err != nil {
 		return err
 	}
-	_, err = p.Up(ctx)
+
+	_, err = provider.Up(ctx)
 	return err
 }

@@ -60,15 +60,16 @@ func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err er
 	var at Instant
 	err = r.db.Get(ctx, &at, SQLClock)
 	if errors.Is(err, store.ErrNotFound) {
-		return now, false, nil
+		return time.Time{}, false, nil
 	}
 	if err != nil {
 		return at.Time, true, err
 	}
+
 	if at.Invalid {
-		err = &store.CorruptError{Why: InvalidColumn("clock.now")}
+		return at.Time, true, &store.CorruptError{Why: InvalidColumn("clock.now")}
 	}
-	return at.Time, true, err
+	return at.Time, true, nil
 }
 
 // selectDistricts runs the statement for all districts, for one or for some, by the number of names.
@@ -79,6 +80,7 @@ func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, 
 	case 1:
 		return r.db.Select(ctx, dest, one, DistrictID(names[0]))
 	}
+
 	ids := make([]int64, len(names))
 	for i, name := range names {
 		ids[i] = DistrictID(name)
@@ -103,29 +105,40 @@ func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.Distri
 	if err := r.selectDistricts(ctx, &rows, names, SQLDistricts, sqlOneDistrict, r.db.SomeDistricts); err != nil {
 		return nil, err
 	}
+
 	var all []store.District
-	for _, d := range rows {
-		if d.LastAt.Invalid {
-			return nil, &store.CorruptError{District: d.Name, Why: InvalidColumn("district.last_at")}
+	for _, row := range rows {
+		if row.LastAt.Invalid {
+			return nil, &store.CorruptError{District: row.Name, Why: InvalidColumn("district.last_at")}
 		}
-		all = append(all, store.District{Name: d.Name, Log: d.LogSize, Register: d.RegisterSize, Last: d.LastAt.Time})
+		all = append(all, store.District{
+			Name:     row.Name,
+			Log:      row.LogSize,
+			Register: row.RegisterSize,
+			Last:     row.LastAt.Time,
+		})
 	}
+
 	slices.SortFunc(all, func(a, b store.District) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
 
 // List implements [store.Cases].
-func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	if err := store.CheckLimit(q.Limit); err != nil {
+func (r *Reader) List(ctx context.Context, query store.Query) ([]store.Row, error) {
+	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
 	}
+
 	var found []CaseRow
-	if err := r.db.Select(ctx, &found, sqlCases, DistrictID(q.District), UUID(q.After), q.Limit, int(q.Status)); err != nil {
+	districtID := DistrictID(query.District)
+	err := r.db.Select(ctx, &found, sqlCases, districtID, UUID(query.After), query.Limit, int(query.Status))
+	if err != nil {
 		return nil, err
 	}
+
 	var rows []store.Row
 	for i := range found {
-		row, err := found[i].Row(q.District)
+		row, err := found[i].Row(query.District)
 		if err != nil {
 			return nil, err
 		}
@@ -141,36 +154,47 @@ type SweptRow struct {
 }
 
 // Due implements [store.Timers]. A case that is passed without being due gets its sweep bound moved.
-func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
-	due []store.Row, next store.PageKey, more bool, err error,
-) {
+func (r *Reader) Due(
+	ctx context.Context, district string, after store.PageKey, now time.Time, limit int,
+) (due []store.Row, next store.PageKey, more bool, err error) {
 	if err := store.CheckLimit(limit); err != nil {
 		return nil, after, false, err
 	}
-	var rows, passed []SweptRow
-	if err := r.db.Select(ctx, &rows, sqlDue, DistrictID(district), r.db.Instant(after.At), UUID(after.Case), r.db.Instant(now), limit); err != nil {
+
+	var page []SweptRow
+	err = r.db.Select(ctx, &page, sqlDue,
+		DistrictID(district), r.db.Instant(after.At), UUID(after.Case), r.db.Instant(now), limit)
+	if err != nil {
 		return nil, after, false, err
 	}
-	for i := range rows {
-		c := &rows[i]
-		row, err := c.Row(district)
-		if c.SweepAt.Invalid {
-			return nil, after, false, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases.sweep_at")}
+
+	next = after
+	var notDue []SweptRow
+	for i := range page {
+		swept := &page[i]
+		id := swept.CaseID.UUID
+		if swept.SweepAt.Invalid {
+			why := InvalidColumn("cases.sweep_at")
+			return nil, next, false, &store.CorruptError{District: district, Case: id, Why: why}
 		}
-		after = store.PageKey{At: c.SweepAt.Time, Case: row.Case}
+		next = store.PageKey{At: swept.SweepAt.Time, Case: id}
+
+		row, err := swept.Row(district)
 		switch {
 		case err != nil:
-			due = append(due, store.Row{District: district, Case: row.Case})
+			// One damaged row must not stop the sweep. The caller gets the error when it reads that case.
+			due = append(due, store.Row{District: district, Case: id})
 		case !row.Wake.IsZero() && !row.Wake.After(now):
 			due = append(due, row)
 		default:
-			passed = append(passed, *c)
+			notDue = append(notDue, *swept)
 		}
 	}
-	if len(passed) > 0 {
-		err = r.db.MoveSweeps(ctx, district, passed)
+
+	if len(notDue) > 0 {
+		err = r.db.MoveSweeps(ctx, district, notDue)
 	}
-	return due, after, len(rows) == limit, err
+	return due, next, len(page) == limit, err
 }
 
 // Followers implements [store.Cases].
@@ -191,16 +215,20 @@ func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Numb
 }
 
 // CasesByNumberEnd implements [store.Cases].
-func (r *Reader) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return r.caseIDs(ctx, district, r.db.CasesByNumberEnd, fmt.Sprintf("%04d", n.Count), n.Series, limit)
+func (r *Reader) CasesByNumberEnd(
+	ctx context.Context, district string, end store.Number, limit int,
+) ([]uuid.UUID, error) {
+	return r.caseIDs(ctx, district, r.db.CasesByNumberEnd, fmt.Sprintf("%04d", end.Count), end.Series, limit)
 }
 
-// caseIDs runs a statement that selects case ids of a district.
+// caseIDs runs a statement that selects case ids. Its first parameter is the district, and args are the others.
 func (r *Reader) caseIDs(ctx context.Context, district, statement string, args ...any) ([]uuid.UUID, error) {
 	var rows []ID
-	if err := r.db.Select(ctx, &rows, statement, append([]any{DistrictID(district)}, args...)...); err != nil {
+	args = append([]any{DistrictID(district)}, args...)
+	if err := r.db.Select(ctx, &rows, statement, args...); err != nil {
 		return nil, err
 	}
+
 	var ids []uuid.UUID
 	for _, id := range rows {
 		if id.Invalid {
@@ -212,10 +240,13 @@ func (r *Reader) caseIDs(ctx context.Context, district, statement string, args .
 }
 
 // Journal implements [store.Cases].
-func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
+func (r *Reader) Journal(
+	ctx context.Context, district string, id uuid.UUID, after int64,
+) iter.Seq2[store.Record, error] {
+	readPage := func(rows *[]JournalRow, last store.Record) error {
 		return r.db.Select(ctx, rows, sqlJournal, DistrictID(district), UUID(id), last.Seq, PageSize)
-	})
+	}
+	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, readPage)
 }
 
 // Journals implements [store.Cases].
@@ -224,14 +255,17 @@ func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID)
 	if err := r.db.Select(ctx, &rows, sqlJournals, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
 		return nil, err
 	}
+
 	byCase := make(map[uuid.UUID][]store.Record, len(ids))
 	for i := range rows {
-		rec, err := rows[i].Record(district)
+		record, err := rows[i].Record(district)
 		if err != nil {
 			return nil, err
 		}
-		byCase[rec.Case] = append(byCase[rec.Case], rec)
+		byCase[record.Case] = append(byCase[record.Case], record)
 	}
+
+	// The statement returns its rows in no order.
 	journals := make([][]store.Record, len(ids))
 	for i, id := range ids {
 		journals[i] = byCase[id]
@@ -242,22 +276,26 @@ func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID)
 
 // Dependents implements [store.Cases].
 func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
-	var values []struct {
-		CaseID ID `db:"case_id"`
-		store.PrivateValue
-	}
-	var summaries []summaryRow
 	cases := r.db.CaseIDs(ids)
 	numbered, err := r.caseIDs(ctx, district, sqlNumberedCases, cases)
 	if err != nil {
 		return nil, err
 	}
+
+	var values []struct {
+		CaseID ID `db:"case_id"`
+		store.PrivateValue
+	}
 	if err := r.db.Select(ctx, &values, sqlPrivateOfMany, DistrictID(district), cases); err != nil {
 		return nil, err
 	}
+
+	var summaries []summaryRow
 	if err := r.db.Select(ctx, &summaries, sqlSummaryOfMany, DistrictID(district), cases); err != nil {
 		return nil, err
 	}
+
+	// The statements return their rows in no order, so each row is matched to its case by id.
 	all := make([]store.Dependents, len(ids))
 	byCase := make(map[uuid.UUID]*store.Dependents, len(ids))
 	for i, id := range ids {
@@ -266,55 +304,70 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 	for _, id := range numbered {
 		byCase[id].NumberResolves = true
 	}
-	for _, v := range values {
-		d := byCase[v.CaseID.UUID]
-		d.Private = append(d.Private, v.PrivateValue)
+
+	for _, value := range values {
+		dependents := byCase[value.CaseID.UUID]
+		dependents.Private = append(dependents.Private, value.PrivateValue)
 	}
 	for i := range all {
 		slices.SortFunc(all[i].Private, func(a, b store.PrivateValue) int {
 			return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
 		})
 	}
+
 	for i := range summaries {
-		if byCase[summaries[i].CaseID.UUID].Summary, err = summaries[i].summary(district); err != nil {
+		summary, err := summaries[i].summary(district)
+		if err != nil {
 			return nil, err
 		}
+		byCase[summary.Case].Summary = summary
 	}
 	return all, nil
 }
 
 // Log implements [store.Cases].
 func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
-	return pages(district, store.Record{Position: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
+	readPage := func(rows *[]JournalRow, last store.Record) error {
 		return r.db.Select(ctx, rows, sqlLog, DistrictID(district), last.Position, PageSize)
-	})
+	}
+	return pages(district, store.Record{Position: after}, (*JournalRow).Record, readPage)
 }
 
 // Register implements [store.Registers].
 func (r *Reader) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
-	return pages(district, store.RegisterRecord{Position: after}, (*registerRow).record, func(rows *[]registerRow, last store.RegisterRecord) error {
+	readPage := func(rows *[]registerRow, last store.RegisterRecord) error {
 		return r.db.Select(ctx, rows, sqlRegisterPage, DistrictID(district), last.Position, PageSize)
-	})
+	}
+	return pages(district, store.RegisterRecord{Position: after}, (*registerRow).record, readPage)
 }
 
-// pages yields rows page by page. read fetches the page after last, and value converts a row.
-func pages[R, T any](district string, last T, value func(*R, string) (T, error), read func(rows *[]R, last T) error) iter.Seq2[T, error] {
+// pages yields the values that follow after, and ends at the first error. readPage fetches the [PageSize] rows that
+// follow the value last, and convert makes a value of a row.
+func pages[R, T any](
+	district string, after T, convert func(row *R, district string) (T, error), readPage func(rows *[]R, last T) error,
+) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		last := last
+		last := after
 		for {
 			var rows []R
-			if err := read(&rows, last); err != nil {
+			if err := readPage(&rows, last); err != nil {
 				var none T
 				yield(none, err)
 				return
 			}
+
 			for i := range rows {
-				var err error
-				last, err = value(&rows[i], district)
-				if !yield(last, err) || err != nil {
+				value, err := convert(&rows[i], district)
+				if err != nil {
+					yield(value, err)
 					return
 				}
+				if !yield(value, nil) {
+					return
+				}
+				last = value
 			}
+
 			if len(rows) < PageSize {
 				return
 			}
@@ -324,11 +377,11 @@ func pages[R, T any](district string, last T, value func(*R, string) (T, error),
 
 // Command implements [store.Cases].
 func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
-	var e JournalRow
-	if err := r.db.Get(ctx, &e, SQLCommand, DistrictID(district), UUID(command)); err != nil {
+	var row JournalRow
+	if err := r.db.Get(ctx, &row, SQLCommand, DistrictID(district), UUID(command)); err != nil {
 		return store.Record{}, fmt.Errorf("command %s in district %q: %w", command, district, err)
 	}
-	return e.Record(district)
+	return row.Record(district)
 }
 
 // Cursor implements [store.Cursors].
@@ -348,12 +401,13 @@ func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]m
 		Position int64  `db:"position"`
 	}
 	err := r.selectDistricts(ctx, &rows, districts, sqlCursors, sqlCursorsOfOne, r.db.SomeCursors)
+
 	all := map[string]map[string]int64{}
-	for _, x := range rows {
-		if all[x.District] == nil {
-			all[x.District] = map[string]int64{}
+	for _, row := range rows {
+		if all[row.District] == nil {
+			all[row.District] = map[string]int64{}
 		}
-		all[x.District][x.Reader] = x.Position
+		all[row.District][row.Reader] = row.Position
 	}
 	return all, err
 }
@@ -369,10 +423,18 @@ func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) (va
 // Search implements [store.PrivateValues].
 func (r *Reader) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	from, until := prefixRange(text)
-	for rows := limit; ; rows *= 4 { // a case may have several such values
-		ids, err := r.caseIDs(ctx, district, sqlSearch, from, until, rows)
-		if cases := store.Distinct(ids, limit); err != nil || len(cases) == limit || len(ids) < rows {
-			return cases, err
+
+	// A case may have several matching values, so it can take more than limit rows to find limit cases.
+	for rowLimit := limit; ; rowLimit *= 4 {
+		ids, err := r.caseIDs(ctx, district, sqlSearch, from, until, rowLimit)
+		if err != nil {
+			return nil, err
+		}
+
+		cases := store.Distinct(ids, limit)
+		hasReadAll := len(ids) < rowLimit
+		if len(cases) == limit || hasReadAll {
+			return cases, nil
 		}
 	}
 }
@@ -382,7 +444,7 @@ func prefixRange(text string) (from, until []byte) {
 	if text == "" {
 		return []byte{}, []byte{}
 	}
-	return []byte(text), append([]byte(text), 0xff)
+	return []byte(text), append([]byte(text), 0xff) // greater than any byte of UTF-8
 }
 
 // CasesByHandle implements [store.PrivateValues].
@@ -422,6 +484,7 @@ func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Defini
 	if err := r.db.Select(ctx, &rows, sqlDefinitions, after); err != nil {
 		return nil, err
 	}
+
 	var all []store.Definition
 	for i := range rows {
 		all = append(all, rows[i].definition())

@@ -38,8 +38,12 @@ func (id *ID) Scan(value any) error {
 	if value == nil {
 		return nil
 	}
-	err := id.UUID.Scan(value)
-	id.Invalid = err != nil || id.UUID == uuid.Nil
+
+	if err := id.UUID.Scan(value); err != nil {
+		id.Invalid = true
+		return nil
+	}
+	id.Invalid = id.UUID == uuid.Nil
 	return nil
 }
 
@@ -66,6 +70,7 @@ func (t *Instant) Scan(value any) error {
 	case int64:
 		t.Time = time.UnixMicro(at).UTC()
 	}
+
 	t.Invalid = t.NotNull && t.IsZero()
 	return nil
 }
@@ -88,9 +93,19 @@ type CaseRow struct {
 // Row converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *CaseRow) Row(district string) (store.Row, error) {
 	row := store.Row{
-		District: district, Case: r.CaseID.UUID, Seq: r.Seq, At: r.At.Time, Outcome: r.Outcome, Unit: r.Unit, Officer: r.Officer,
-		Follows: r.Follows.UUID, Wake: r.WakeAt.Time, Doc: r.Doc, Number: store.Number{Series: r.Series, Count: r.Number},
+		District: district,
+		Case:     r.CaseID.UUID,
+		Seq:      r.Seq,
+		At:       r.At.Time,
+		Outcome:  r.Outcome,
+		Unit:     r.Unit,
+		Officer:  r.Officer,
+		Follows:  r.Follows.UUID,
+		Number:   store.Number{Series: r.Series, Count: r.Number},
+		Wake:     r.WakeAt.Time,
+		Doc:      r.Doc,
 	}
+
 	if r.CaseID.Invalid || r.At.Invalid || r.Follows.Invalid || r.WakeAt.Invalid {
 		return row, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases")}
 	}
@@ -109,8 +124,15 @@ type JournalRow struct {
 
 // Record converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *JournalRow) Record(district string) (store.Record, error) {
-	rec := store.Record{Case: r.CaseID.UUID, Position: r.Position, Seq: r.Seq, Bytes: r.Bytes, Command: r.CommandID.UUID}
+	rec := store.Record{
+		Case:     r.CaseID.UUID,
+		Position: r.Position,
+		Seq:      r.Seq,
+		Bytes:    r.Bytes,
+		Command:  r.CommandID.UUID,
+	}
 	copy(rec.Hash[:], r.Hash)
+
 	if r.CaseID.Invalid || r.CommandID.Invalid || len(r.Hash) != len(rec.Hash) {
 		return rec, &store.CorruptError{District: district, Case: rec.Case, Seq: r.Seq, Why: InvalidColumn("journal")}
 	}
@@ -129,6 +151,7 @@ type registerRow struct {
 func (r *registerRow) record(district string) (store.RegisterRecord, error) {
 	rec := store.RegisterRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
 	copy(rec.Hash[:], r.Hash)
+
 	if r.At.Invalid || len(r.Hash) != len(rec.Hash) {
 		return rec, &store.CorruptError{District: district, Seq: r.Position, Why: InvalidColumn("register")}
 	}
@@ -146,8 +169,11 @@ type definitionRow struct {
 
 func (r *definitionRow) definition() store.Definition {
 	return store.Definition{
-		Procedure: r.Procedure, Version: r.Version,
-		RulesHash: hex.EncodeToString(r.RulesHash), TextsHash: hex.EncodeToString(r.TextsHash), Source: r.Source,
+		Procedure: r.Procedure,
+		Version:   r.Version,
+		RulesHash: hex.EncodeToString(r.RulesHash),
+		TextsHash: hex.EncodeToString(r.TextsHash),
+		Source:    r.Source,
 	}
 }
 

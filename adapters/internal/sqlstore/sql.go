@@ -94,4 +94,7 @@ const (
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
 // Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
-var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlItem, sqlCursor}
+var Lookups = []string{
+	sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal,
+	sqlLog, SQLCommand, sqlPrivate, sqlItem, sqlCursor,
+}

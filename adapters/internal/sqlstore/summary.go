@@ -55,101 +55,161 @@ type summaryRow struct {
 }
 
 // Summaries implements [store.Summaries].
-func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
-	if err := store.CheckLimit(q.Limit); err != nil {
+func (r *Reader) Summaries(ctx context.Context, query store.SummaryQuery) ([]store.Summary, error) {
+	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
 	}
-	spans := [...]store.TimeRange{store.ByOpening: q.Opened, store.ByDue: q.Due, store.ByChange: q.Changed}
-	for i := range spans {
-		if spans[i] == (store.TimeRange{}) {
-			spans[i].Until = never.Add(time.Microsecond)
-		} else if spans[i].Until.IsZero() {
-			spans[i].Until = never
-		}
-	}
-	after := store.PageKey{At: spans[q.Order].From}
-	switch {
-	case q.After != nil:
-		after = store.PageKey{At: OrNever(q.After.At), Case: q.After.Case}
-	case q.Descending:
-		after.At = spans[q.Order].Until
-	}
-	var late any // NULL selects all
-	if !q.Late.IsZero() {
-		late = r.db.Instant(q.Late)
-	}
-	args := []any{
-		DistrictID(q.District), r.db.Instant(after.At), UUID(after.Case), q.Limit,
-		q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, late,
-	}
-	for _, by := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
-		args = append(args, r.db.Instant(spans[by].From), r.db.Instant(spans[by].Until))
-	}
-	if q.Search != (store.SearchTerms{}) {
-		for _, text := range q.Search.Prefixes {
-			from, until := prefixRange(text)
-			args = append(args, from, until)
-		}
-		args = append(args, fmt.Sprintf("%04d", q.Search.NumberEnd.Count), q.Search.NumberEnd.Series)
-	}
+
 	var found []summaryRow
-	if err := r.db.Select(ctx, &found, r.summariesStatement(&q), args...); err != nil {
+	args := r.summariesArgs(&query)
+	if err := r.db.Select(ctx, &found, r.summariesStatement(&query), args...); err != nil {
 		return nil, err
 	}
-	rows := make([]store.Summary, len(found))
+
+	summaries := make([]store.Summary, len(found))
 	for i := range found {
-		var err error
-		if rows[i], err = found[i].summary(q.District); err != nil {
+		summary, err := found[i].summary(query.District)
+		if err != nil {
 			return nil, err
 		}
+		summaries[i] = summary
 	}
-	return rows, nil
+	return summaries, nil
+}
+
+// summariesArgs returns the parameters of [SQLSummaries] for a query. For a search they are followed by those that
+// only [Dialect.SearchSummaries] takes.
+func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
+	ranges := [...]store.TimeRange{
+		store.ByOpening: withUpperBound(query.Opened),
+		store.ByDue:     withUpperBound(query.Due),
+		store.ByChange:  withUpperBound(query.Changed),
+	}
+
+	// The first page begins at one end of the range of the column that it is sorted by.
+	var after store.PageKey
+	switch {
+	case query.After != nil:
+		after = store.PageKey{At: OrNever(query.After.At), Case: query.After.Case}
+	case query.Descending:
+		after.At = ranges[query.Order].Until
+	default:
+		after.At = ranges[query.Order].From
+	}
+
+	var late any // NULL selects all
+	if !query.Late.IsZero() {
+		late = r.db.Instant(query.Late)
+	}
+
+	args := []any{
+		DistrictID(query.District), r.db.Instant(after.At), UUID(after.Case), query.Limit,
+		query.Officer, int(query.Status), query.Unit, query.Procedure, query.State, query.Outcome, late,
+	}
+	for _, column := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
+		args = append(args, r.db.Instant(ranges[column].From), r.db.Instant(ranges[column].Until))
+	}
+
+	if query.Search == (store.SearchTerms{}) {
+		return args
+	}
+
+	for _, prefix := range query.Search.Prefixes {
+		from, until := prefixRange(prefix)
+		args = append(args, from, until)
+	}
+	end := query.Search.NumberEnd
+	return append(args, fmt.Sprintf("%04d", end.Count), end.Series)
+}
+
+// withUpperBound gives an open range the end that a statement needs. A missing time is stored as [never], and only
+// the zero range may contain it; see [store.TimeRange.Contains].
+func withUpperBound(r store.TimeRange) store.TimeRange {
+	switch {
+	case r == store.TimeRange{}:
+		r.Until = never.Add(time.Microsecond)
+	case r.Until.IsZero():
+		r.Until = never
+	}
+	return r
 }
 
 // summary converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid { // it would read as none, but not sort as none
-		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: InvalidColumn("summary")}
+	// Such a value would read as none, but would not sort as none.
+	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid {
+		why := InvalidColumn("summary")
+		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
 	}
+
 	return store.Summary{
-		Case: r.CaseID.UUID, Seq: r.Seq, Edition: r.Edition, RefreshAt: r.AgainAt.orZero(),
-		Procedure: r.Procedure, State: r.State, Outcome: r.Outcome, Unit: r.Unit, Officer: r.Officer, Month: r.Month,
-		Opened: r.OpenedAt.Time, Changed: r.ChangedAt.Time, Due: r.DueAt.orZero(), Late: r.LateAt.Time,
-		Settled: r.SettledAt.Time, SettledLate: r.Late, Found: r.Found, AwaitsAnswerFrom: r.Asked,
+		Case:             r.CaseID.UUID,
+		Seq:              r.Seq,
+		Edition:          r.Edition,
+		RefreshAt:        r.AgainAt.orZero(),
+		Procedure:        r.Procedure,
+		State:            r.State,
+		Outcome:          r.Outcome,
+		Unit:             r.Unit,
+		Officer:          r.Officer,
+		Month:            r.Month,
+		Opened:           r.OpenedAt.Time,
+		Changed:          r.ChangedAt.Time,
+		Due:              r.DueAt.orZero(),
+		Late:             r.LateAt.Time,
+		Settled:          r.SettledAt.Time,
+		SettledLate:      r.Late,
+		Found:            r.Found,
+		AwaitsAnswerFrom: r.Asked,
 	}, nil
 }
 
-// OnlyOpen reports whether only open cases can match q. Such a query should not read ended cases,
+// OnlyOpen reports whether only open cases can match a query. Such a query should not read ended cases,
 // of which there are far more.
-func OnlyOpen(q *store.SummaryQuery) bool {
-	return q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.TimeRange{})
+func OnlyOpen(query *store.SummaryQuery) bool {
+	// The summary of an ended case has neither a holder nor a due date.
+	asksForHolder := query.Unit != "" || query.Officer != ""
+	asksForDueDate := !query.Late.IsZero() || query.Due != (store.TimeRange{})
+	return query.Status == store.Open || asksForHolder || asksForDueDate
 }
 
-// summariesStatement returns the statement for q. Statements are written for the ascending order
-// of openings, and the order of q is substituted here.
-func (r *Reader) summariesStatement(q *store.SummaryQuery) string {
-	column := [...]string{store.ByOpening: "opened_at", store.ByDue: "due_at", store.ByChange: "changed_at"}[q.Order]
-	after, direction := ">", ""
-	if q.Descending {
-		after, direction = "<", " desc"
+// summariesStatement returns the statement for a query. Statements are written for the ascending order
+// of openings, and the order of the query is substituted here.
+func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
+	columns := [...]string{store.ByOpening: "opened_at", store.ByDue: "due_at", store.ByChange: "changed_at"}
+	column := columns[query.Order]
+
+	comparison := ">"
+	direction := ""
+	if query.Descending {
+		comparison = "<"
+		direction = " desc"
 	}
-	if q.Search != (store.SearchTerms{}) {
+
+	// A search joins the summaries with themselves. The alias o is read through the index of the order, so it takes
+	// over the bounds on that column from the alias s.
+	if query.Search != (store.SearchTerms{}) {
 		return strings.NewReplacer(
-			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+after,
+			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+comparison,
 			"by o.opened_at, o.case_id", "by o."+column+direction+", o.case_id"+direction,
-			"s."+column+" >=", "o."+column+" >=", // o is read through the index of the order
+			"s."+column+" >=", "o."+column+" >=",
 			"s."+column+" <", "o."+column+" <",
 		).Replace(r.db.SearchSummaries)
 	}
+
 	orderBy := column + direction + ", case_id" + direction
-	if q.Order == store.ByDue && q.Status == store.Ended && q.Procedure == "" && !OnlyOpen(q) {
-		orderBy = "case_id" + direction // ended cases have no due, so the primary key has this order
+	if query.Order == store.ByDue && query.Status == store.Ended && query.Procedure == "" && !OnlyOpen(query) {
+		orderBy = "case_id" + direction // ended cases have no due date, so the primary key has this order
 	}
-	changes := []string{"(opened_at, case_id) >", "(" + column + ", case_id) " + after, "by opened_at, case_id", "by " + orderBy}
-	if q.Procedure != "" {
-		changes = append(changes, "$8 = '' or ", "") // an "or" would rule out the index on procedure
+
+	replacements := []string{
+		"(opened_at, case_id) >", "(" + column + ", case_id) " + comparison,
+		"by opened_at, case_id", "by " + orderBy,
 	}
-	return strings.NewReplacer(changes...).Replace(r.db.Summaries(q))
+	if query.Procedure != "" {
+		replacements = append(replacements, "$8 = '' or ", "") // an "or" would rule out the index on procedure
+	}
+	return strings.NewReplacer(replacements...).Replace(r.db.Summaries(query))
 }
 
 // AwaitingAnswer implements [store.Summaries].
@@ -159,35 +219,45 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 		Asked  string `db:"asked"`
 	}
 	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district), r.db.Instant(since))
+
 	awaiting := map[uuid.UUID]string{}
-	for _, x := range rows {
-		awaiting[x.CaseID.UUID] = x.Asked
+	for _, row := range rows {
+		awaiting[row.CaseID.UUID] = row.Asked
 	}
 	return awaiting, err
 }
 
 // Outdated implements [store.Summaries].
-func (r *Reader) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+func (r *Reader) Outdated(
+	ctx context.Context, district string, edition int64, now time.Time, limit int,
+) ([]uuid.UUID, error) {
 	return r.caseIDs(ctx, district, sqlOutdated, edition, r.db.Instant(now), limit)
 }
 
 // Count implements [store.Summaries].
-func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
-	names := map[int64]string{}
+func (r *Reader) Count(
+	ctx context.Context, districts []string, now time.Time, by store.Grouping,
+) (map[string][]store.Count, error) {
+	nameByID := map[int64]string{}
 	for _, name := range districts {
-		names[DistrictID(name)] = name
+		nameByID[DistrictID(name)] = name
 	}
-	var found []struct {
+	districtIDs := r.db.IDs(slices.Collect(maps.Keys(nameByID)))
+
+	var rows []struct {
 		store.Count
 		District int64   `db:"district_id"`
 		LateAt   Instant `db:"late_at"`
 	}
-	err := r.db.Select(ctx, &found, r.db.Count, r.db.IDs(slices.Collect(maps.Keys(names))), r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
+	err := r.db.Select(ctx, &rows, r.db.Count,
+		districtIDs, r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
+
 	all := map[string][]store.Count{}
-	for i := range found {
-		f := &found[i]
-		f.LateSince = f.LateAt.Time
-		all[names[f.District]] = append(all[names[f.District]], f.Count)
+	for i := range rows {
+		row := &rows[i]
+		row.LateSince = row.LateAt.Time
+		name := nameByID[row.District]
+		all[name] = append(all[name], row.Count)
 	}
 	return all, err
 }
