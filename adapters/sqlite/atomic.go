@@ -12,23 +12,25 @@ var _ store.Atomic = (*Store)(nil)
 // Atomically implements [store.Atomic]. The view reads and writes on the writer's connection, so
 // nobody else can write to the file meanwhile.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	var failure error // not translated, because it need not be the store's
+	var doErr error // not translated, because it need not be the store's
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
 		view.conn = s.conn
 		view.virtual = s.virtual
 		view.isView = true
-		failure = do(view)
-		if err := errors.Join(failure, view.closeStatements()); err != nil {
+
+		doErr = do(view)
+		if err := errors.Join(doErr, view.closeStatements()); err != nil {
 			return err
 		}
-		return t.clearGaps(true) // the view may have erased something
+		return t.clearGaps(itemAndPrivatePages) // the view may have erased something
 	})
-	switch {
-	case failure != nil:
-		return failure
-	case err != nil:
+	if doErr != nil {
+		return doErr
+	}
+	if err != nil {
 		return err
 	}
+
 	return s.emptyWAL(ctx)
 }

@@ -20,21 +20,24 @@ type strayRow struct {
 // Check implements [store.Checker]. It looks for rows of a district that does not exist, private
 // values without an entry, numbers without a case, and gaps in the numbering of definitions.
 func (s *Store) Check(ctx context.Context) error {
-	for _, c := range []struct{ statement, column string }{
+	checks := []struct{ statement, column string }{
 		{sqlStrayRegister, "register.district_id"},
 		{sqlStrayCases, "cases.district_id"},
 		{sqlStrayJournal, "journal.district_id"},
 		{sqlStrayPrivate, "private.seq"},
 		{sqlStrayNumber, "numbers.number"},
 		{sqlStrayDefinition, "definition.number"},
-	} {
-		var rows []strayRow
-		if err := s.all(ctx, &rows, c.statement); err != nil {
+	}
+
+	for _, check := range checks {
+		var strays []strayRow
+		if err := s.all(ctx, &strays, check.statement); err != nil {
 			return err
 		}
-		for _, r := range rows {
-			id, _ := uuid.FromBytes(r.CaseID) // a malformed id is reported as uuid.Nil
-			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.InvalidColumn(c.column)}
+
+		if len(strays) > 0 {
+			id, _ := uuid.FromBytes(strays[0].CaseID) // a malformed id is reported as uuid.Nil
+			return &store.CorruptError{Case: id, Seq: strays[0].Seq, Why: sqlstore.InvalidColumn(check.column)}
 		}
 	}
 	return nil

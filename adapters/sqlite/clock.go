@@ -12,17 +12,18 @@ import (
 )
 
 // Now implements [store.Clock]. Time stands still in a copy that is opened read-only.
-func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
-	if s.conn == nil && !s.copy.At.IsZero() {
+func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
+	if isReadOnlyCopy := s.conn == nil && !s.copy.At.IsZero(); isReadOnlyCopy {
 		return s.copy.At, true, s.checkUsable(ctx)
 	}
-	if !s.virtual {
-		if err := s.checkUsable(ctx); err != nil {
-			return time.Time{}, false, err
-		}
-		return s.wallNow(), false, nil
+	if s.virtual {
+		return s.Clock(ctx)
 	}
-	return s.Clock(ctx)
+
+	if err := s.checkUsable(ctx); err != nil {
+		return time.Time{}, false, err
+	}
+	return s.wallNow(), false, nil
 }
 
 // Advance implements [store.Clock].
@@ -44,20 +45,29 @@ func (t *tx) advanceClock(to time.Time) error {
 	return err
 }
 
-// makeVirtual gives a database that has no district yet a virtual clock.
+// makeVirtual gives a virtual clock to a database that has none. It returns ErrNotVirtual if such a database already
+// has a district.
 func (s *Store) makeVirtual(ctx context.Context) error {
 	return s.write(ctx, func(t *tx) error {
 		var now sql.NullInt64
-		if found, err := t.get(&now, sqlstore.SQLClock); found || err != nil {
+		isVirtual, err := t.get(&now, sqlstore.SQLClock)
+		if err != nil {
 			return err
 		}
-		var d districtRow
-		if found, err := t.get(&d, sqlstore.SQLDistricts); err != nil {
+		if isVirtual {
+			return nil
+		}
+
+		var first districtRow
+		hasDistricts, err := t.get(&first, sqlstore.SQLDistricts)
+		if err != nil {
 			return err
-		} else if found {
+		}
+		if hasDistricts {
 			return fmt.Errorf("%w: it already has districts that run on real time", store.ErrNotVirtual)
 		}
-		_, err := t.exec(sqlNewClock)
+
+		_, err = t.exec(sqlNewClock)
 		return err
 	})
 }
@@ -67,12 +77,14 @@ func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Micros
 
 // moveSweeps implements [sqlstore.Dialect.MoveSweeps] in one short transaction.
 func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.SweptRow) error {
-	if s.conn == nil {
+	if isReadOnly := s.conn == nil; isReadOnly {
 		return nil
 	}
+
+	districtID := sqlstore.DistrictID(name)
 	return s.write(ctx, func(t *tx) error {
 		for i := range cases {
-			if _, err := t.exec(sqlMoveSweep, sqlstore.DistrictID(name), cases[i].CaseID.UUID[:], cases[i].Seq); err != nil {
+			if _, err := t.exec(sqlMoveSweep, districtID, cases[i].CaseID.UUID[:], cases[i].Seq); err != nil {
 				return err
 			}
 		}
@@ -83,16 +95,18 @@ func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.Sw
 // NextSweeps implements [store.Timers].
 func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	next := make([]time.Time, len(sweeps))
-	for i, w := range sweeps {
-		var at int64
-		err := s.get(ctx, &at, sqlNextSweep, sqlstore.DistrictID(w.District), sortableInstant(w.After.At), w.After.Case[:])
-		if errors.Is(err, store.ErrNotFound) {
+	for i, sweep := range sweeps {
+		districtID := sqlstore.DistrictID(sweep.District)
+
+		var bound int64
+		err := s.get(ctx, &bound, sqlNextSweep, districtID, sortableInstant(sweep.After.At), sweep.After.Case[:])
+		if errors.Is(err, store.ErrNotFound) { // no case is waiting
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		next[i] = time.UnixMicro(at).UTC()
+		next[i] = time.UnixMicro(bound).UTC()
 	}
 	return next, nil
 }

@@ -22,14 +22,16 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	if len(changes) == 0 {
 		return nil, translate(ctx.Err())
 	}
+
 	outcomes := make([]store.Outcome, len(changes))
 	err := s.write(ctx, func(t *tx) error {
 		b := batch{tx: t, districts: map[string]*districtRow{}}
 		for i := range changes {
-			var err error
-			if outcomes[i], err = b.decide(&changes[i]); err != nil {
+			outcome, err := b.decide(&changes[i])
+			if err != nil {
 				return err
 			}
+			outcomes[i] = outcome
 		}
 		return b.finish()
 	})
@@ -45,166 +47,251 @@ type batch struct {
 	*tx
 	districts map[string]*districtRow
 	grown     []*districtRow // districts whose log grew, in order of their first change
-	latest    time.Time
+	latest    time.Time      // of any entry written, for the virtual clock
 }
 
 // decide returns the outcome of one change and writes it if it wins. Replays are checked before
 // conflicts, because a replayed change expects an outdated seq. An error fails the whole batch.
-func (b *batch) decide(c *store.Change) (store.Outcome, error) {
-	if err := c.Check(); err != nil {
+func (b *batch) decide(change *store.Change) (store.Outcome, error) {
+	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
-	d, err := b.cachedDistrict(c.Row.District)
+
+	district, err := b.cachedDistrict(change.Row.District)
 	if err != nil {
 		return store.Outcome{}, err
 	}
-	if d == nil {
-		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound)}, nil
+	if district == nil {
+		reason := fmt.Errorf("district %q: %w", change.Row.District, store.ErrNotFound)
+		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
-	first, err := b.replay(c, d)
+
+	first, err := b.replay(change, district)
 	if err != nil {
 		return store.Outcome{}, err
 	}
 	if first != nil {
 		return store.Outcome{Kind: store.Replayed, First: *first}, nil
 	}
-	if c.Fence != 0 && c.Fence != d.Fence {
-		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", d.Name, c.Fence, store.ErrFenced)}, nil
+
+	if lostLease := change.Fence != 0 && change.Fence != district.Fence; lostLease {
+		reason := fmt.Errorf("district %q, fence %d: %w", district.Name, change.Fence, store.ErrFenced)
+		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
-	known, err := b.knewRegister(c, d)
+
+	knewRegister, err := b.knewRegister(change, district)
 	if err != nil {
 		return store.Outcome{}, err
 	}
-	var n store.Number // set if the change opens the case
-	written := false
-	if known {
-		if written, err = b.putCase(c, d, &n); errors.Is(err, store.ErrFull) {
-			return store.Outcome{Kind: store.Failed, Err: err}, nil
-		}
-		if err != nil {
-			return store.Outcome{}, err
-		}
+	if !knewRegister {
+		return b.conflict(change, district)
+	}
+	return b.compareAndWrite(change, district)
+}
+
+// compareAndWrite writes a change if the case is unchanged since the decision. Its results are those of decide.
+func (b *batch) compareAndWrite(change *store.Change, district *districtRow) (store.Outcome, error) {
+	// The row is written first, because its statement is the comparison. A change that loses has then written nothing.
+	var (
+		count   int64
+		written bool
+		err     error
+	)
+	if isOpening := change.Expect == 0; isOpening {
+		count, written, err = b.insertCase(&change.Row, district)
+	} else {
+		written, err = b.updateCase(change, district)
+	}
+
+	// A full series fails only this change, and not the batch.
+	if errors.Is(err, store.ErrFull) {
+		return store.Outcome{Kind: store.Failed, Err: err}, nil
+	}
+	if err != nil {
+		return store.Outcome{}, err
 	}
 	if !written {
-		var seq int64
-		_, err := b.get(&seq, sqlSeq, d.ID, c.Row.Case[:])
-		return store.Outcome{Kind: store.Conflict, Seq: seq, Register: d.RegisterSize}, err
+		return b.conflict(change, district)
 	}
-	won := store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: n.Count, Position: d.LogSize + 1}
-	return won, b.appendEntries(c, d)
+
+	won := store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Count: count, Position: district.LogSize + 1}
+	return won, b.appendEntries(change, district)
+}
+
+// conflict returns the outcome of a change that was decided on an outdated case or register.
+func (b *batch) conflict(change *store.Change, district *districtRow) (store.Outcome, error) {
+	var seq int64 // stays 0 if the case does not exist
+	_, err := b.get(&seq, sqlSeq, district.ID, change.Row.Case[:])
+	return store.Outcome{Kind: store.Conflict, Seq: seq, Register: district.RegisterSize}, err
 }
 
 // cachedDistrict returns the district as this batch has left it, or nil if it is unknown.
 func (b *batch) cachedDistrict(name string) (*districtRow, error) {
-	if d, ok := b.districts[name]; ok {
-		return d, nil
+	if district, ok := b.districts[name]; ok {
+		return district, nil
 	}
-	var d districtRow
-	found, err := b.get(&d, sqlDistrict, name)
-	if err != nil || !found {
+
+	var district districtRow
+	found, err := b.get(&district, sqlDistrict, name)
+	if err != nil {
 		return nil, err
 	}
-	b.districts[name] = &d
-	return &d, nil
+	if !found {
+		return nil, nil
+	}
+
+	b.districts[name] = &district
+	return &district, nil
 }
 
 // replay returns the entry that the change's command created earlier, or nil.
-func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
-	id := c.Command()
-	if id == uuid.Nil {
+func (b *batch) replay(change *store.Change, district *districtRow) (*store.Record, error) {
+	command := change.Command()
+	if command == uuid.Nil {
 		return nil, nil
 	}
-	var r sqlstore.JournalRow
-	found, err := b.get(&r, sqlstore.SQLCommand, d.ID, id[:])
-	if err != nil || !found {
+
+	var row sqlstore.JournalRow
+	found, err := b.get(&row, sqlstore.SQLCommand, district.ID, command[:])
+	if err != nil {
 		return nil, err
 	}
-	first, err := r.Record(d.Name)
+	if !found {
+		return nil, nil
+	}
+
+	first, err := row.Record(district.Name)
 	return &first, err
 }
 
 // knewRegister reports whether the decision saw the district's epoch, and every register record made
 // before its last entry. Most decisions know the whole register, which needs no query.
-func (b *batch) knewRegister(c *store.Change, d *districtRow) (bool, error) {
-	if !c.Epoch.Equal(d.EpochAt.Time) {
+func (b *batch) knewRegister(change *store.Change, district *districtRow) (bool, error) {
+	if !change.Epoch.Equal(district.EpochAt.Time) {
 		return false, nil
 	}
-	if c.Register >= d.RegisterSize {
-		return c.Register == d.RegisterSize, nil
+	if change.Register >= district.RegisterSize {
+		return change.Register == district.RegisterSize, nil
 	}
-	var next int64
-	_, err := b.get(&next, sqlRegisterAfter, d.ID, c.Register)
-	return next >= c.Row.At.UnixMicro(), err
+
+	// Records are in order of time, so only the first one that the decision missed needs a look.
+	var firstMissedAt int64
+	if _, err := b.get(&firstMissedAt, sqlRegisterAfter, district.ID, change.Register); err != nil {
+		return false, err
+	}
+	return firstMissedAt >= change.Row.At.UnixMicro(), nil
 }
 
-// putCase writes the case row if the case is unchanged since the decision, and reports whether it
-// did. For an opening it assigns the case number and sets n.
-func (b *batch) putCase(c *store.Change, d *districtRow, n *store.Number) (bool, error) {
-	r := &c.Row
-	sweep := micros(r.Wake)
-	if sweep.Valid {
-		sweep.Int64 = max(sweep.Int64, r.At.UnixMicro())
-	}
-	args := []any{
-		d.ID, r.Case[:], r.Seq, r.At.UnixMicro(), r.Outcome,
-		r.Unit, r.Officer, nullableID(r.Follows), micros(r.Wake), sweep, notNull(r.Doc),
-	}
-	if c.Expect > 0 {
-		rows, err := b.exec(sqlUpdateCase, append(args, c.Expect, c.Since.UnixMicro())...)
-		return rows == 1, err
-	}
-	*n = r.Number
-	counted := n.Series != "" && n.Count == 0
-	if counted {
-		if _, err := b.get(&n.Count, sqlLastNumber, d.ID, n.Series); err != nil {
-			return false, err
+// updateCase replaces the case row if the case is unchanged since the decision, and reports whether it did.
+func (b *batch) updateCase(change *store.Change, district *districtRow) (bool, error) {
+	args := append(caseArgs(&change.Row, district), change.Expect, change.Since.UnixMicro())
+	updated, err := b.exec(sqlUpdateCase, args...)
+	return updated == 1, err
+}
+
+// insertCase writes the row of a new case, and returns the count in its number. It reports false if the case exists.
+// It returns ErrFull, and writes nothing, if the series has no number left.
+func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, written bool, err error) {
+	series := row.Number.Series
+	count = row.Number.Count
+
+	needsCount := series != "" && count == 0 // a child case brings its own
+	if needsCount {
+		var last int64
+		if _, err := b.get(&last, sqlLastNumber, district.ID, series); err != nil {
+			return 0, false, err
 		}
-		if n.Count++; n.Count > store.MaxPerSeries {
-			var seq int64
-			if exists, err := b.get(&seq, sqlSeq, d.ID, r.Case[:]); exists || err != nil {
-				return false, err
-			}
-			return false, fmt.Errorf("series %q: %w", n.Series, store.ErrFull)
+		count = last + 1
+		if count > store.MaxPerSeries {
+			return 0, false, b.fullUnlessExists(row, district)
 		}
 	}
-	rows, err := b.exec(sqlNewCase, append(args, n.Series, n.Count)...)
-	if err != nil || rows == 0 || !counted {
-		return rows == 1, err
+
+	args := append(caseArgs(row, district), series, count)
+	inserted, err := b.exec(sqlNewCase, args...)
+	if err != nil {
+		return 0, false, err
 	}
-	_, err = b.exec(sqlNewNumber, d.ID, n.Series, n.Count, r.Case[:])
-	return true, err
+	if inserted == 0 {
+		return 0, false, nil
+	}
+
+	// Only an opening that has won uses up its count, so a series has no gaps.
+	if needsCount {
+		if _, err := b.exec(sqlNewNumber, district.ID, series, count, row.Case[:]); err != nil {
+			return 0, false, err
+		}
+	}
+	return count, true, nil
+}
+
+// fullUnlessExists returns the ErrFull for an opening in a full series. It returns nil if the case exists, because
+// that opening is a conflict like any other.
+func (b *batch) fullUnlessExists(row *store.Row, district *districtRow) error {
+	var seq int64
+	exists, err := b.get(&seq, sqlSeq, district.ID, row.Case[:])
+	if err != nil {
+		return err
+	}
+	if exists {
+		return nil
+	}
+	return fmt.Errorf("series %q: %w", row.Number.Series, store.ErrFull)
+}
+
+// caseArgs returns the parameters with which both sqlNewCase and sqlUpdateCase begin.
+func caseArgs(row *store.Row, district *districtRow) []any {
+	// A commit never sets the sweep bound before its own last entry; see [store.Timers].
+	sweepBound := micros(row.Wake)
+	if sweepBound.Valid {
+		sweepBound.Int64 = max(sweepBound.Int64, row.At.UnixMicro())
+	}
+
+	return []any{
+		district.ID, row.Case[:], row.Seq, row.At.UnixMicro(), row.Outcome,
+		row.Unit, row.Officer, nullableID(row.Follows), micros(row.Wake), sweepBound, notNull(row.Doc),
+	}
 }
 
 // appendEntries writes the entries and private values of a change that won.
-func (b *batch) appendEntries(c *store.Change, d *districtRow) error {
-	if !slices.Contains(b.grown, d) {
-		b.grown = append(b.grown, d)
+func (b *batch) appendEntries(change *store.Change, district *districtRow) error {
+	if !slices.Contains(b.grown, district) {
+		b.grown = append(b.grown, district)
 	}
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		d.LogSize++
-		if _, err := b.exec(sqlNewEntry, d.ID, c.Row.Case[:], e.Seq, d.LogSize, nullableID(e.Command), e.Hash[:], e.Bytes); err != nil {
+
+	caseID := change.Row.Case[:]
+	for i := range change.Entries {
+		entry := &change.Entries[i]
+		district.LogSize++
+		_, err := b.exec(sqlNewEntry,
+			district.ID, caseID, entry.Seq, district.LogSize, nullableID(entry.Command), entry.Hash[:], entry.Bytes)
+		if err != nil {
 			return err
 		}
 	}
-	for _, p := range c.Private {
-		if _, err := b.exec(sqlNewPrivate, d.ID, c.Row.Case[:], p.Seq, p.Name, notNull(p.Salt), notNull(p.Value)); err != nil {
+
+	for _, private := range change.Private {
+		_, err := b.exec(sqlNewPrivate,
+			district.ID, caseID, private.Seq, private.Name, notNull(private.Salt), notNull(private.Value))
+		if err != nil {
 			return err
 		}
 	}
-	if c.Row.At.After(d.LastAt.Time) {
-		d.LastAt.Time = c.Row.At
+
+	at := change.Row.At
+	if at.After(district.LastAt.Time) {
+		district.LastAt.Time = at
 	}
-	if c.Row.At.After(b.latest) {
-		b.latest = c.Row.At
+	if at.After(b.latest) {
+		b.latest = at
 	}
 	return nil
 }
 
-// finish writes the districts back.
+// finish writes the districts back, and moves a virtual clock to the latest entry.
 func (b *batch) finish() error {
-	for _, d := range b.grown {
-		if _, err := b.exec(sqlGrowLog, d.ID, d.LogSize, micros(d.LastAt.Time)); err != nil {
+	for _, district := range b.grown {
+		if _, err := b.exec(sqlGrowLog, district.ID, district.LogSize, micros(district.LastAt.Time)); err != nil {
 			return err
 		}
 	}

@@ -34,70 +34,87 @@ func (s *Store) CopyInfo(ctx context.Context) (store.Copy, error) {
 	if err := s.checkUsable(ctx); err != nil {
 		return store.Copy{}, err
 	}
-	c, err := readCopyMark(ctx, s.readers)
-	c.Virtual = s.virtual
-	return c, translate(err)
+
+	mark, err := readCopyMark(ctx, s.readers)
+	mark.Virtual = s.virtual
+	return mark, translate(err)
 }
 
-// readCopyMark reads a file's mark as a copy, except for the field Virtual.
-func readCopyMark(ctx context.Context, db *sqlx.DB) (c store.Copy, err error) {
+// readCopyMark reads a file's mark as a copy, except for the field Virtual. The mark is zero if the file is no copy.
+func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 	var row struct {
 		At    int64 `db:"at"`
 		Audit bool  `db:"audit"`
 	}
-	if err = db.GetContext(ctx, &row, sqlCopy); errors.Is(err, sql.ErrNoRows) {
-		return c, nil
+	err := db.GetContext(ctx, &row, sqlCopy)
+	if errors.Is(err, sql.ErrNoRows) {
+		return store.Copy{}, nil
 	}
 	return store.Copy{At: time.UnixMicro(row.At).UTC(), ForAudit: row.Audit}, err
 }
 
 // WriteAtomically creates a database file completely or not at all. fill gets an empty database in
-// a temporary folder next to c.Path. Once that is on disk, check gets it read-only, and then it is
-// renamed to c.Path.
+// a temporary folder next to config.Path. Once that is on disk, check gets it read-only, and then it is
+// renamed to config.Path.
 //
 // An existing file is replaced only if it is a copy, and a full copy is never replaced by one for
 // audit. Otherwise the error is fs.ErrExist.
-func WriteAtomically(ctx context.Context, c Config, forAudit bool, fill, check func(*Store) error) error {
-	c = c.withDefaults()
-	target := c.Path
-	if err := checkReplaceable(ctx, c, forAudit); err != nil {
+func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, check func(*Store) error) error {
+	config = config.withDefaults()
+	target := config.Path
+	if err := checkReplaceable(ctx, config, forAudit); err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
-	if err := removeOldDrafts(filepath.Dir(target), c.Now()); err != nil {
+
+	if err := removeOldDrafts(filepath.Dir(target), config.Now()); err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
-	folder, err := os.MkdirTemp(filepath.Dir(target), draftPattern) // a folder, because SQLite creates further files
+
+	// The draft gets a folder, because SQLite creates further files next to it.
+	draftFolder, err := os.MkdirTemp(filepath.Dir(target), draftPattern)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
-	c.Path = filepath.Join(folder, filepath.Base(target))
-	c.Mode = Create
-	c.draft = true
-	err = withStore(ctx, c, fill)
-	if err != nil {
-		return errors.Join(err, os.RemoveAll(folder))
+	config.Path = filepath.Join(draftFolder, filepath.Base(target))
+
+	if err := writeDraft(ctx, config, fill, check); err != nil {
+		return errors.Join(err, os.RemoveAll(draftFolder))
 	}
-	if err := syncFile(c.Path, os.O_RDWR); err != nil {
-		return errors.Join(err, os.RemoveAll(folder))
+	err = renameDurably(config.Path, target)
+	return errors.Join(err, os.RemoveAll(draftFolder))
+}
+
+// writeDraft creates the database at config.Path with fill, flushes it, and then has SQLite and check verify it.
+func writeDraft(ctx context.Context, config Config, fill, check func(*Store) error) error {
+	// A draft is useless after a crash, so one flush at the end replaces those of its commits.
+	config.Mode = Create
+	config.draft = true
+	if err := withStore(ctx, config, fill); err != nil {
+		return err
 	}
-	c.Mode, c.draft = ReadOnly, false
-	err = withStore(ctx, c, func(s *Store) error {
+	if err := syncFile(config.Path, os.O_RDWR); err != nil {
+		return err
+	}
+
+	config.Mode = ReadOnly
+	config.draft = false
+	return withStore(ctx, config, func(s *Store) error {
 		if err := s.checkIntegrity(ctx); err != nil {
 			return err
 		}
 		return check(s)
 	})
-	if err != nil {
-		return errors.Join(err, os.RemoveAll(folder))
+}
+
+// renameDurably renames a file, and flushes the folder that has its new name.
+func renameDurably(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
 	}
-	if err := os.Rename(c.Path, target); err != nil {
-		return errors.Join(err, os.RemoveAll(folder))
+	if runtime.GOOS == "windows" {
+		return nil // Windows cannot sync a folder, and does not need to
 	}
-	if runtime.GOOS != "windows" {
-		// Windows cannot sync a folder, and does not need to
-		err = syncFile(filepath.Dir(target), os.O_RDONLY)
-	}
-	return errors.Join(err, os.RemoveAll(folder))
+	return syncFile(filepath.Dir(to), os.O_RDONLY)
 }
 
 // draftPattern names the temporary folders of WriteAtomically.
@@ -107,35 +124,49 @@ const draftPattern = ".motcua-*"
 func removeOldDrafts(folder string, now time.Time) error {
 	names, err := fs.Glob(os.DirFS(folder), draftPattern)
 	for _, name := range names {
-		name = filepath.Join(folder, name)
-		if info, statErr := os.Stat(name); statErr == nil && now.Sub(info.ModTime()) > 24*time.Hour {
-			err = errors.Join(err, os.RemoveAll(name))
+		draft := filepath.Join(folder, name)
+		info, statErr := os.Stat(draft)
+		if statErr != nil {
+			continue
+		}
+
+		if now.Sub(info.ModTime()) > 24*time.Hour {
+			err = errors.Join(err, os.RemoveAll(draft))
 		}
 	}
 	return err
 }
 
-func withStore(ctx context.Context, c Config, do func(*Store) error) error {
-	s, err := Open(ctx, c)
+// withStore opens a store, calls do, and closes the store.
+func withStore(ctx context.Context, config Config, do func(*Store) error) error {
+	s, err := Open(ctx, config)
 	if err != nil {
 		return err
 	}
 	return errors.Join(do(s), s.Close())
 }
 
-// checkReplaceable returns an error if a file at c.Path must not be replaced by a copy.
-func checkReplaceable(ctx context.Context, c Config, forAudit bool) error {
-	if _, err := os.Lstat(c.Path); errors.Is(err, fs.ErrNotExist) {
+// checkReplaceable returns an error if a file at config.Path must not be replaced by a copy.
+func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
+	if _, err := os.Lstat(config.Path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	c.Mode = ReadOnly
+	errKeep := fmt.Errorf("%w, and is not a copy of this kind", fs.ErrExist)
+
+	config.Mode = ReadOnly
 	var mark store.Copy
-	err := withStore(ctx, c, func(s *Store) (err error) {
+	err := withStore(ctx, config, func(s *Store) (err error) {
 		mark, err = s.CopyInfo(ctx)
 		return err
 	})
-	if err != nil || mark.At.IsZero() || forAudit && !mark.ForAudit {
-		return fmt.Errorf("%w, and is not a copy of this kind", fs.ErrExist)
+	if err != nil {
+		return errKeep // a file that cannot be read may be anything
+	}
+
+	isOriginal := mark.At.IsZero()
+	wouldLoseFullCopy := forAudit && !mark.ForAudit
+	if isOriginal || wouldLoseFullCopy {
+		return errKeep
 	}
 	return nil
 }
@@ -146,6 +177,7 @@ func (s *Store) checkIntegrity(ctx context.Context) error {
 	if err := s.get(ctx, &verdict, "pragma quick_check(1)"); err != nil {
 		return err
 	}
+
 	if verdict != "ok" {
 		return fmt.Errorf("%w: %s", store.ErrCorrupt, verdict)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"modernc.org/sqlite"
 	lib "modernc.org/sqlite/lib"
 
 	"github.com/motcua/motcua/engine/store"
@@ -26,23 +25,25 @@ const (
 // check fails, the store refuses all further writes, and WatchFile returns [ErrDamaged]. Otherwise it returns nil when
 // ctx ends. Reads go on as far as the damage allows. Finding altered entries is the task of an audit.
 func (s *Store) WatchFile(ctx context.Context) error {
-	var passed time.Time
+	var lastPassed time.Time
 	for ctx.Err() == nil {
-		rest := time.Second
-		if s.isSuspect.Swap(false) || time.Since(passed) >= checkInterval {
-			err := s.checkFile(ctx)
-			if errors.Is(err, ErrDamaged) {
+		pause := time.Second
+		hasMetDamage := s.isSuspect.Swap(false)
+		if hasMetDamage || time.Since(lastPassed) >= checkInterval {
+			switch err := s.checkFile(ctx); {
+			case errors.Is(err, ErrDamaged):
 				return err
+			case err != nil:
+				lastPassed = time.Time{} // a check that could not run is repeated
+			default:
+				lastPassed = time.Now()
 			}
-			passed = time.Time{} // a check that could not run is repeated
-			if err == nil {
-				passed = time.Now()
-			}
-			rest = checkRest
+			pause = checkRest
 		}
+
 		select {
 		case <-ctx.Done():
-		case <-time.After(rest):
+		case <-time.After(pause):
 		}
 	}
 	return nil
@@ -50,23 +51,38 @@ func (s *Store) WatchFile(ctx context.Context) error {
 
 // checkFile checks the file, and stops all writes if it is damaged.
 func (s *Store) checkFile(ctx context.Context) error {
-	if err := s.inPlace(ctx, nil); err != nil { // another file must not be opened beside this one's -wal
+	// The check opens the path anew, and another file must not be opened beside this one's -wal.
+	if err := s.checkWritable(ctx); err != nil {
 		return err
 	}
+
 	err := s.quickCheck(ctx)
-	if ctx.Err() != nil || !errors.Is(err, store.ErrCorrupt) {
+	isDamaged := ctx.Err() == nil && errors.Is(err, store.ErrCorrupt)
+	if !isDamaged {
 		return err
 	}
-	return s.inPlace(ctx, fmt.Errorf("%w: %s", ErrDamaged, err.Error()))
+	return s.refuseWrites(ctx, fmt.Errorf("%w: %s", ErrDamaged, err.Error()))
 }
 
-// inPlace returns the error that writes get. If they get none yet, they get damage from now on, which may be nil.
-func (s *Store) inPlace(ctx context.Context, damage error) error {
+// checkWritable returns the error that a write would get before it begins, or nil.
+func (s *Store) checkWritable(ctx context.Context) error {
 	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err
 	}
 	defer release()
+	return s.place.check()
+}
+
+// refuseWrites makes all further writes fail with damage, and returns it. If writes fail already, it keeps and returns
+// that error instead.
+func (s *Store) refuseWrites(ctx context.Context, damage error) error {
+	release, err := s.lockWriter(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	if err := s.place.check(); err != nil {
 		return err
 	}
@@ -76,10 +92,8 @@ func (s *Store) inPlace(ctx context.Context, damage error) error {
 
 // observe translates the error of a statement, and asks for a check of the file if the statement met damage.
 func (s *Store) observe(err error) error {
-	if e, ok := errors.AsType[*sqlite.Error](err); ok {
-		if code := e.Code() & 0xff; code == lib.SQLITE_CORRUPT || code == lib.SQLITE_NOTADB {
-			s.isSuspect.Store(true)
-		}
+	if code := primaryCode(err); code == lib.SQLITE_CORRUPT || code == lib.SQLITE_NOTADB {
+		s.isSuspect.Store(true)
 	}
 	return translate(err)
 }
@@ -91,6 +105,7 @@ func (s *Store) quickCheck(ctx context.Context) error {
 		return translate(err)
 	}
 	defer db.Close()
+
 	reader := newStore(s.path, s.wall)
 	reader.readers = db
 	return errors.Join(reader.checkIntegrity(ctx), reader.closeStatements())

@@ -40,25 +40,27 @@ func (h header) checkEdition() error {
 //
 // It reads without locks, which can fail while another process writes. So it ignores all failures, and [probe] checks
 // the edition again.
-func checkEditionUntouched(ctx context.Context, c Config) error {
-	c.readMode = immutable
-	head, err := peekAtHeader(ctx, c)
+func checkEditionUntouched(ctx context.Context, config Config) error {
+	config.readMode = immutable
+	head, err := peekAtHeader(ctx, config)
 	if err != nil {
 		return nil
 	}
-	if head.application != 0 || !hasLoneWAL(c.Path) {
+	if head.application != 0 || !hasLoneWAL(config.Path) {
 		return head.checkEdition()
 	}
 
 	// Until the first checkpoint, the header is only in the -wal. SQLite needs a -shm to read that, so it gets a copy.
-	tempDir, err := copyToTemp(c.Path)
+	tempDir, err := copyToTemp(config.Path)
 	if err != nil {
 		return nil
 	}
 	defer os.RemoveAll(tempDir)
-	c.Path = filepath.Join(tempDir, filepath.Base(c.Path))
-	c.readMode = "ro"
-	if head, err = peekAtHeader(ctx, c); err != nil {
+
+	config.Path = filepath.Join(tempDir, filepath.Base(config.Path))
+	config.readMode = "ro"
+	head, err = peekAtHeader(ctx, config)
+	if err != nil {
 		return nil
 	}
 	return head.checkEdition()
@@ -75,13 +77,17 @@ func peekAtHeader(ctx context.Context, c Config) (header, error) {
 	return readHeader(ctx, db)
 }
 
-// hasLoneWAL reports whether a file has commits in a -wal, but no -shm. Somebody has then copied the two, and no process
-// has the file open.
+// hasLoneWAL reports whether a file has commits in a -wal, but no -shm. Somebody has then copied the two, and no
+// process has the file open.
 func hasLoneWAL(path string) bool {
 	wal, err := os.Stat(path + "-wal")
-	if err != nil || wal.Size() == 0 {
+	if err != nil {
 		return false
 	}
+	if wal.Size() == 0 {
+		return false
+	}
+
 	_, err = os.Stat(path + "-shm")
 	return errors.Is(err, fs.ErrNotExist)
 }

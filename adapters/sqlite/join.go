@@ -23,45 +23,68 @@ var errNotWon = errors.New("the change has not won")
 
 // CommitWith implements [store.Joiner]. All other writers of the file wait for first. The program's tables must be in
 // this file, and must be created after the store has created it. A backup does not include them.
-func (s *Store) CommitWith(ctx context.Context, c store.Change, first func(context.Context, *sql.Tx) error) (out store.Outcome, err error) {
-	release, err := s.lockWriter(ctx)
+func (s *Store) CommitWith(
+	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
+) (store.Outcome, error) {
+	unlock, err := s.lockWriter(ctx)
 	if err != nil {
-		return out, err
+		return store.Outcome{}, err
 	}
-	release = sync.OnceFunc(release)
+	release := sync.OnceFunc(unlock) // a timeout of first releases the lock early
 	defer release()
-	err = s.transact(context.WithoutCancel(ctx), func(w *tx, t *sql.Tx) error {
-		abort := sync.OnceFunc(func() { _ = t.Rollback(); release() })
-		isAborted := true // until first has returned in time
-		defer func() {
-			if isAborted {
-				abort() // waits for a rollback that is in progress
-			}
-		}()
-		isLost := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
-		if err := sqlstore.RunProgram(ctx, t, first, "", isLost, abort); err != nil {
+
+	var outcome store.Outcome
+	err = s.transact(context.WithoutCancel(ctx), func(t *tx, sqlTx *sql.Tx) (err error) {
+		if err := runOrAbort(ctx, sqlTx, first, release); err != nil {
 			return err
 		}
-		isAborted = false
-		b := batch{tx: w, districts: map[string]*districtRow{}}
-		if out, err = b.decide(&c); err != nil {
+
+		b := batch{tx: t, districts: map[string]*districtRow{}}
+		outcome, err = b.decide(&change)
+		if err != nil {
 			return err
-		} else if out.Kind != store.Won {
+		}
+		if outcome.Kind != store.Won {
 			return errNotWon
 		}
 		return b.finish()
 	})
+
 	switch {
 	case err == errNotWon:
 		err = nil
-	case out.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY): // only a program defers a constraint
+	case outcome.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY):
+		// A deferred constraint has failed the commit, and only a program defers one.
 		err = sqlstore.Unusable(err)
 	}
-	return sqlstore.JoinedOutcome(out, err, translate)
+	return sqlstore.JoinedOutcome(outcome, err, translate)
+}
+
+// runOrAbort runs the function of CommitWith. If that fails, panics or runs out of time, runOrAbort rolls sqlTx back
+// and calls release. On a timeout it does so while the function is still running, so that other writers can go on.
+func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, *sql.Tx) error, release func()) error {
+	abort := sync.OnceFunc(func() {
+		_ = sqlTx.Rollback()
+		release()
+	})
+	succeeded := false
+	defer func() {
+		if !succeeded {
+			abort() // waits for a rollback that is in progress
+		}
+	}()
+
+	// SQLITE_ERROR is the code for a missing savepoint, which is the program's fault.
+	isDatabaseFailure := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
+	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", isDatabaseFailure, abort); err != nil {
+		return err
+	}
+	succeeded = true
+	return nil
 }
 
 // hasCode reports whether err is an error of SQLite with an extended result code.
 func hasCode(err error, code int) bool {
-	e, ok := errors.AsType[*sqlite.Error](err)
-	return ok && e.Code() == code
+	sqliteErr, ok := errors.AsType[*sqlite.Error](err)
+	return ok && sqliteErr.Code() == code
 }

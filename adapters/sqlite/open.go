@@ -17,7 +17,6 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	"github.com/pressly/goose/v3"
-	"modernc.org/sqlite"
 	lib "modernc.org/sqlite/lib"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -42,6 +41,7 @@ const (
 type Config struct {
 	// Path is the file. It is never a URI and never ":memory:".
 	Path string
+	// Mode says whether the file may be created or changed. The default is Existing.
 	Mode Mode
 	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
 	// already has districts on a real clock. A database keeps its virtual clock even if this is
@@ -83,45 +83,51 @@ const readConns = 4
 //   - ErrEdition if it belongs to an incompatible release, and then neither it nor its -wal is changed;
 //   - ErrCorrupt if it is damaged or not a database;
 //   - ErrUnavailable if it cannot be opened.
-func Open(ctx context.Context, c Config) (*Store, error) {
-	c = c.withDefaults()
-	s, err := open(ctx, c)
+func Open(ctx context.Context, config Config) (*Store, error) {
+	config = config.withDefaults()
+	s, err := open(ctx, config)
 	if err != nil {
-		return nil, fmt.Errorf("open %s: %w", c.Path, translate(err))
+		return nil, fmt.Errorf("open %s: %w", config.Path, translate(err))
 	}
 	return s, nil
 }
 
-func open(ctx context.Context, c Config) (*Store, error) {
-	if err := checkEditionUntouched(ctx, c); err != nil {
+func open(ctx context.Context, config Config) (*Store, error) {
+	if err := checkEditionUntouched(ctx, config); err != nil {
 		return nil, err
 	}
 
 	var tempDir string
-	if c.Mode == ReadOnly {
+	if config.Mode == ReadOnly {
 		var err error
-		if tempDir, err = c.chooseReadMode(); err != nil {
+		tempDir, err = config.chooseReadMode()
+		if err != nil {
 			return nil, err
 		}
 	}
-	upToDate, err := probe(ctx, c)
+
+	// The file is inspected before a writer connects, which would switch even another program's file to WAL mode.
+	upToDate, err := probe(ctx, config)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
-	if !upToDate && c.Mode == ReadOnly {
+	if !upToDate && config.Mode == ReadOnly {
 		err := fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
-	s := newStore(c.Path, c.Now)
+
+	s := newStore(config.Path, config.Now)
 	s.tempDir = tempDir
-	if c.Mode != ReadOnly {
-		makePrivate(c.Path)
-		if s.writer, err = connect(ctx, c, false); err != nil {
+	if config.Mode != ReadOnly {
+		makePrivate(config.Path)
+		s.writer, err = connect(ctx, config, false)
+		if err != nil {
 			return nil, err
 		}
 		s.writer.SetMaxOpenConns(1)
 	}
-	if err := s.prepare(ctx, c, upToDate); err != nil {
+
+	if err := s.prepare(ctx, config, upToDate); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -130,52 +136,83 @@ func open(ctx context.Context, c Config) (*Store, error) {
 
 // newStore returns a store without connections.
 func newStore(path string, wall func() time.Time) *Store {
-	s := &Store{path: path, wall: wall, writeLock: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
+	s := &Store{
+		path:      path,
+		wall:      wall,
+		writeLock: make(chan struct{}, 1),
+		prepared:  map[statementKey]*sqlx.Stmt{},
+	}
+
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
-		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray,
+		Get:              s.get,
+		Select:           s.all,
+		Instant:          sortableInstant,
+		IDs:              idArray,
+		CaseIDs:          caseArray,
+		MoveSweeps:       s.moveSweeps,
+		Summaries:        summariesStatement,
+		CasesByNumberEnd: sqlCasesByNumberEnd,
+		SearchSummaries:  sqlSearchSummaries,
+		AwaitingAnswer:   sqlAwaitingAnswer,
+		Count:            sqlCount,
+		SomeDistricts:    sqlSomeDistricts,
+		SomeCursors:      sqlSomeCursors,
 	})
 	return s
 }
 
-// prepare brings the schema up to date and opens the readers.
-func (s *Store) prepare(ctx context.Context, c Config, upToDate bool) (err error) {
+// prepare brings the schema up to date, opens the connections, and reads whether the file has a virtual clock and
+// whether it is a copy.
+func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
 	if !upToDate {
-		if err := migrate(ctx, c.migrations, s.writer.DB); err != nil {
+		if err := migrate(ctx, config.migrations, s.writer.DB); err != nil {
 			return err
 		}
 	}
-	if c.Mode != ReadOnly {
-		if s.conn, err = s.writer.Connx(ctx); err != nil {
-			return err
-		}
-		if err := s.recordPlace(ctx); err != nil {
+	if config.Mode != ReadOnly {
+		if err := s.prepareWriter(ctx, config); err != nil {
 			return err
 		}
 	}
-	if c.Virtual && c.Mode != ReadOnly {
-		if err := s.makeVirtual(ctx); err != nil {
-			return err
-		}
-	}
-	if s.readers, err = connect(ctx, c, true); err != nil {
+
+	s.readers, err = connect(ctx, config, true)
+	if err != nil {
 		return err
 	}
 	s.readers.SetMaxOpenConns(readConns)
 	s.readers.SetMaxIdleConns(readConns)
-	if _, s.virtual, err = s.Clock(ctx); err != nil {
+
+	_, s.virtual, err = s.Clock(ctx)
+	if err != nil {
 		return err
 	}
 	s.copy, err = s.CopyInfo(ctx)
 	return err
 }
 
-// probe inspects the file without changing its content, and reports whether its schema is up to date.
-func probe(ctx context.Context, c Config) (upToDate bool, err error) {
-	info, err := os.Stat(c.Path)
+// prepareWriter takes the writer's only connection for good, so migrations must have run before. It also creates the
+// virtual clock if config asks for one.
+func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
+	s.conn, err = s.writer.Connx(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.recordPlace(ctx); err != nil {
+		return err
+	}
+
+	if config.Virtual {
+		return s.makeVirtual(ctx)
+	}
+	return nil
+}
+
+// probe inspects the file without changing its content, and reports whether its schema is up to date. For a reader,
+// so is a schema that lacks only migrations which readers do not need.
+func probe(ctx context.Context, config Config) (upToDate bool, err error) {
+	info, err := os.Stat(config.Path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && c.Mode == Create:
+	case errors.Is(err, fs.ErrNotExist) && config.Mode == Create:
 		return false, nil
 	case errors.Is(err, fs.ErrNotExist):
 		return false, fmt.Errorf("%w: %w", store.ErrMissing, err)
@@ -186,18 +223,23 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	case info.Size() == 0: // interrupted before the first page was written
 		return false, nil
 	}
+
 	// A kill while a new file is switched to WAL mode leaves a rollback journal. SQLite must be
 	// allowed to roll it back before anything can be read.
-	if _, err := os.Stat(c.Path + "-journal"); err == nil && c.Mode != ReadOnly {
-		c.readMode = "rw"
+	if config.Mode != ReadOnly {
+		if _, err := os.Stat(config.Path + "-journal"); err == nil {
+			config.readMode = "rw"
+		}
 	}
-	db, err := connect(ctx, c, true)
+
+	db, err := connect(ctx, config, true)
 	if err != nil {
 		return false, err
 	}
 	defer db.Close()
-	var tables []string
+
 	// Another process may be creating the file. If its tables are there, so is the id that is read after them.
+	var tables []string
 	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
 	}
@@ -205,6 +247,7 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	isUnclaimed := head.application == 0 && onlyBookkeeping(tables)
 	if head.application != applicationID && !isUnclaimed {
 		return false, store.ErrForeign
@@ -212,30 +255,49 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	if err := head.checkEdition(); err != nil {
 		return false, err
 	}
+
 	if !slices.Contains(tables, versionTable) {
 		return false, nil
 	}
-	var steps int64
-	if err := db.GetContext(ctx, &steps, sqlVersion); err != nil {
+	return probeMigrations(ctx, config, db)
+}
+
+// probeMigrations is the rest of [probe], for a file that has a record of its migrations.
+func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate bool, err error) {
+	var applied int64
+	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
 		return false, err
 	}
+
 	get := func(ctx context.Context, dest any, statement string, args ...any) error {
 		return db.GetContext(ctx, dest, fromPostgres.Replace(statement), args...)
 	}
-	if upToDate, err = c.migrations.IsComplete(ctx, steps, get); err == nil && !upToDate && steps > 0 && c.Mode == ReadOnly {
-		upToDate, err = true, c.migrations.CheckReadable(steps)
+	isComplete, err := config.migrations.IsComplete(ctx, applied, get)
+	if err != nil {
+		return false, err
 	}
-	if err != nil || !upToDate || c.Mode == ReadOnly {
-		return upToDate, err
+
+	if config.Mode == ReadOnly {
+		// A reader cannot migrate, but it may not need the migrations that are pending.
+		if !isComplete && applied > 0 {
+			return true, config.migrations.CheckReadable(applied)
+		}
+		return isComplete, nil
 	}
+
+	if !isComplete {
+		return false, nil
+	}
+
+	// An audit copy lacks data that an engine needs, so it is never opened for writing.
 	mark, err := readCopyMark(ctx, db)
 	if err != nil {
-		return upToDate, err
+		return false, err
 	}
 	if mark.ForAudit {
-		err = ErrForAudit
+		return false, ErrForAudit
 	}
-	return upToDate, err
+	return true, nil
 }
 
 // onlyBookkeeping reports whether the tables are just those that exist before the first migration.
@@ -248,59 +310,81 @@ func onlyBookkeeping(tables []string) bool {
 	return true
 }
 
-// connect opens a pool. The pragmas are part of the DSN, so that every new connection gets them.
-// Only Create creates the file, and does not leave that to SQLite.
-func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
-	if c.Mode == Create && !reading {
-		createPrivate(c.Path)
+// connect opens a pool of reading connections, or the writer's pool. Only Create creates the file, and does not leave
+// that to SQLite.
+func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error) {
+	if config.Mode == Create && !reading {
+		createPrivate(config.Path)
 	}
-	q := url.Values{}
-	q.Add("_pragma", fmt.Sprintf("busy_timeout(%d)", c.Busy.Milliseconds()))
-	q.Add("_pragma", "foreign_keys(1)")
-	if reading {
-		q.Set("mode", c.readMode)
-		if c.readMode == immutable {
-			q.Set("mode", "ro")
-			q.Set("immutable", "1")
-		}
-		q.Add("_pragma", "query_only(1)")
-	} else {
-		q.Set("mode", "rw")
-		q.Set("_txlock", "immediate")
-		if c.draft {
-			q.Add("_pragma", "journal_mode(MEMORY)")
-			q.Add("_pragma", "synchronous(OFF)")
-		} else {
-			q.Add("_pragma", "journal_mode(WAL)")
-			q.Add("_pragma", "synchronous(FULL)")
-		}
-		q.Add("_pragma", "secure_delete(ON)") // overwrite erased values
-		// 32 MB each. Commits rewrite the same index pages again and again; with SQLite's defaults (2 and
-		// 4 MB) the writer spends a quarter of its time reading them back and checkpointing them.
-		// The price is a longer checkpoint: with 16 busy callers the 99th percentile is 30 ms, not 15.
-		q.Add("_pragma", "cache_size(-32768)")
-		q.Add("_pragma", "wal_autocheckpoint(8000)")
-	}
-	name := url.URL{Path: c.Path}
-	db, err := sqlx.Open("sqlite", "file:"+name.EscapedPath()+"?"+q.Encode())
+
+	db, err := sqlx.Open("sqlite", config.dsn(reading))
 	if err != nil {
 		return nil, err
 	}
-	if err := ping(ctx, db, c.Busy); err != nil {
+	if err := ping(ctx, db, config.Busy); err != nil {
 		db.Close()
 		return nil, err
 	}
 	return db, nil
 }
 
+// dsn returns the data source name for a reading or a writing connection. The pragmas are part of it, so that every
+// new connection gets them.
+func (c Config) dsn(reading bool) string {
+	params := url.Values{}
+	params.Add("_pragma", fmt.Sprintf("busy_timeout(%d)", c.Busy.Milliseconds()))
+	params.Add("_pragma", "foreign_keys(1)")
+	if reading {
+		c.addReaderParams(params)
+	} else {
+		c.addWriterParams(params)
+	}
+
+	file := url.URL{Path: c.Path}
+	return "file:" + file.EscapedPath() + "?" + params.Encode()
+}
+
+func (c Config) addReaderParams(params url.Values) {
+	if c.readMode == immutable {
+		params.Set("mode", "ro")
+		params.Set("immutable", "1")
+	} else {
+		params.Set("mode", c.readMode)
+	}
+	params.Add("_pragma", "query_only(1)") // the mode may be "rw"
+}
+
+func (c Config) addWriterParams(params url.Values) {
+	params.Set("mode", "rw")
+	params.Set("_txlock", "immediate")
+
+	if c.draft {
+		params.Add("_pragma", "journal_mode(MEMORY)")
+		params.Add("_pragma", "synchronous(OFF)")
+	} else {
+		params.Add("_pragma", "journal_mode(WAL)")
+		params.Add("_pragma", "synchronous(FULL)")
+	}
+	params.Add("_pragma", "secure_delete(ON)") // overwrite erased values
+
+	// 32 MB each. Commits rewrite the same index pages again and again; with SQLite's defaults (2 and
+	// 4 MB) the writer spends a quarter of its time reading them back and checkpointing them.
+	// The price is a longer checkpoint: with 16 busy callers the 99th percentile is 30 ms, not 15.
+	params.Add("_pragma", "cache_size(-32768)")
+	params.Add("_pragma", "wal_autocheckpoint(8000)")
+}
+
 // ping opens the first connection. It retries while the file is locked, because SQLite ignores the
 // busy timeout when it switches a new file to WAL mode.
 func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
-	for deadline := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) {
+	deadline := time.Now().Add(timeout)
+	for {
 		err := db.PingContext(ctx)
-		if e, ok := errors.AsType[*sqlite.Error](err); !ok || e.Code()&0xff != lib.SQLITE_BUSY || time.Now().After(deadline) {
+		isLocked := primaryCode(err) == lib.SQLITE_BUSY
+		if !isLocked || time.Now().After(deadline) {
 			return err
 		}
+		time.Sleep(5 * time.Millisecond)
 	}
 }
 
@@ -315,8 +399,12 @@ const versionTable = "goose_db_version"
 func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err error) {
 	const attempts = 5
 	for range attempts {
-		if err = steps.Apply(ctx, goose.DialectSQLite3, db); err == nil || ctx.Err() != nil {
-			break
+		err = steps.Apply(ctx, goose.DialectSQLite3, db)
+		if err == nil {
+			return nil
+		}
+		if ctx.Err() != nil {
+			return err
 		}
 	}
 	return err
@@ -344,27 +432,36 @@ const immutable = "immutable"
 //
 // If it makes a copy, it sets c.Path to it and returns its folder.
 func (c *Config) chooseReadMode() (tempDir string, err error) {
+	// probe reports what is wrong with a file that cannot be a database.
 	info, err := os.Stat(c.Path)
-	if err != nil || info.IsDir() || info.Size() == 0 {
-		return "", nil // probe reports the problem
+	if err != nil {
+		return "", nil
 	}
-	wal, err := os.Stat(c.Path + "-wal")
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if info.IsDir() || info.Size() == 0 {
+		return "", nil
+	}
+
+	walHasCommits := false
+	switch wal, err := os.Stat(c.Path + "-wal"); {
+	case err == nil:
+		walHasCommits = wal.Size() > 0
+	case !errors.Is(err, fs.ErrNotExist):
 		return "", err
 	}
-	unfinished := err == nil && wal.Size() > 0
-	readOnly := info.Mode().Perm()&0o222 == 0 || isReadOnlyDir(filepath.Dir(c.Path))
+
+	isWriteProtected := info.Mode().Perm()&0o222 == 0 || isReadOnlyDir(filepath.Dir(c.Path))
 	switch {
-	case readOnly && unfinished:
+	case isWriteProtected && walHasCommits:
 		return "", ErrUnfinished
-	case readOnly:
+	case isWriteProtected:
 		c.readMode = immutable
 	case hasLoneWAL(c.Path):
-		if tempDir, err = copyToTemp(c.Path); err != nil {
+		tempDir, err = copyToTemp(c.Path)
+		if err != nil {
 			return "", err
 		}
 		c.Path = filepath.Join(tempDir, filepath.Base(c.Path))
-	case unfinished:
+	case walHasCommits:
 		c.readMode = "ro"
 	default:
 		c.readMode = "rw"
@@ -383,12 +480,16 @@ func isReadOnlyDir(folder string) bool {
 
 // copyToTemp copies a file and its -wal to a new temporary folder.
 func copyToTemp(path string) (folder string, err error) {
-	if folder, err = os.MkdirTemp("", "motcua-"); err != nil {
+	folder, err = os.MkdirTemp("", "motcua-")
+	if err != nil {
 		return "", err
 	}
+
 	for _, suffix := range []string{"", "-wal"} {
-		if err := copyFile(filepath.Join(folder, filepath.Base(path)+suffix), path+suffix); err != nil {
-			return "", errors.Join(fmt.Errorf("copy %s to read it: %w", path+suffix, err), os.RemoveAll(folder))
+		from := path + suffix
+		to := filepath.Join(folder, filepath.Base(path)+suffix)
+		if err := copyFile(to, from); err != nil {
+			return "", errors.Join(fmt.Errorf("copy %s to read it: %w", from, err), os.RemoveAll(folder))
 		}
 	}
 	return folder, nil
@@ -400,6 +501,7 @@ func copyFile(to, from string) error {
 		return err
 	}
 	defer in.Close()
+
 	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, privateMode)
 	if err != nil {
 		return err

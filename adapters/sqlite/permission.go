@@ -21,11 +21,12 @@ var creating sync.Mutex
 func createPrivate(path string) {
 	creating.Lock()
 	defer creating.Unlock()
+
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	if f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, privateMode); err == nil {
-		_ = f.Close() // nothing was written
+	if file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, privateMode); err == nil {
+		_ = file.Close() // nothing was written
 	}
 }
 
@@ -35,8 +36,13 @@ func makePrivate(path string) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
+
 	for _, suffix := range []string{"", "-wal", "-shm", "-journal"} {
-		if info, err := os.Stat(path + suffix); err == nil && info.Mode()&0o007 != 0 {
+		info, err := os.Stat(path + suffix)
+		if err != nil {
+			continue
+		}
+		if isOpenToAll := info.Mode()&0o007 != 0; isOpenToAll {
 			_ = os.Chmod(path+suffix, privateMode) // fails for another user's file, or on a disk without modes
 		}
 	}

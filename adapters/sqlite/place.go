@@ -24,18 +24,21 @@ type place struct {
 	path      string      // absolute
 	file, wal fs.FileInfo // wal is nil if there is none
 	err       error       // the ErrDisplaced that was found
-	rescued   string
+	rescued   string      // the file that Rescue has saved, or ""
 }
 
 // recordPlace notes which files the writer has open.
 func (s *Store) recordPlace(ctx context.Context) (err error) {
-	if _, err := s.conn.ExecContext(ctx, "pragma schema_version"); err != nil { // the first read opens the -wal
+	// The first read opens the -wal.
+	if _, err := s.conn.ExecContext(ctx, "pragma schema_version"); err != nil {
 		return err
 	}
-	if s.place.path, err = filepath.Abs(s.path); err != nil {
+
+	s.place.path, err = filepath.Abs(s.path)
+	if err != nil {
 		return err
 	}
-	s.place.wal, _ = os.Stat(s.place.path + "-wal")
+	s.place.wal, _ = os.Stat(s.place.path + "-wal") // a draft has none
 	s.place.file, err = os.Stat(s.place.path)
 	return err
 }
@@ -46,26 +49,32 @@ func (p *place) check() error {
 	if p.err != nil {
 		return p.err
 	}
-	file, err := os.Stat(p.path)
+
+	// A missing file leaves its FileInfo nil, which SameFile takes for another file.
+	file, fileErr := os.Stat(p.path)
 	wal, walErr := os.Stat(p.path + "-wal")
-	for _, err := range []error{err, walErr} {
+	for _, err := range []error{fileErr, walErr} {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return translate(err)
 		}
 	}
+
+	isSameFile := os.SameFile(file, p.file)
+	isSameWAL := p.wal == nil || os.SameFile(wal, p.wal)
 	switch {
-	case !os.SameFile(file, p.file), p.wal != nil && !os.SameFile(wal, p.wal):
+	case !isSameFile || !isSameWAL:
 		p.err = ErrDisplaced
 	case file.Size() < p.file.Size():
 		p.err = errOverwritten
 	default:
-		p.file = file
+		p.file = file // the next check compares with the new size
 	}
 	return p.err
 }
 
-// unfinished ends the name of a rescued file until it is whole, so that nobody takes the remains of a crash for the data.
-const unfinished = ".part"
+// partSuffix ends the name of a rescued file until it is whole, so that nobody takes the remains of a crash for the
+// data.
+const partSuffix = ".part"
 
 // Rescue returns "" and nil while the database is in its place. Otherwise it returns [ErrDisplaced], and saves all that
 // was committed as a new database next to the path, once. file names that database, and is "" if it could not be saved.
@@ -76,28 +85,35 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 		return "", err
 	}
 	defer release()
-	p := &s.place
-	if err := p.check(); !errors.Is(err, ErrDisplaced) || errors.Is(err, errOverwritten) || p.rescued != "" {
-		return p.rescued, err
+
+	// The open connection can still read a file that was moved or deleted, but not one that was overwritten.
+	problem := s.place.check()
+	canRescue := errors.Is(problem, ErrDisplaced) && !errors.Is(problem, errOverwritten)
+	if !canRescue || s.place.rescued != "" {
+		return s.place.rescued, problem
 	}
-	folder := filepath.Dir(p.path)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return "", errors.Join(p.err, err)
+
+	folder := filepath.Dir(s.place.path)
+	if err := os.MkdirAll(folder, 0o700); err != nil { // the folder may have gone with the file
+		return "", errors.Join(problem, err)
 	}
-	f, err := os.CreateTemp(folder, "rescued-*.db"+unfinished)
+
+	part, err := os.CreateTemp(folder, "rescued-*.db"+partSuffix)
 	if err != nil {
-		return "", errors.Join(p.err, err)
+		return "", errors.Join(problem, err)
 	}
-	if err := s.vacuumInto(ctx, f); err != nil {
-		return "", errors.Join(p.err, err, os.Remove(f.Name()))
+	if err := s.vacuumInto(ctx, part); err != nil {
+		return "", errors.Join(problem, err, os.Remove(part.Name()))
 	}
-	file = strings.TrimSuffix(f.Name(), unfinished)
-	if err := os.Rename(f.Name(), file); err != nil {
-		return "", errors.Join(p.err, err, os.Remove(f.Name()))
+
+	file = strings.TrimSuffix(part.Name(), partSuffix)
+	if err := os.Rename(part.Name(), file); err != nil {
+		return "", errors.Join(problem, err, os.Remove(part.Name()))
 	}
 	_ = syncFile(folder, os.O_RDONLY) // not every system can, and the file is whole under either name
-	p.rescued = file
-	return p.rescued, p.err
+
+	s.place.rescued = file
+	return file, problem
 }
 
 // vacuumInto closes the empty file f, copies the database into it, and flushes the copy to disk.

@@ -68,10 +68,12 @@ func (s *Store) Close() error {
 	defer func() { <-s.writeLock }()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.closed {
 		return nil
 	}
 	s.closed = true
+
 	errs := []error{s.closeStatements()}
 	if s.conn != nil {
 		errs = append(errs, s.conn.Close())
@@ -81,6 +83,7 @@ func (s *Store) Close() error {
 			errs = append(errs, db.Close())
 		}
 	}
+
 	errs = append(errs, os.RemoveAll(s.tempDir))
 	return translate(errors.Join(errs...))
 }
@@ -93,11 +96,13 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 		return err
 	}
 	defer release()
+
 	ctx = context.WithoutCancel(ctx)
-	if s.isView {
+	if s.isView { // Atomically has begun the transaction
 		return translate(do(&tx{ctx: ctx, s: s}))
 	}
-	return s.observe(s.transact(ctx, func(w *tx, _ *sql.Tx) error { return do(w) }))
+	err = s.transact(ctx, func(t *tx, _ *sql.Tx) error { return do(t) })
+	return s.observe(err)
 }
 
 // transact runs do in a transaction, and commits it unless do fails or panics. The caller holds the write lock.
@@ -105,29 +110,33 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 	if err := s.place.check(); err != nil {
 		return err
 	}
-	t, err := s.conn.BeginTx(ctx, nil)
+
+	sqlTx, err := s.conn.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = t.Rollback() }() // a no-op after Commit
-	w := &tx{ctx: ctx, s: s}
-	if !s.copy.At.IsZero() { // a backup that is written to stops being a backup
-		_, err = w.exec(sqlUnmarkCopy)
+	defer func() { _ = sqlTx.Rollback() }() // a no-op after Commit
+	t := &tx{ctx: ctx, s: s}
+
+	// A backup that is written to stops being a backup.
+	if !s.copy.At.IsZero() {
+		if _, err := t.exec(sqlUnmarkCopy); err != nil {
+			return err
+		}
 	}
-	if err != nil {
+
+	if err := do(t, sqlTx); err != nil {
 		return err
 	}
-	if err := do(w, t); err != nil {
+	if err := sqlTx.Commit(); err != nil {
 		return err
 	}
-	if err := t.Commit(); err != nil {
-		return err
-	}
+
 	s.copy = store.Copy{}
 	return s.place.check() // the file may have gone during the transaction
 }
 
-// lockWriter takes the write lock.
+// lockWriter takes the write lock. It fails if the store is read-only or closed, or if ctx ends first.
 func (s *Store) lockWriter(ctx context.Context) (release func(), err error) {
 	if s.conn == nil {
 		return nil, store.ErrReadOnly
@@ -135,6 +144,7 @@ func (s *Store) lockWriter(ctx context.Context) (release func(), err error) {
 	if err := s.checkUsable(ctx); err != nil {
 		return nil, err
 	}
+
 	select {
 	case s.writeLock <- struct{}{}:
 		return func() { <-s.writeLock }, nil
@@ -150,29 +160,35 @@ type tx struct {
 	s   *Store
 }
 
+// exec runs a statement, and returns the number of rows that it changed.
 func (t *tx) exec(statement string, args ...any) (int64, error) {
-	st, err := t.s.statement(t.ctx, t.s.conn, statement)
+	stmt, err := t.s.statement(t.ctx, t.s.conn, statement)
 	if err != nil {
 		return 0, err
 	}
-	res, err := st.ExecContext(t.ctx, args...)
+
+	result, err := stmt.ExecContext(t.ctx, args...)
 	if err != nil {
 		return 0, err
 	}
-	return res.RowsAffected()
+	return result.RowsAffected()
 }
 
 // get reads one row, and reports false when there is none.
 func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
-	st, err := t.s.statement(t.ctx, t.s.conn, statement)
+	stmt, err := t.s.statement(t.ctx, t.s.conn, statement)
 	if err != nil {
 		return false, err
 	}
-	err = st.GetContext(t.ctx, dest, args...)
+
+	err = stmt.GetContext(t.ctx, dest, args...)
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // get reads one row outside a transaction. It returns ErrNotFound if there is none.
@@ -197,11 +213,12 @@ func (s *Store) read(ctx context.Context, statement string, run func(*sqlx.Stmt)
 		defer release()
 		source = s.conn
 	}
-	st, err := s.statement(ctx, source, statement)
+
+	stmt, err := s.statement(ctx, source, statement)
 	if err != nil {
 		return s.observe(err)
 	}
-	return s.observe(run(st))
+	return s.observe(run(stmt))
 }
 
 // statementKey identifies a statement prepared on the readers' pool or on the writer's connection.
@@ -211,7 +228,11 @@ type statementKey struct {
 }
 
 // fromPostgres translates the statements of package sqlstore.
-var fromPostgres = strings.NewReplacer(sqlstore.AmongCases, "case_id in (select unhex(value) from json_each(?2))", "motcua.", "", "$", "?")
+var fromPostgres = strings.NewReplacer(
+	sqlstore.AmongCases, "case_id in (select unhex(value) from json_each(?2))",
+	"motcua.", "",
+	"$", "?",
+)
 
 // statement returns a prepared statement, preparing it on first use.
 func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
@@ -220,16 +241,18 @@ func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statemen
 	if s.closed {
 		return nil, fmt.Errorf("%w: closed", store.ErrUnavailable)
 	}
+
 	key := statementKey{on, statement}
-	if st := s.prepared[key]; st != nil {
-		return st, nil
+	if stmt := s.prepared[key]; stmt != nil {
+		return stmt, nil
 	}
-	st, err := sqlx.PreparexContext(ctx, on, fromPostgres.Replace(statement))
+
+	stmt, err := sqlx.PreparexContext(ctx, on, fromPostgres.Replace(statement))
 	if err != nil {
 		return nil, err
 	}
-	s.prepared[key] = st
-	return st, nil
+	s.prepared[key] = stmt
+	return stmt, nil
 }
 
 type districtRow struct {
@@ -259,16 +282,18 @@ func (t *tx) district(name string) (districtRow, error) {
 
 // Rows implements [store.Cases] with one statement per district.
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	ids := map[string][]uuid.UUID{}
-	for _, k := range keys {
-		ids[k.District] = append(ids[k.District], k.Case)
+	idsByDistrict := map[string][]uuid.UUID{}
+	for _, key := range keys {
+		idsByDistrict[key.District] = append(idsByDistrict[key.District], key.Case)
 	}
+
 	byKey := make(map[store.Key]store.Row, len(keys))
-	for district, cases := range ids {
+	for district, ids := range idsByDistrict {
 		var found []sqlstore.CaseRow
-		if err := s.all(ctx, &found, sqlCasesByID, sqlstore.DistrictID(district), caseArray(cases)); err != nil {
+		if err := s.all(ctx, &found, sqlCasesByID, sqlstore.DistrictID(district), caseArray(ids)); err != nil {
 			return nil, err
 		}
+
 		for i := range found {
 			row, err := found[i].Row(district)
 			if err != nil {
@@ -277,9 +302,10 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 			byKey[store.Key{District: district, Case: row.Case}] = row
 		}
 	}
+
 	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		rows[i] = byKey[k]
+	for i, key := range keys {
+		rows[i] = byKey[key]
 	}
 	return rows, nil
 }
@@ -307,29 +333,49 @@ func notNull(b []byte) []byte {
 
 // translate wraps a driver error in an error of package store, unless it already is one.
 func translate(err error) error {
-	if err == nil || store.IsStoreError(err) {
+	if err == nil {
+		return nil
+	}
+	if store.IsStoreError(err) {
 		return err
 	}
-	kind := store.ErrUnavailable
+	return fmt.Errorf("%w: %w", storeErrorFor(err), err)
+}
+
+// storeErrorFor returns the error of package store that describes a driver error.
+func storeErrorFor(err error) error {
 	if errors.Is(err, sql.ErrNoRows) {
-		kind = store.ErrNotFound
-	} else if e, ok := errors.AsType[*sqlite.Error](err); ok && !isContextError(err) {
-		switch e.Code() & 0xff { // the primary result code
-		case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH:
-			kind = store.ErrCorrupt
-		case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
-			kind = store.ErrCorrupt
-		case lib.SQLITE_ERROR: // a table or column that a statement names is missing
-			kind = store.ErrCorrupt
-		case lib.SQLITE_FULL:
-			kind = store.ErrNoSpace
-		case lib.SQLITE_BUSY:
-			kind = store.ErrLocked
-		case lib.SQLITE_READONLY:
-			kind = store.ErrReadOnly
-		}
+		return store.ErrNotFound
 	}
-	return fmt.Errorf("%w: %w", kind, err)
+	if isContextError(err) {
+		return store.ErrUnavailable
+	}
+
+	switch primaryCode(err) {
+	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH:
+		return store.ErrCorrupt
+	case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
+		return store.ErrCorrupt
+	case lib.SQLITE_ERROR: // a table or column that a statement names is missing
+		return store.ErrCorrupt
+	case lib.SQLITE_FULL:
+		return store.ErrNoSpace
+	case lib.SQLITE_BUSY:
+		return store.ErrLocked
+	case lib.SQLITE_READONLY:
+		return store.ErrReadOnly
+	}
+	return store.ErrUnavailable
+}
+
+// primaryCode returns the primary result code of an error of SQLite, which is the low byte of its extended code.
+// For any other error it returns SQLITE_OK.
+func primaryCode(err error) int {
+	sqliteErr, ok := errors.AsType[*sqlite.Error](err)
+	if !ok {
+		return lib.SQLITE_OK
+	}
+	return sqliteErr.Code() & 0xff
 }
 
 func isContextError(err error) bool {

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -18,40 +19,65 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	if err := store.CheckRegister(name, expect, records); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
-		if errors.Is(err, store.ErrNotFound) && expect == 0 {
-			if _, err := t.exec(sqlNewDistrict, sqlstore.DistrictID(name), name); err != nil {
-				return err
-			}
-			d, err = t.district(name)
-		} else if errors.Is(err, store.ErrNotFound) {
-			err = nil // reported as a conflict below
-		}
+		district, err := t.districtForAppend(name, expect)
 		if err != nil {
 			return err
 		}
-		if d.RegisterSize != expect {
-			return fmt.Errorf("register of %q is at %d, not %d: %w", name, d.RegisterSize, expect, store.ErrConflict)
+		if district.RegisterSize != expect {
+			return fmt.Errorf("register of %q is at %d, not %d: %w",
+				name, district.RegisterSize, expect, store.ErrConflict)
 		}
-		last, epoch := d.LastAt.Time, d.EpochAt.Time
-		for i := range records {
-			r := &records[i]
-			if r.At.Before(last) {
-				return &store.PastError{District: name, NotBefore: last}
-			}
-			if last = r.At; r.Kind == store.EpochKind {
-				epoch = r.At
-			}
-			if _, err := t.exec(sqlNewRegister, d.ID, r.Position, r.At.UnixMicro(), r.Kind, r.Hash[:], r.Bytes); err != nil {
-				return err
-			}
+		return t.appendRecords(&district, records)
+	})
+}
+
+// districtForAppend reads a district's row, and creates the district for its first append. For any other append an
+// unknown district has the zero row, whose empty register the caller reports as a conflict.
+func (t *tx) districtForAppend(name string, expect int64) (districtRow, error) {
+	district, err := t.district(name)
+	if !errors.Is(err, store.ErrNotFound) {
+		return district, err
+	}
+	if expect > 0 {
+		return districtRow{}, nil
+	}
+
+	if _, err := t.exec(sqlNewDistrict, sqlstore.DistrictID(name), name); err != nil {
+		return districtRow{}, err
+	}
+	return t.district(name)
+}
+
+// appendRecords adds records to the end of a district's register. It returns a *store.PastError if one is older than
+// anything before it.
+func (t *tx) appendRecords(district *districtRow, records []store.RegisterRecord) error {
+	last := district.LastAt.Time
+	epoch := district.EpochAt.Time
+	for i := range records {
+		record := &records[i]
+		if record.At.Before(last) {
+			return &store.PastError{District: district.Name, NotBefore: last}
 		}
-		if _, err := t.exec(sqlGrowRegister, d.ID, expect+int64(len(records)), micros(last), micros(epoch)); err != nil {
+
+		last = record.At
+		if record.Kind == store.EpochKind {
+			epoch = record.At
+		}
+
+		_, err := t.exec(sqlNewRegister,
+			district.ID, record.Position, record.At.UnixMicro(), record.Kind, record.Hash[:], record.Bytes)
+		if err != nil {
 			return err
 		}
-		return t.advanceClock(last)
-	})
+	}
+
+	size := district.RegisterSize + int64(len(records))
+	if _, err := t.exec(sqlGrowRegister, district.ID, size, micros(last), micros(epoch)); err != nil {
+		return err
+	}
+	return t.advanceClock(last)
 }
 
 // SetCursor implements [store.Cursors].
@@ -59,80 +85,110 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	if err := store.CheckCursor(name, reader, from, to); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
+		district, err := t.district(name)
 		if err != nil {
 			return err
 		}
-		return t.moveCursor(d, reader, from, to)
+		return t.moveCursor(district, reader, from, to)
 	})
 }
 
-// moveCursor moves a cursor if it is at from.
-func (t *tx) moveCursor(d districtRow, reader string, from, to int64) (err error) {
-	var n int64
-	if from == 0 {
-		n, err = t.exec(sqlNewCursor, d.ID, reader, to)
+// moveCursor moves a cursor if it is at from, and otherwise returns ErrConflict.
+func (t *tx) moveCursor(district districtRow, reader string, from, to int64) (err error) {
+	var moved int64
+	if from == 0 { // a cursor has no row until its first move
+		moved, err = t.exec(sqlNewCursor, district.ID, reader, to)
 	} else {
-		n, err = t.exec(sqlSetCursor, d.ID, reader, to, from)
+		moved, err = t.exec(sqlSetCursor, district.ID, reader, to, from)
 	}
 	if err != nil {
 		return err
 	}
-	if n == 0 {
-		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, d.Name, from, store.ErrConflict)
+
+	if moved == 0 {
+		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, district.Name, from, store.ErrConflict)
 	}
 	return nil
 }
 
 // PutItems implements [store.Items]. Old values are overwritten, and personal ones leave no copy, as in Erase.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
-	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
+	if err := store.CheckItems(district, items); err != nil {
 		return err
 	}
-	id, erased := sqlstore.DistrictID(district), int64(0)
+	if len(items) == 0 {
+		return nil
+	}
+
+	removedAny := false
 	err := s.write(ctx, func(t *tx) error {
-		isErasure := false
-		for _, n := range items {
-			removed, err := t.exec(sqlEraseItem, id, n.Kind, n.Name)
+		removedPersonalData := false
+		for _, item := range items {
+			removed, err := t.replaceItem(district, item)
 			if err != nil {
 				return err
 			}
-			if len(n.Value) > 0 {
-				_, err = t.exec(sqlPutItem, id, district, n.Kind, n.Name, n.Value)
+			if removed {
+				removedAny = true
+				removedPersonalData = removedPersonalData || item.IsErasure
 			}
-			if err != nil {
-				return err
-			}
-			erased += removed
-			isErasure = isErasure || removed > 0 && n.IsErasure
 		}
-		if isErasure {
-			return t.clearGaps(false)
+
+		if removedPersonalData {
+			return t.clearGaps(itemPages)
 		}
 		return nil
 	})
-	if err != nil || erased == 0 {
+	if err != nil {
 		return err
 	}
-	return s.emptyWAL(ctx)
+
+	if removedAny {
+		return s.emptyWAL(ctx)
+	}
+	return nil
+}
+
+// replaceItem deletes the stored item of the same kind and name, and stores item if it has a value. It reports whether
+// it removed an old value.
+func (t *tx) replaceItem(district string, item store.Item) (removed bool, err error) {
+	districtID := sqlstore.DistrictID(district)
+	deleted, err := t.exec(sqlEraseItem, districtID, item.Kind, item.Name)
+	if err != nil {
+		return false, err
+	}
+
+	if len(item.Value) > 0 {
+		if _, err := t.exec(sqlPutItem, districtID, district, item.Kind, item.Name, item.Value); err != nil {
+			return false, err
+		}
+	}
+	return deleted > 0, nil
 }
 
 // PutDefinitions implements [store.Definitions].
-func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	if err := store.CheckDefinitions(ds); err != nil {
+func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
+	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func(t *tx) error {
-		for _, d := range ds {
-			var others int
-			if _, err := t.get(&others, sqlOtherDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.RulesHash)); err != nil {
+		for _, def := range definitions {
+			rulesHash := sqlstore.HexBytes(def.RulesHash)
+			textsHash := sqlstore.HexBytes(def.TextsHash)
+
+			var contradicting int
+			if _, err := t.get(&contradicting, sqlOtherDefinition, def.Procedure, def.Version, rulesHash); err != nil {
 				return err
 			}
-			if others > 0 {
-				return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
+			if contradicting > 0 {
+				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
-			if _, err := t.exec(sqlNewDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.RulesHash), sqlstore.HexBytes(d.TextsHash), d.Source); err != nil {
+
+			_, err := t.exec(sqlNewDefinition, def.Procedure, def.Version, rulesHash, textsHash, def.Source)
+			if err != nil {
 				return err
 			}
 		}
@@ -143,38 +199,49 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 // Erase implements [store.PrivateValues]. It leaves no copy of the values in the file or its WAL, nor of an item that
 // was deleted before.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
-	erased := 0
-	err := s.write(ctx, func(t *tx) error {
-		d := sqlstore.DistrictID(name)
-		if len(names) == 0 {
-			if _, err := t.exec(sqlEraseSearchValues, d, id[:], ""); err != nil {
-				return err
-			}
-			n, err := t.exec(sqlErase, d, id[:])
-			if err != nil {
-				return err
-			}
-			erased = int(n)
-		}
-		for _, field := range names {
-			if _, err := t.exec(sqlEraseSearchValues, d, id[:], field); err != nil {
-				return err
-			}
-			n, err := t.exec(sqlEraseName, d, id[:], field)
-			if err != nil {
-				return err
-			}
-			erased += int(n)
+	var erased int64
+	err := s.write(ctx, func(t *tx) (err error) {
+		erased, err = t.deletePrivate(sqlstore.DistrictID(name), id, names)
+		if err != nil {
+			return err
 		}
 		if erased == 0 {
 			return nil
 		}
-		return t.clearGaps(true)
+		return t.clearGaps(itemAndPrivatePages)
 	})
-	if err != nil || erased == 0 {
+	if err != nil {
 		return 0, err
 	}
-	return erased, s.emptyWAL(ctx)
+
+	if erased == 0 {
+		return 0, nil
+	}
+	return int(erased), s.emptyWAL(ctx)
+}
+
+// deletePrivate deletes the named private values of a case, or all if none is named, with their search values.
+// It returns how many it deleted. Search values are not counted, so they are deleted by a statement of their own.
+func (t *tx) deletePrivate(districtID int64, id uuid.UUID, names []string) (int64, error) {
+	if len(names) == 0 {
+		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], ""); err != nil {
+			return 0, err
+		}
+		return t.exec(sqlErase, districtID, id[:])
+	}
+
+	var total int64
+	for _, name := range names {
+		if _, err := t.exec(sqlEraseSearchValues, districtID, id[:], name); err != nil {
+			return 0, err
+		}
+		deleted, err := t.exec(sqlEraseName, districtID, id[:], name)
+		if err != nil {
+			return 0, err
+		}
+		total += deleted
+	}
+	return total, nil
 }
 
 // SetSecret implements [store.PrivateValues].
@@ -182,16 +249,18 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
+		district, err := t.district(name)
 		if err != nil {
 			return err
 		}
-		n, err := t.exec(sqlSetSecret, d.ID, secret)
+
+		updated, err := t.exec(sqlSetSecret, district.ID, secret)
 		if err != nil {
 			return err
 		}
-		if n == 0 {
+		if updated == 0 {
 			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 		}
 		return nil
@@ -203,20 +272,23 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 	if err := store.CheckLease(owner, life); err != nil {
 		return 0, err
 	}
+
 	err = s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
+		district, err := t.district(name)
 		if err != nil {
 			return err
 		}
+
 		now := s.wallNow()
-		if string(d.LeaseOwner) != string(owner[:]) {
-			if now.Before(d.LeaseUntil.Time) {
+		fence = district.Fence
+		if isNewOwner := !bytes.Equal(district.LeaseOwner, owner[:]); isNewOwner {
+			if now.Before(district.LeaseUntil.Time) {
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
 			}
-			d.Fence++
+			fence++ // the changes of the previous owner fail from now on
 		}
-		fence = d.Fence
-		_, err = t.exec(sqlTakeLease, d.ID, fence, owner[:], micros(now.Add(life)))
+
+		_, err = t.exec(sqlTakeLease, district.ID, fence, owner[:], micros(now.Add(life)))
 		return err
 	})
 	if err != nil {
@@ -230,53 +302,65 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	if err := store.CheckSummaries(name, reader, from, to, rows); err != nil {
 		return err
 	}
+
 	return s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
+		district, err := t.district(name)
 		if err != nil {
 			return err
 		}
-		if from != to {
-			if err := t.moveCursor(d, reader, from, to); err != nil {
+		if movesCursor := from != to; movesCursor {
+			if err := t.moveCursor(district, reader, from, to); err != nil {
 				return err
 			}
 		}
-		changes := map[store.Group]store.Count{}
-		for i := range rows {
-			r := &rows[i]
-			var old store.Count
-			if _, err := t.get(&old, sqlSummaryCount, d.ID, r.Case[:]); err != nil {
-				return err
-			}
-			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.OrNever(r.RefreshAt).UnixMicro(),
-				r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month,
-				sqlstore.OrNever(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
-				r.Opened.UnixMicro(), r.Changed.UnixMicro(), r.AwaitsAnswerFrom)
-			if err != nil {
-				return err
-			}
-			if n > 0 { // the stored row was not newer
-				addCount(changes, r.Group(), r.Count(), 1)
-				addCount(changes, old.Group, old, -1)
-			}
-		}
-		return t.tally(d.ID, changes)
+		return t.putSummaries(district.ID, rows)
 	})
+}
+
+// putSummaries writes rows, except those whose stored row is newer, and keeps the stored counts in step with them.
+func (t *tx) putSummaries(districtID int64, rows []store.Summary) error {
+	changes := map[store.Group]store.Count{}
+	for i := range rows {
+		row := &rows[i]
+		var old store.Count // stays zero if the case has no summary yet
+		if _, err := t.get(&old, sqlSummaryCount, districtID, row.Case[:]); err != nil {
+			return err
+		}
+
+		written, err := t.exec(sqlSummarise,
+			districtID, row.Case[:], row.Seq, row.Edition, sqlstore.OrNever(row.RefreshAt).UnixMicro(),
+			row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month,
+			sqlstore.OrNever(row.Due).UnixMicro(), micros(row.Late), micros(row.Settled), row.SettledLate, row.Found,
+			row.Opened.UnixMicro(), row.Changed.UnixMicro(), row.AwaitsAnswerFrom)
+		if err != nil {
+			return err
+		}
+
+		if written > 0 { // the stored row was not newer
+			addCount(changes, row.Group(), row.Count(), 1)
+			addCount(changes, old.Group, old, -1)
+		}
+	}
+	return t.tally(districtID, changes)
 }
 
 // summariesStatement implements [sqlstore.Dialect.Summaries]. It names the index to use, because
 // the planner has no statistics.
-func summariesStatement(q *store.SummaryQuery) string {
+func summariesStatement(query *store.SummaryQuery) string {
+	onlyOpen := sqlstore.OnlyOpen(query)
+
+	// SQLite uses a partial index only if the statement repeats its condition.
 	var index string
-	switch open := sqlstore.OnlyOpen(q); {
-	case open && q.Order == store.ByDue:
+	switch {
+	case onlyOpen && query.Order == store.ByDue:
 		index = "summary_due where outcome = '' and"
-	case open:
+	case onlyOpen:
 		index = "summary_late where outcome = '' and"
-	case q.Procedure != "":
+	case query.Procedure != "":
 		index = "summary_procedure where"
-	case q.Order == store.ByDue:
+	case query.Order == store.ByDue:
 		index = "sqlite_autoindex_summary_1 where" // the primary key
-	case q.Order == store.ByChange:
+	case query.Order == store.ByChange:
 		index = "summary_changed where"
 	default:
 		index = "summary_opened where"
@@ -284,24 +368,31 @@ func summariesStatement(q *store.SummaryQuery) string {
 	return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary indexed by "+index, 1)
 }
 
-// addCount adds n times c to the count of group g.
-func addCount(to map[store.Group]store.Count, g store.Group, c store.Count, n int64) {
-	sum := to[g]
-	to[g] = store.Count{Cases: sum.Cases + n*c.Cases, Settled: sum.Settled + n*c.Settled, SettledLate: sum.SettledLate + n*c.SettledLate}
+// addCount adds count to the sum of a group if sign is 1, and subtracts it if sign is -1.
+func addCount(sums map[store.Group]store.Count, group store.Group, count store.Count, sign int64) {
+	sum := sums[group]
+	sum.Cases += sign * count.Cases
+	sum.Settled += sign * count.Settled
+	sum.SettledLate += sign * count.SettledLate
+	sums[group] = sum
 }
 
 // tally adds changes, keyed by the finest grouping, to the counts of every stored grouping.
-func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
-	for id, by := range store.StoredGroupings {
+func (t *tx) tally(districtID int64, changes map[store.Group]store.Count) error {
+	for groupingID, grouping := range store.StoredGroupings {
 		sums := map[store.Group]store.Count{}
-		for g, c := range changes {
-			addCount(sums, by.Reduce(g), c, 1)
+		for group, change := range changes {
+			addCount(sums, grouping.Reduce(group), change, 1)
 		}
-		for g, c := range sums {
-			if c == (store.Count{}) {
+
+		for group, sum := range sums {
+			if sum == (store.Count{}) {
 				continue
 			}
-			if _, err := t.exec(sqlTally, district, id, g.Procedure, g.Month, g.Unit, g.Outcome, g.Found, c.Cases, c.Settled, c.SettledLate); err != nil {
+			_, err := t.exec(sqlTally, districtID, groupingID,
+				group.Procedure, group.Month, group.Unit, group.Outcome, group.Found,
+				sum.Cases, sum.Settled, sum.SettledLate)
+			if err != nil {
 				return err
 			}
 		}
