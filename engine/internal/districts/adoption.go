@@ -27,16 +27,17 @@ type Adoption struct {
 	organisation.Adoption
 	// Procedure is the name of the procedure, or [organisation.BaseCalendar] for a calendar.
 	Procedure string `json:"procedure,omitempty"`
-	// From is the version that the district ran when the adoption was decided, and To is the version that it gets.
-	// 0 means that the district does not run the procedure.
+	// From is the version that the district ran when the adoption was decided, or 0 if it ran none.
 	From int `json:"from,omitempty"`
-	To   int `json:"to,omitempty"`
+	// To is the version that the district gets, or 0 if it stops running the procedure.
+	To int `json:"to,omitempty"`
 	// FromEdition is the edition of the calendar that the district had when the adoption was decided. Later
 	// editions sort after earlier ones.
 	FromEdition string `json:"from_edition,omitempty"`
 	// Withdraws is the version that is withdrawn, if one was named.
 	Withdraws int `json:"withdraws,omitempty"`
-	// Act is the same text for all adoptions of one decision or list, which wait for one another. Otherwise it is empty.
+	// Act is the same text for all adoptions of one decision or list, which wait for one another. Otherwise it is
+	// empty.
 	Act string `json:"act,omitempty"`
 }
 
@@ -50,21 +51,32 @@ func (a *Adoption) PlanID(on calendar.Date) string {
 
 // UndoesCommon reports whether the adoption would undo what was decided for all districts. Moving to a later
 // version undoes nothing, unless that version or the whole procedure was withdrawn.
-func (a *Adoption) UndoesCommon(s *register.State) bool {
-	last := s.Timeline.Adoption(a.Procedure)
-	running := s.Timeline.Latest().Version(a.Procedure)
-	switch {
-	case a.IsCommon || last == nil || !last.IsCommon:
+func (a *Adoption) UndoesCommon(state *register.State) bool {
+	last := state.Timeline.Adoption(a.Procedure)
+	lastIsCommon := last != nil && last.IsCommon
+	if a.IsCommon || !lastIsCommon { // one decision for all districts may replace another
 		return false
-	case a.Calendar != nil:
+	}
+	if a.Calendar != nil {
 		return jsonOf(a.Calendar) != jsonOf(last.Calendar)
 	}
-	return a.To < running || a.To > running && (running == 0 || slices.Contains(s.Timeline.Withdrawn(a.Procedure), a.To))
+
+	running := state.Timeline.Latest().Version(a.Procedure)
+	if a.To <= running {
+		return a.To < running
+	}
+	isProcedureWithdrawn := running == 0
+	return isProcedureWithdrawn || slices.Contains(state.Timeline.Withdrawn(a.Procedure), a.To)
 }
 
 // IsOvertaken reports whether a scheduled adoption would undo what the district has adopted since it was scheduled.
-func (a *Adoption) IsOvertaken(s *register.State) bool {
-	return a.UndoesCommon(s) || a.IsBehind(s.LatestCalendar().Data().Edition, s.Timeline.Latest().Version(a.Procedure))
+func (a *Adoption) IsOvertaken(state *register.State) bool {
+	if a.UndoesCommon(state) {
+		return true
+	}
+	edition := state.LatestCalendar().Data().Edition
+	running := state.Timeline.Latest().Version(a.Procedure)
+	return a.IsBehind(edition, running)
 }
 
 // IsBehind reports whether a district has already gone past the adoption. edition is the edition of the district's
@@ -73,106 +85,141 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 	if a.Calendar != nil {
 		return edition != a.FromEdition && edition > a.Calendar.Edition
 	}
-	return running != a.From && (running == 0 || a.To != 0 && running > a.To || a.Withdraws != 0 && running > a.Withdraws)
+	if running == a.From { // nothing has changed since the adoption was decided
+		return false
+	}
+
+	hasStopped := running == 0
+	isPastTarget := a.To != 0 && running > a.To
+	isPastWithdrawn := a.Withdraws != 0 && running > a.Withdraws
+	return hasStopped || isPastTarget || isPastWithdrawn
 }
 
-// RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to each register of a lineage in
-// one transaction, and returns the open cases whose due dates have moved.
+// RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to each register of a lineage
+// in one transaction, and returns the open cases whose due dates have moved.
+//
 // It writes the register of district last, because that register shows whether the work is complete. It
 // returns ErrInvalid if the district can no longer run a version, and ErrConflict if the district's calendar
 // changes during the adoption of a calendar.
-func (svc *Service) RecordAdoptions(ctx context.Context, district string, list []*Adoption, by string) (_ []scheduler.Adjustment, err error) {
-	state, err := svc.Node.Registers.Refresh(ctx, district)
+func (svc *Service) RecordAdoptions(
+	ctx context.Context, district string, list []*Adoption, by string,
+) ([]scheduler.Adjustment, error) {
+	initial, err := svc.Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	var (
-		l    Loaded
-		cal  *calendar.Calendar
+		cal  *calendar.Calendar // nil if procedures are adopted
 		kept keptOverrides
 	)
-	if a := list[0]; a.Calendar != nil {
-		if cal, kept, err = RebasedCalendar(state, a.Calendar); err != nil {
-			return nil, err
-		}
-	}
-	for _, log := range append(state.Timeline.Latest().Continues(), district) {
-		l.registerUpdate, err = svc.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
-			if cal != nil {
-				if log == district && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
-					return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
-				}
-				records, err := s.RecordsForCalendar(cal, list[0].facts(s), by, now)
-				if err != nil {
-					return nil, err
-				}
-				return s.WithOverrides(records, jsonOf(kept), by, now)
-			}
-			var facts []organisation.Fact
-			for _, a := range list {
-				if err := svc.checkStillFits(ctx, s, a); err != nil {
-					return nil, err
-				}
-				facts = append(facts, a.facts(s)...)
-			}
-			return s.RecordsForFacts(facts, by, now)
-		})
+	if base := list[0].Calendar; base != nil {
+		cal, kept, err = RebasedCalendar(initial, base)
 		if err != nil {
 			return nil, err
 		}
-		if log != district {
-			l.Continued = append(l.Continued, l.registerUpdate)
+	}
+
+	var loaded Loaded
+	for _, log := range append(initial.Timeline.Latest().Continues(), district) {
+		changes := func(state *register.State, now time.Time) ([]register.Record, error) {
+			if cal == nil {
+				return svc.recordsForVersions(ctx, state, list, by, now)
+			}
+
+			// cal has the hours and closures that were read above, and would undo a change made since.
+			if log == district && state.LatestCalendar().Version() != initial.LatestCalendar().Version() {
+				return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
+			}
+			records, err := state.RecordsForCalendar(cal, list[0].facts(state), by, now)
+			if err != nil {
+				return nil, err
+			}
+			return state.WithOverrides(records, jsonOf(kept), by, now)
+		}
+
+		update, err := svc.AppendToRegister(ctx, log, changes)
+		if err != nil {
+			return nil, err
+		}
+		if log == district {
+			loaded.registerUpdate = update
+		} else {
+			loaded.Continued = append(loaded.Continued, update)
 		}
 	}
-	err = svc.correctCases(ctx, &l)
-	return l.Adjusted, err
+
+	err = svc.correctCases(ctx, &loaded)
+	return loaded.Adjusted, err
 }
 
-// AdoptionObstacle returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
-// no obstacle, or if the adoption is nil or has been overtaken.
-func (svc *Service) AdoptionObstacle(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
-	if a == nil || a.IsOvertaken(s) {
+// recordsForVersions returns the records with which a register adopts versions of procedures. It returns ErrInvalid
+// if the district cannot run one of them.
+func (svc *Service) recordsForVersions(
+	ctx context.Context, state *register.State, adoptions []*Adoption, by string, now time.Time,
+) ([]register.Record, error) {
+	var facts []organisation.Fact
+	for _, adoption := range adoptions {
+		if err := svc.checkStillFits(ctx, state, adoption); err != nil {
+			return nil, err
+		}
+		facts = append(facts, adoption.facts(state)...)
+	}
+	return state.RecordsForFacts(facts, by, now)
+}
+
+// AdoptionObstacle returns the reason why a district cannot take a scheduled adoption. It returns the zero text if
+// there is no obstacle, or if the adoption is nil or has been overtaken.
+func (svc *Service) AdoptionObstacle(ctx context.Context, state *register.State, a *Adoption) (i18n.Text, error) {
+	if a == nil || a.IsOvertaken(state) {
 		return i18n.Text{}, nil
 	}
-	err := svc.checkStillFits(ctx, s, a)
+
+	err := svc.checkStillFits(ctx, state, a)
 	if errors.Is(err, errs.ErrInvalid) {
 		return i18n.ErrorText(err), nil
 	}
 	return i18n.Text{}, err
 }
 
-// ObstaclesText says in one line what keeps a district from running the version p.
-func ObstaclesText(o source.Obstacles, p catalogue.Published) i18n.Text {
+// ObstaclesText says in one line what keeps a district from running a version of a procedure.
+func ObstaclesText(obstacles source.Obstacles, version catalogue.Published) i18n.Text {
 	var parts []i18n.Text
-	add := func(roles []string, msg i18n.Msg) {
-		var all match.Candidates
+	addRoles := func(roles []string, msg i18n.Msg) {
+		var titled match.Candidates
 		for _, role := range roles {
-			all.Add(role, false, p.Role(role).Title)
+			titled.Add(role, false, version.Role(role).Title)
 		}
-		if len(all) > 0 {
-			parts = append(parts, i18n.T(msg, all.List(len(all))))
+		if len(titled) > 0 {
+			parts = append(parts, i18n.T(msg, titled.List(len(titled))))
 		}
 	}
-	add(o.Unbound, "bind to a unit where someone has the role: %v")
-	add(o.Vacant, "give to an officer: %v")
-	return i18n.Join(append(parts, o.Others...), "; ")
+
+	addRoles(obstacles.Unbound, "bind to a unit where someone has the role: %v")
+	addRoles(obstacles.Vacant, "give to an officer: %v")
+	return i18n.Join(append(parts, obstacles.Others...), "; ")
 }
 
 // facts returns the changes that the adoption makes to a register.
-func (a *Adoption) facts(s *register.State) (facts []organisation.Fact) {
-	running := s.Timeline.Latest().Version(a.Procedure)
-	mark := a.Adoption
-	last := s.Timeline.Adoption(a.Procedure)
+func (a *Adoption) facts(state *register.State) (facts []organisation.Fact) {
+	changesVersion := state.Timeline.Latest().Version(a.Procedure) != a.To
+
+	// A procedure that was once decided for all districts stays so. IsEverywhere is about the version in
+	// force, so it lasts only as long as that version.
+	adopted := a.Adoption
+	last := state.Timeline.Adoption(a.Procedure)
 	if last != nil {
-		mark.IsCommon = mark.IsCommon || last.IsCommon
-		mark.IsEverywhere = mark.IsEverywhere || last.IsEverywhere && running == a.To
+		isStillEverywhere := last.IsEverywhere && !changesVersion
+		adopted.IsCommon = adopted.IsCommon || last.IsCommon
+		adopted.IsEverywhere = adopted.IsEverywhere || isStillEverywhere
 	}
-	if last == nil || jsonOf(last) != jsonOf(mark) {
-		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(mark)})
+	if last == nil || jsonOf(last) != jsonOf(adopted) {
+		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(adopted)})
 	}
-	if running != a.To {
+
+	if changesVersion {
 		version := organisation.Fact{Kind: organisation.ProcedureFact, Key: a.Procedure}
-		if a.To != 0 {
+		if a.To != 0 { // a fact without a body removes the procedure
 			version.Body = jsonOf(a.To)
 		}
 		facts = append(facts, version)
@@ -188,94 +235,116 @@ func jsonOf(v any) string {
 
 // checkStillFits returns ErrInvalid if a district can no longer run the version for which it was checked. A role
 // that has fallen vacant is no obstacle, just as it is none under the version in force.
-func (svc *Service) checkStillFits(ctx context.Context, s *register.State, a *Adoption) error {
-	org := s.Timeline.Latest()
+func (svc *Service) checkStillFits(ctx context.Context, state *register.State, a *Adoption) error {
+	org := state.Timeline.Latest()
 	if a.To == 0 || a.To == org.Version(a.Procedure) {
 		return nil
 	}
-	p, err := svc.Procedure(ctx, a.Procedure, a.To)
-	if errors.Is(err, errs.ErrNotFound) { // the district has come from another database, with only the versions that it has run
-		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
+
+	published, err := svc.Procedure(ctx, a.Procedure, a.To)
+	if errors.Is(err, errs.ErrNotFound) {
+		// The district has come from another database, with only the versions that it has run.
+		message := i18n.T("version %d of «%s» has to wait until it is published here", a.To, a.Procedure)
+		return &errs.Error{Kind: errs.ErrInvalid, Message: message}
 	}
 	if err != nil {
 		return err
 	}
-	o := source.CheckAdoption(org, p.Machine, p.Definition)
-	if len(o.Unbound)+len(o.Others) == 0 {
+
+	obstacles := source.CheckAdoption(org, published.Machine, published.Definition)
+	if len(obstacles.Unbound) == 0 && len(obstacles.Others) == 0 {
 		return nil
 	}
-	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("version %d of «%v» has to wait; %v", a.To, p.Title, ObstaclesText(o, p))}
+	message := i18n.T("version %d of «%v» has to wait; %v", a.To, published.Title, ObstaclesText(obstacles, published))
+	return &errs.Error{Kind: errs.ErrInvalid, Message: message}
 }
 
 // applyAdoptions records scheduled adoptions that [leadingBatch] has grouped, in the lineage to which their district
 // belongs by now, and removes their plans. An adoption that is held up stays scheduled, with the others of its act.
+// The error then gives the first obstacle, even if other adoptions were applied.
 func (svc *Service) applyAdoptions(ctx context.Context, plans []Plan) (applied bool, err error) {
 	state, err := svc.lineageRegister(ctx, plans[0].District)
 	if err != nil {
 		return false, err
 	}
-	var (
-		list   []*Adoption
-		done   []Plan
-		heldUp error
-		waits  = map[string]bool{} // by act, or by plan for an adoption that stands alone
-	)
-	for _, p := range plans {
-		if !p.Adoption.IsOvertaken(state) {
-			if err := svc.checkStillFits(ctx, state, p.Adoption); err != nil {
-				heldUp = cmp.Or(heldUp, err)
-				waits[cmp.Or(p.Adoption.Act, p.ID)] = true
-			}
-		}
-	}
-	for _, p := range plans {
-		if waits[cmp.Or(p.Adoption.Act, p.ID)] {
+
+	// An adoption that belongs to no act waits alone, under the id of its plan.
+	groupOf := func(p Plan) string { return cmp.Or(p.Adoption.Act, p.ID) }
+	waiting := map[string]bool{}
+	var firstObstacle error
+	for _, plan := range plans {
+		if plan.Adoption.IsOvertaken(state) {
 			continue
 		}
-		if done = append(done, p); !p.Adoption.IsOvertaken(state) {
-			list = append(list, p.Adoption)
+		if err := svc.checkStillFits(ctx, state, plan.Adoption); err != nil {
+			firstObstacle = cmp.Or(firstObstacle, err)
+			waiting[groupOf(plan)] = true
 		}
 	}
-	if len(list) > 0 {
-		_, err = svc.RecordAdoptions(ctx, state.District, list, plans[0].By)
+
+	// The plan of an overtaken adoption is removed like the others, but the adoption is not recorded.
+	var (
+		done     []Plan
+		toRecord []*Adoption
+	)
+	for _, plan := range plans {
+		if waiting[groupOf(plan)] {
+			continue
+		}
+		done = append(done, plan)
+		if !plan.Adoption.IsOvertaken(state) {
+			toRecord = append(toRecord, plan.Adoption)
+		}
 	}
-	if err != nil {
-		return err == nil && len(done) > 0, cmp.Or(err, heldUp)
+
+	by := plans[0].By
+	if len(toRecord) > 0 {
+		if _, err := svc.RecordAdoptions(ctx, state.District, toRecord, by); err != nil {
+			return false, err
+		}
 	}
-	err = svc.ReplacePlans(ctx, done, nil, plans[0].By)
-	return err == nil && len(done) > 0, cmp.Or(err, heldUp)
+	if err := svc.ReplacePlans(ctx, done, nil, by); err != nil {
+		return false, err
+	}
+	return len(done) > 0, firstObstacle
 }
 
 // leadingBatch returns the plans at the start of a list that are recorded together: one file, one calendar, or the
 // adoptions of different procedures that one author has scheduled for one district and time.
 func leadingBatch(plans []Plan) []Plan {
-	first, seen := &plans[0], map[string]bool{}
-	for i, p := range plans {
-		a := p.Adoption
-		if a == nil || a.Calendar != nil || seen[a.Procedure] || p.District != first.District || p.By != first.By || !p.At.Equal(first.At) {
-			return plans[:max(i, 1)]
+	first := &plans[0]
+	seen := map[string]bool{} // by procedure
+	for i, plan := range plans {
+		adoption := plan.Adoption
+		standsAlone := adoption == nil || adoption.Calendar != nil
+		matchesFirst := plan.District == first.District && plan.By == first.By && plan.At.Equal(first.At)
+		if standsAlone || !matchesFirst || seen[adoption.Procedure] {
+			return plans[:max(i, 1)] // a file or a calendar at the start is a batch of its own
 		}
-		seen[a.Procedure] = true
+		seen[adoption.Procedure] = true
 	}
 	return plans
 }
 
 // checkKeepsSchedule returns ErrInvalid if a file would hold up a scheduled adoption. An adoption that is already
 // held up does not count, so that the district can still make other changes.
-func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
-	for _, log := range append([]string{f.District}, f.Continues...) {
+func (o *organisations) checkKeepsSchedule(file *checkedFile) error {
+	for _, log := range append([]string{file.District}, file.Continues...) {
 		if o.find(log) == nil {
 			continue
 		}
+
 		plans, err := o.service.Plans(o.ctx, log)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
 		for i := range plans {
-			if a := plans[i].Adoption; a == nil || a.To == 0 {
+			plan := &plans[i]
+			adoptsVersion := plan.Adoption != nil && plan.Adoption.To != 0
+			if !adoptsVersion {
 				continue
 			}
-			if err := o.service.checkKeepsPlan(o.ctx, f, &plans[i]); err != nil {
+			if err := o.service.checkKeepsPlan(o.ctx, file, plan); err != nil {
 				return errmap.Wrap(err)
 			}
 		}
@@ -284,46 +353,61 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 }
 
 // checkKeepsPlan is checkKeepsSchedule for one plan.
-func (svc *Service) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) error {
-	before, err := svc.lineageRegister(ctx, p.District)
+func (svc *Service) checkKeepsPlan(ctx context.Context, file *checkedFile, plan *Plan) error {
+	before, err := svc.lineageRegister(ctx, plan.District)
 	if err != nil {
 		return err
 	}
-	if why, err := svc.AdoptionObstacle(ctx, before, p.Adoption); err != nil || !why.IsZero() {
-		return err
-	}
-	_, after, _, err := svc.tryFile(ctx, f, f.District)
+	obstacle, err := svc.AdoptionObstacle(ctx, before, plan.Adoption)
 	if err != nil {
 		return err
 	}
-	why, err := svc.AdoptionObstacle(ctx, after, p.Adoption)
-	if err != nil || why.IsZero() {
+	if !obstacle.IsZero() { // the adoption is held up with or without the file
+		return nil
+	}
+
+	trial, err := svc.tryFile(ctx, file, file.District)
+	if err != nil {
 		return err
 	}
+	obstacle, err = svc.AdoptionObstacle(ctx, trial.after, plan.Adoption)
+	if err != nil {
+		return err
+	}
+	if obstacle.IsZero() {
+		return nil
+	}
+
+	date := before.Zone().FormatDate(plan.Date())
 	return &errs.Error{
-		Kind: errs.ErrInvalid, Message: i18n.T("this change would hold up what is scheduled for %s: %v", before.Zone().FormatDate(p.Date()), why),
-		Hint: i18n.T("begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
+		Kind:    errs.ErrInvalid,
+		Message: i18n.T("this change would hold up what is scheduled for %s: %v", date, obstacle),
+		Hint:    i18n.T("begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
 }
 
 // scheduleWarnings warns of each scheduled adoption that the lineage of a recorded file cannot take.
-func (svc *Service) scheduleWarnings(ctx context.Context, file source.DistrictFile) (warnings source.Faults, err error) {
+func (svc *Service) scheduleWarnings(ctx context.Context, file source.DistrictFile) (source.Faults, error) {
 	state, err := svc.Register(ctx, file.District)
 	if err != nil {
 		return nil, err
 	}
+
+	var warnings source.Faults
 	for _, log := range append([]string{file.District}, file.Continues...) {
 		plans, err := svc.Plans(ctx, log)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		for _, p := range plans {
-			why, err := svc.AdoptionObstacle(ctx, state, p.Adoption)
+
+		for _, plan := range plans {
+			obstacle, err := svc.AdoptionObstacle(ctx, state, plan.Adoption)
 			if err != nil {
 				return nil, err
 			}
-			if !why.IsZero() {
-				warnings = append(warnings, file.Warning("roles", i18n.T("scheduled for %s, but %v", state.Zone().FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
+			if !obstacle.IsZero() {
+				date := state.Zone().FormatDate(state.LatestCalendar().DateOf(plan.At))
+				warnings = append(warnings, file.Warning("roles", i18n.T("scheduled for %s, but %v", date, obstacle)))
 			}
 		}
 	}

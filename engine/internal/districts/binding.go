@@ -16,7 +16,8 @@ import (
 // it, or to a unit of another district.
 func IsStaffed(org *organisation.View, procedure, role string) bool {
 	return slices.ContainsFunc(org.BoundUnits(procedure, role), func(unit string) bool {
-		return strings.Contains(unit, ":") || len(org.OfficersInRole(unit, role)) > 0
+		isForeign := strings.Contains(unit, ":") // as in "district:unit"
+		return isForeign || len(org.OfficersInRole(unit, role)) > 0
 	})
 }
 
@@ -34,15 +35,18 @@ func vacantRole(org *organisation.View, m *procedure.Machine) string {
 // belongs to the continuing district.
 func (o *organisations) currentUnit(unit, district string) string {
 	for {
-		owner, own, foreign := strings.Cut(unit, ":")
-		if !foreign {
+		owner, id, isForeign := strings.Cut(unit, ":")
+		if !isForeign {
 			return unit
 		}
 		org := o.find(owner)
 		if org == nil || org.ContinuedBy() == "" {
 			return unit
 		}
-		if unit = org.CurrentUnit(own); org.ContinuedBy() != district {
+
+		// Follow one merger. The continuing district may have been continued in turn.
+		unit = org.CurrentUnit(id)
+		if org.ContinuedBy() != district {
 			unit = org.ContinuedBy() + ":" + unit
 		}
 	}
@@ -51,9 +55,10 @@ func (o *organisations) currentUnit(unit, district string) string {
 // currentUnits applies currentUnit to a binding, and drops duplicates.
 func (o *organisations) currentUnits(units []string, district string) []string {
 	var list []string
-	for _, u := range units {
-		if u = o.currentUnit(u, district); !slices.Contains(list, u) {
-			list = append(list, u)
+	for _, unit := range units {
+		current := o.currentUnit(unit, district)
+		if !slices.Contains(list, current) {
+			list = append(list, current)
 		}
 	}
 	return list
@@ -61,14 +66,15 @@ func (o *organisations) currentUnits(units []string, district string) []string {
 
 // updateBindings replaces the units of other districts in a file's bindings with their current names.
 func (o *organisations) updateBindings(file *organisation.File) {
-	bindings := func(list []organisation.Binding) {
-		for i := range list {
-			list[i].Units = o.currentUnits(list[i].Units, file.District)
+	update := func(bindings []organisation.Binding) {
+		for i := range bindings {
+			bindings[i].Units = o.currentUnits(bindings[i].Units, file.District)
 		}
 	}
-	bindings(file.Roles)
+
+	update(file.Roles)
 	for _, p := range file.Procedures {
-		bindings(p.Roles)
+		update(p.Roles)
 	}
 }
 
@@ -78,36 +84,45 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.service.AllMetadata(o.ctx)
+	lineages, err := o.service.AllMetadata(o.ctx)
 	if err != nil {
 		return err
 	}
-	for _, district := range all {
-		name := district.District
-		if name == file.District || !slices.ContainsFunc(file.Continues, func(gone string) bool { return slices.Contains(district.Bound, gone) }) {
+
+	for _, other := range lineages {
+		isBound := func(continued string) bool { return slices.Contains(other.Bound, continued) }
+		if other.District == file.District || !slices.ContainsFunc(file.Continues, isBound) {
 			continue
 		}
-		_, err = o.service.AppendToRegister(o.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {
-			changes, err := o.redirectedBindings(s.Timeline.Facts(), name, file.Continues)
-			if err != nil || len(changes) == 0 {
+
+		rebind := func(state *register.State, now time.Time) ([]register.Record, error) {
+			changes, err := o.redirectedBindings(state.Timeline.Facts(), other.District, file.Continues)
+			if err != nil {
 				return nil, err
 			}
-			return s.RecordsForFacts(changes, by, now)
-		})
-		if err != nil {
+			if len(changes) == 0 {
+				return nil, nil
+			}
+			return state.RecordsForFacts(changes, by, now)
+		}
+		if _, err := o.service.AppendToRegister(o.ctx, other.District, rebind); err != nil {
 			return err
 		}
 	}
 	return errmap.Wrap(o.err)
 }
 
-// redirectedBindings returns new facts for those bindings of a district that name units of the districts in gone.
-func (o *organisations) redirectedBindings(facts []organisation.Fact, district string, gone []string) (changes []organisation.Fact, err error) {
+// redirectedBindings returns new facts for those bindings of a district that name units of the continued districts.
+func (o *organisations) redirectedBindings(
+	facts []organisation.Fact, district string, continued []string,
+) (changes []organisation.Fact, err error) {
 	for _, fact := range facts {
+		// The body of a binding is a JSON list, in which a unit of another district reads "district:unit".
 		isBound := func(name string) bool { return strings.Contains(fact.Body, `"`+name+":") }
-		if fact.Kind != organisation.BindingFact || !slices.ContainsFunc(gone, isBound) {
+		if fact.Kind != organisation.BindingFact || !slices.ContainsFunc(continued, isBound) {
 			continue
 		}
+
 		units, err := organisation.ParseBody[[]string](fact.Body)
 		if err != nil {
 			return nil, err

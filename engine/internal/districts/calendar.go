@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and closures,
-// and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
-// ErrInvalid.
+// RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and
+// closures, and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the
+// error is ErrInvalid.
 func RebasedCalendar(district *register.State, data *calendar.Data) (*calendar.Calendar, keptOverrides, error) {
 	kept, err := overridesOf(district)
 	if err != nil {
@@ -53,14 +53,15 @@ func overridesOf(s *register.State) (kept keptOverrides, err error) {
 // counterWarnings tells the author of a file that the counter hours of its calendar are not working time.
 func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Faults {
 	var days calendar.Weekdays
-	for _, s := range cal.Data().Counter {
-		if len(s.Hours) > 0 {
-			days |= s.Days
+	for _, session := range cal.Data().Counter {
+		if len(session.Hours) > 0 {
+			days |= session.Days
 		}
 	}
 	if days == 0 {
 		return nil
 	}
+
 	note := i18n.T("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
 	return source.Faults{file.Warning("sessions", note)}
 }
@@ -73,43 +74,71 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 //   - a calendar of the same name that was beside an earlier file;
 //   - the calendar from Config.Calendars.
 func (svc *Service) loadCalendar(
-	f *organisation.File, local source.Lookup, adopted *calendar.Data,
-) (_ *calendar.Calendar, kept keptOverrides, err error) {
+	file *organisation.File, local source.Lookup, adopted *calendar.Data,
+) (*calendar.Calendar, keptOverrides, error) {
 	if adopted != nil {
-		return withOverrides(adopted, f.Overrides())
+		return withOverrides(adopted, file.Overrides())
 	}
-	if state := svc.Node.Registers.Cached(f.District); state != nil && state.LatestCalendar() != nil {
-		if kept, err = overridesOf(state); err != nil {
-			return nil, kept, err
-		}
-	}
-	find := svc.config.Calendars
-	isOwn := kept.Base != nil && kept.Name == f.Calendar
-	if isOwn {
-		find = func(string) (*calendar.Calendar, error) { return calendar.New(*kept.Base) }
-	}
-	if local != nil {
-		if b, err := local(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
-			find = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }
-			isOwn = true
-		}
-	}
-	if find == nil {
-		return nil, kept, errs.New(errs.ErrInvalid, "no calendars are configured").
-			WithHint("set Config.Calendars")
-	}
-	base, err := find(f.Calendar)
+
+	base, isOwn, err := svc.findBaseCalendar(file, local)
 	if err != nil {
-		return nil, kept, errs.Invalid(err)
+		return nil, keptOverrides{}, err
 	}
-	cal, err := base.WithOverrides(f.Overrides())
+	cal, err := base.WithOverrides(file.Overrides())
 	if err != nil {
-		return nil, kept, errs.Invalid(err)
+		return nil, keptOverrides{}, errs.Invalid(err)
 	}
-	if kept = (keptOverrides{Version: cal.Version(), Name: f.Calendar, Overrides: f.Overrides()}); isOwn {
+
+	kept := keptOverrides{Version: cal.Version(), Name: file.Calendar, Overrides: file.Overrides()}
+	if isOwn { // a later file may come without the calendar beside it
 		kept.Base = new(base.Data())
 	}
 	return cal, kept, nil
+}
+
+// findBaseCalendar returns the base calendar that a district file names. isOwn reports that the calendar is beside
+// this file or was beside an earlier one, and so does not come from Config.Calendars.
+func (svc *Service) findBaseCalendar(
+	file *organisation.File, local source.Lookup,
+) (base *calendar.Calendar, isOwn bool, err error) {
+	var earlier keptOverrides
+	if state := svc.Node.Registers.Cached(file.District); state != nil && state.LatestCalendar() != nil {
+		earlier, err = overridesOf(state)
+		if err != nil {
+			return nil, false, err
+		}
+	}
+
+	text, isBeside := calendarBeside(file.Calendar, local)
+	wasBeside := earlier.Base != nil && earlier.Name == file.Calendar
+	switch {
+	case isBeside:
+		base, err = source.Calendar(file.Calendar+".yaml", text)
+	case wasBeside:
+		base, err = calendar.New(*earlier.Base)
+	case svc.config.Calendars != nil:
+		base, err = svc.config.Calendars(file.Calendar)
+	default:
+		return nil, false, errs.New(errs.ErrInvalid, "no calendars are configured").
+			WithHint("set Config.Calendars")
+	}
+	if err != nil {
+		return nil, false, errs.Invalid(err)
+	}
+	return base, isBeside || wasBeside, nil
+}
+
+// calendarBeside returns the text of the calendar of that name among the files beside a district file. A file that
+// cannot be read, or is no calendar, counts as not found. local may be nil.
+func calendarBeside(name string, local source.Lookup) (text []byte, found bool) {
+	if local == nil {
+		return nil, false
+	}
+	text, err := local(name)
+	if err != nil {
+		return nil, false
+	}
+	return text, source.KindOf(text) == source.KindCalendar
 }
 
 // withOverrides returns an adopted base calendar with a district's overrides, and the description of the result.
@@ -128,17 +157,22 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 // adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names
 // another calendar, or has a later edition beside it.
 func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calendar.Data, warnings source.Faults) {
-	if base = file.Inherited[organisation.BaseCalendar].Calendar; base == nil {
+	base = file.Inherited[organisation.BaseCalendar].Calendar
+	if base == nil {
 		return nil, nil
 	}
-	var named *calendar.Calendar
-	if local != nil {
-		if b, err := local(file.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
-			named, _ = source.Calendar(file.Calendar, b)
-		}
+
+	var beside *calendar.Calendar
+	if text, found := calendarBeside(file.Calendar, local); found {
+		beside, _ = source.Calendar(file.Calendar, text) // it is not going to be used, so its faults do not matter
 	}
-	if file.Calendar != base.Name || named != nil && named.Data().Edition >= base.Edition && named.JSON() != jsonOf(base) {
-		warnings = append(warnings, file.Warning("calendar", i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", CalendarEdition(*base))))
+
+	namesAnother := file.Calendar != base.Name
+	bringsNewer := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
+	if namesAnother || bringsNewer {
+		edition := CalendarEdition(*base)
+		note := i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", edition)
+		warnings = append(warnings, file.Warning("calendar", note))
 	}
 	return base, warnings
 }

@@ -19,7 +19,9 @@ import (
 // Publish stores procedure files and the child procedures that they need, all or none. faults are faults that the
 // caller has already found. Files with faults give an ErrInvalid that carries the caller's faults, followed by
 // those of the files.
-func (svc *Service) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]catalogue.Published, error) {
+func (svc *Service) Publish(
+	ctx context.Context, files []source.File, faults ...source.Fault,
+) ([]catalogue.Published, error) {
 	compiled, put, err := svc.Node.Machines.Prepare(ctx, files, Beside(files...), svc.config.Procedures, faults...)
 	if err != nil {
 		return nil, errmap.WrapFileError(err)
@@ -34,11 +36,14 @@ func (svc *Service) Publish(ctx context.Context, files []source.File, faults ...
 // unknown name.
 func Beside(files ...source.File) source.Lookup {
 	return func(name string) ([]byte, error) {
-		for _, f := range files {
-			if f.Beside == nil {
+		for _, file := range files {
+			if file.Beside == nil {
 				continue
 			}
-			if text, err := f.Beside(name); text != nil {
+
+			// An error without a text does not end the search, because the name may be beside another file.
+			text, err := file.Beside(name)
+			if text != nil {
 				return text, err
 			}
 		}
@@ -52,26 +57,33 @@ func (svc *Service) Procedure(ctx context.Context, name string, version int) (ca
 	missing := i18n.T("the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
 		missing = i18n.T("the store has no procedure «%s»", name)
-		var err error
-		if version, err = svc.highestVersion(ctx, name); err != nil {
+		highest, err := svc.highestVersion(ctx, name)
+		if err != nil {
 			return catalogue.Published{}, errmap.Wrap(err)
 		}
+		version = highest
 	}
-	p, err := svc.Node.Machines.Find(ctx, name, version)
-	return p, errmap.NotFound(err, &errs.Error{Kind: errs.ErrNotFound, Message: missing, Noun: errs.NounProcedure})
+
+	published, err := svc.Node.Machines.Find(ctx, name, version)
+	notFound := &errs.Error{Kind: errs.ErrNotFound, Message: missing, Noun: errs.NounProcedure}
+	return published, errmap.NotFound(err, notFound)
 }
 
 // highestVersion returns the highest published version of a procedure, or 0. That of an opinion is the highest
 // version of its parent that asks for it.
 func (svc *Service) highestVersion(ctx context.Context, name string) (int, error) {
+	// If the store fails, Versions still returns the versions that are cached, and one of them may do.
 	parent, _ := procedure.SplitOpinion(name)
-	versions, err := svc.Node.Machines.Versions(ctx, parent)
+	versions, readErr := svc.Node.Machines.Versions(ctx, parent)
+
 	for _, version := range slices.Backward(versions) {
-		if _, err := svc.Node.Machines.Find(ctx, name, version); !errors.Is(err, store.ErrNotFound) {
-			return version, err
+		_, err := svc.Node.Machines.Find(ctx, name, version)
+		if errors.Is(err, store.ErrNotFound) {
+			continue
 		}
+		return version, err
 	}
-	return 0, err
+	return 0, readErr
 }
 
 // Procedures returns the procedures that a district runs, sorted by name, in the version that new cases get.
@@ -88,11 +100,13 @@ func (svc *Service) Procedures(ctx context.Context, org *organisation.View) (run
 
 // FindCycles finds the documents of m that nobody can obtain for the first time, given the
 // versions that a district runs.
-func (svc *Service) FindCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+func (svc *Service) FindCycles(
+	ctx context.Context, org *organisation.View, m *procedure.Machine,
+) ([]procedure.DependencyCycle, error) {
 	latest := svc.newLatestVersions(ctx)
-	found := m.DependencyCycles(func(name string) *procedure.Machine {
+	find := func(name string) *procedure.Machine {
 		version := org.Version(name)
-		if version == 0 {
+		if version == 0 { // the district does not run it
 			return latest.find(name)
 		}
 		own, err := svc.Node.Machines.Find(ctx, name, version)
@@ -100,35 +114,55 @@ func (svc *Service) FindCycles(ctx context.Context, org *organisation.View, m *p
 			latest.err = err
 		}
 		return own.Machine
-	})
-	return found, errmap.Wrap(latest.err)
+	}
+
+	cycles := m.DependencyCycles(find)
+	return cycles, errmap.Wrap(latest.err)
 }
 
-// FindProcedureFile returns the file of the procedure version p, or the zero File if there is none. It tries local,
+// FindProcedureFile returns the file of a procedure version, or the zero File if there is none. It tries local,
 // which may be nil, and then Config.Procedures. Its only error is a *source.DuplicateError.
-func (svc *Service) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
-	for _, try := range []struct {
-		look source.Lookup
-		name string
-	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {svc.config.Procedures, p.Name}} {
-		if try.look == nil {
+func (svc *Service) FindProcedureFile(wanted organisation.Procedure, local source.Lookup) (source.File, error) {
+	places := []struct {
+		lookup source.Lookup
+		name   string
+	}{
+		{local, wanted.Name + "@" + strconv.Itoa(wanted.Version)},
+		{local, wanted.Name},
+		{svc.config.Procedures, wanted.Name},
+	}
+
+	for _, place := range places {
+		if place.lookup == nil {
 			continue
 		}
-		b, err := try.look(try.name)
+		text, err := place.lookup(place.name)
 		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
 			return source.File{}, err
 		}
-		if err != nil || b == nil {
+		if err != nil {
 			continue
 		}
-		f := source.File{Name: p.Name, Text: b}
-		name, version := svc.Node.Machines.Declares(f)
-		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
-		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
-			return f, nil
+
+		file := source.File{Name: wanted.Name, Text: text}
+		if text != nil && svc.mayBeFileOf(file, wanted) {
+			return file, nil
 		}
 	}
 	return source.File{}, nil
+}
+
+// mayBeFileOf reports whether a file declares the wanted version. It also accepts a procedure file whose name or
+// version cannot be read, because the faults of that file must not hide behind another file.
+func (svc *Service) mayBeFileOf(file source.File, wanted organisation.Procedure) bool {
+	name, version := svc.Node.Machines.Declares(file)
+	if name == wanted.Name && version == wanted.Version {
+		return true
+	}
+
+	lacksName := name == ""
+	lacksVersion := name == wanted.Name && version == 0
+	return (lacksName || lacksVersion) && source.KindOf(file.Text) == source.KindProcedure
 }
 
 // DeclaredVersion returns the version in the file that find has for a procedure, or 0 if it has none. find may be
@@ -138,13 +172,18 @@ func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
 		return 0
 	}
 	text, err := find(name)
-	if err != nil || text == nil {
+	if err != nil {
 		return 0
 	}
-	if h := source.ReadHeading(text); h.Name == name {
-		return h.Version
+	if text == nil {
+		return 0
 	}
-	return 0
+
+	heading := source.ReadHeading(text)
+	if heading.Name != name {
+		return 0
+	}
+	return heading.Version
 }
 
 // latestVersions finds the highest published version of the procedures that a district does not run itself. It
@@ -161,14 +200,16 @@ func (l *latestVersions) find(name string) *procedure.Machine {
 	if l.rulesHashes == nil {
 		l.rulesHashes, l.err = l.service.Node.Machines.Latest(l.ctx)
 	}
-	if l.rulesHashes[name] == "" {
+	rulesHash := l.rulesHashes[name]
+	if rulesHash == "" {
 		return nil
 	}
-	m, err := l.service.Node.Machines.Get(l.ctx, l.rulesHashes[name])
+
+	machine, err := l.service.Node.Machines.Get(l.ctx, rulesHash)
 	if err != nil {
 		l.err = err
 	}
-	return m
+	return machine
 }
 
 func (svc *Service) newLatestVersions(ctx context.Context) *latestVersions {
@@ -179,30 +220,36 @@ func (svc *Service) newLatestVersions(ctx context.Context) *latestVersions {
 // Config.Procedures, and then the store. A missing version is left for the checks of the file to report. Once the
 // file has passed those checks, the caller calls publish to store the new versions.
 func (svc *Service) compileProcedures(
-	ctx context.Context, f *organisation.File, local source.Lookup,
+	ctx context.Context, district *organisation.File, local source.Lookup,
 ) (found map[string]catalogue.Published, publish func(context.Context) error, err error) {
 	found = map[string]catalogue.Published{}
-	var files []source.File
-	for _, p := range f.Procedures {
-		if _, seen := found[p.Name]; seen {
+	var toCompile []source.File
+	for _, wanted := range district.Procedures {
+		if _, seen := found[wanted.Name]; seen {
 			continue
 		}
-		file, err := svc.FindProcedureFile(p, local)
+
+		file, err := svc.FindProcedureFile(wanted, local)
 		if err != nil {
 			return nil, nil, err
 		}
 		if file.Text != nil {
-			files, found[p.Name] = append(files, file), catalogue.Published{}
+			toCompile = append(toCompile, file)
+			found[wanted.Name] = catalogue.Published{} // marks the name as seen until the file is compiled
 			continue
 		}
-		published, err := svc.Node.Machines.Find(ctx, p.Name, p.Version)
-		if err == nil {
-			found[p.Name] = published
-		} else if !errors.Is(err, store.ErrNotFound) {
+
+		published, err := svc.Node.Machines.Find(ctx, wanted.Name, wanted.Version)
+		if errors.Is(err, store.ErrNotFound) {
+			continue
+		}
+		if err != nil {
 			return nil, nil, err
 		}
+		found[wanted.Name] = published
 	}
-	compiled, publish, err := svc.Node.Machines.Prepare(ctx, files, local, svc.config.Procedures)
+
+	compiled, publish, err := svc.Node.Machines.Prepare(ctx, toCompile, local, svc.config.Procedures)
 	if err != nil {
 		return nil, nil, err
 	}

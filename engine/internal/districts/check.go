@@ -39,48 +39,58 @@ type checkedFile struct {
 
 // result returns the result of loading the file, as far as it is known from the check alone.
 func (f *checkedFile) result() Loaded {
-	return Loaded{registerUpdate: registerUpdate{District: f.District}, Calendar: f.calendar.Version(), Warnings: f.warnings}
+	return Loaded{
+		registerUpdate: registerUpdate{District: f.District},
+		Calendar:       f.calendar.Version(),
+		Warnings:       f.warnings,
+	}
 }
 
 // checkFile parses a district file and checks it against the store. It writes nothing.
-func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOptions) (_ *checkedFile, err error) {
-	f := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
+func (svc *Service) checkFile(ctx context.Context, file source.File, opts LoadOptions) (*checkedFile, error) {
+	checked := &checkedFile{DistrictFile: source.District(file.Name, file.Text), opts: opts}
 	if opts.Amend != nil {
-		opts.Amend(&f.DistrictFile)
+		opts.Amend(&checked.DistrictFile)
 	}
 	orgs := &organisations{service: svc, ctx: ctx}
-	orgs.updateBindings(f.File)
-	f.before = orgs.find(f.District)
-	procedures, err := orgs.checkProcedures(f, file.Beside)
+	orgs.updateBindings(checked.File)
+	checked.before = orgs.find(checked.District)
+
+	// This reports the faults of the file itself. The later checks need a valid file.
+	procedures, err := orgs.checkProcedures(checked, file.Beside)
 	if err != nil {
 		return nil, err
 	}
-	if err := orgs.checkAuthor(f); err != nil {
+	if err := orgs.checkAuthor(checked); err != nil {
 		return nil, err
 	}
-	if err := orgs.checkRetiredIDs(f.File); err != nil {
+	if err := orgs.checkRetiredIDs(checked.File); err != nil {
 		return nil, err
 	}
-	adopted, overruled := adoptedCalendar(f.DistrictFile, file.Beside)
-	f.warnings = append(f.warnings, overruled...)
+
+	adopted, overruled := adoptedCalendar(checked.DistrictFile, file.Beside)
+	checked.warnings = append(checked.warnings, overruled...)
 	if file.Beside != nil {
-		own, _ := file.Beside(f.Calendar) // loadRules reports a calendar that is missing
-		f.warnings = append(f.warnings, source.CalendarWarnings(f.Calendar+".yaml", own)...)
+		own, _ := file.Beside(checked.Calendar) // loadRules reports a calendar that is missing
+		checked.warnings = append(checked.warnings, source.CalendarWarnings(checked.Calendar+".yaml", own)...)
 	}
-	if f.calendar, f.overrides, f.framework, err = svc.loadRules(f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
+	if err := svc.loadRules(checked, file.Beside, adopted); err != nil {
 		return nil, err
 	}
-	f.warnings = append(f.warnings, counterWarnings(f.DistrictFile, f.calendar)...)
-	if err := orgs.checkDates(f, procedures); err != nil {
+	checked.warnings = append(checked.warnings, counterWarnings(checked.DistrictFile, checked.calendar)...)
+
+	if err := orgs.checkDates(checked, procedures); err != nil {
 		return nil, err
 	}
-	f.Continues = orgs.allContinued(f.File)
-	if err := orgs.checkKeepsSchedule(f); err != nil {
+
+	// From here on, Continues is the rest of the lineage, and not only the districts that the file names.
+	checked.Continues = orgs.allContinued(checked.File)
+	if err := orgs.checkKeepsSchedule(checked); err != nil {
 		return nil, err
 	}
-	stranded, err := orgs.strandedCaseWarnings(file.Name, f.File, procedures.older)
-	f.warnings = append(f.warnings, stranded...)
-	return f, err
+	stranded, err := orgs.strandedCaseWarnings(file.Name, checked.File, procedures.older)
+	checked.warnings = append(checked.warnings, stranded...)
+	return checked, err
 }
 
 // fileProcedures are the procedure versions against which the roles of a district file are checked.
@@ -94,140 +104,185 @@ type fileProcedures struct {
 
 // checkProcedures chooses and compiles the versions that a file runs, and then runs
 // [source.DistrictFile.Check], which checks the file against those versions and against the districts in force.
-func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
-	overruled := o.chooseVersions(f.DistrictFile, beside, f.opts.IsAlone)
-	if f.machines, f.publish, err = o.service.compileProcedures(o.ctx, f.File, beside); err != nil {
+func (o *organisations) checkProcedures(file *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
+	overruled := o.chooseVersions(file.DistrictFile, beside, file.opts.IsAlone)
+	file.machines, file.publish, err = o.service.compileProcedures(o.ctx, file.File, beside)
+	if err != nil {
 		return found, errmap.WrapFileError(err)
 	}
-	if found.older, err = o.olderVersions(f.File); err != nil {
+
+	// A file may also fill the roles of versions that it does not run.
+	found.older, err = o.olderVersions(file.File)
+	if err != nil {
 		return found, errmap.Wrap(err)
 	}
 	known := slices.Clone(found.older)
-	for _, p := range f.machines {
-		known = append(known, p.Machine)
+	for _, published := range file.machines {
+		known = append(known, published.Machine)
 	}
-	if found.awaited, err = o.awaitedProcedures(f.File, known); err != nil {
+	found.awaited, err = o.awaitedProcedures(file.File, known)
+	if err != nil {
 		return found, errmap.Wrap(err)
 	}
+
 	latest := o.service.newLatestVersions(o.ctx)
 	found.running = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
 			return latest.find(name), nil
 		}
-		return f.machines[name].Machine, f.machines[name].Definition
+		return file.machines[name].Machine, file.machines[name].Definition
 	}
-	f.warnings = append(f.Check(found.running, o.withNames, slices.Concat(found.older, found.awaited)...), overruled...)
+	faults := file.Check(found.running, o.withNames, slices.Concat(found.older, found.awaited)...)
+	file.warnings = append(faults, overruled...)
+
+	// The store's errors come first, because a failed lookup looks to Check like a fault of the file.
 	if err := errors.Join(latest.err, o.err); err != nil {
 		return found, errmap.Wrap(err)
 	}
-	return found, errmap.WrapFileError(f.warnings.Err())
+	return found, errmap.WrapFileError(file.warnings.Err())
 }
 
 // checkAuthor replaces the name of a file's author with their id, and checks that they may make the file's changes.
-func (o *organisations) checkAuthor(f *checkedFile) (err error) {
-	if typed := f.opts.By; typed != register.CommandLine && !f.opts.isPlanned && !o.maySign(f.File, typed) {
-		if f.opts.By, err = o.service.config.Above.Officer(o.ctx, f.District, typed); err != nil || !o.serves(f.District, f.opts.By) {
-			title := o.service.DistrictTitle(o.ctx, f.District)
+func (o *organisations) checkAuthor(file *checkedFile) error {
+	typed := file.opts.By
+	isTrusted := typed == register.CommandLine || file.opts.isPlanned
+	if !isTrusted && !o.maySign(file.File, typed) {
+		id, found := o.resolveOfficer(file.District, typed)
+		if !found {
+			title := o.service.DistrictTitle(o.ctx, file.District)
 			return errs.New(errs.ErrInvalid, "no officer «%s» in %s", typed, title)
 		}
+		file.opts.By = id
 	}
-	for _, check := range []func(*organisation.File, string) error{o.checkDelegation, o.checkLogins, o.checkKeepsRight} {
-		if err := check(f.File, f.opts.By); err != nil {
-			return err
-		}
+
+	if err := o.checkDelegation(file.File, file.opts.By); err != nil {
+		return err
 	}
-	return nil
+	if err := o.checkLogins(file.File, file.opts.By); err != nil {
+		return err
+	}
+	return o.checkKeepsRight(file.File, file.opts.By)
+}
+
+// resolveOfficer returns the id of the serving officer of a district whose id or name somebody has typed. Any
+// failure of the search counts as not found.
+func (o *organisations) resolveOfficer(district, typed string) (id string, found bool) {
+	id, err := o.service.config.Above.Officer(o.ctx, district, typed)
+	if err != nil {
+		return "", false
+	}
+	return id, o.serves(district, id)
 }
 
 // checkDates warns of the versions that do not apply on the date on which a file takes effect. The
 // district stays on its current version of such a procedure, so the file must suit that version too.
-func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) error {
-	on := f.opts.On
+func (o *organisations) checkDates(file *checkedFile, procedures fileProcedures) error {
+	on := file.opts.On
 	if on == 0 {
 		now, err := o.service.Now(o.ctx)
 		if err != nil {
 			return err
 		}
-		on = f.calendar.DateOf(now)
+		on = file.calendar.DateOf(now)
 	}
 	if on <= 0 { // a virtual clock has not started
 		return nil
 	}
-	f.warnings = append(f.warnings, f.CheckValidOn(procedures.running, on)...)
-	early, err := o.service.holdBackEarly(o.ctx, f.File, o.find(f.District), f.machines, on)
+
+	file.warnings = append(file.warnings, file.CheckValidOn(procedures.running, on)...)
+	early, err := o.service.holdBackEarly(o.ctx, file.File, o.find(file.District), file.machines, on)
 	if err != nil {
 		return errmap.WrapFileError(cmp.Or(o.err, err))
 	}
-	if len(early) > 0 {
-		err = f.Check(procedures.running, o.withNames, slices.Concat(procedures.older, procedures.awaited, early)...).Err()
+	if len(early) == 0 {
+		return errmap.WrapFileError(o.err)
 	}
-	return errmap.WrapFileError(cmp.Or(o.err, err))
+
+	// The file now runs other versions than those against which it was checked.
+	notRunning := slices.Concat(procedures.older, procedures.awaited, early)
+	faults := file.Check(procedures.running, o.withNames, notRunning...)
+	return errmap.WrapFileError(cmp.Or(o.err, faults.Err()))
 }
 
 // holdBackEarly keeps a district on its current version of a procedure if the file names a version that takes
-// effect only after the date on. It changes f and machines to match, and returns the versions that must wait.
+// effect only after the date on. It changes file and machines to match, and returns the versions that must wait.
 // current is nil for a new district.
 func (svc *Service) holdBackEarly(
-	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]catalogue.Published, on calendar.Date,
+	ctx context.Context, file *organisation.File, current *organisation.View,
+	machines map[string]catalogue.Published, on calendar.Date,
 ) (early []*procedure.Machine, err error) {
 	if current == nil {
 		return nil, nil
 	}
-	for i := range f.Procedures {
-		p := &f.Procedures[i]
-		m := machines[p.Name].Machine
-		running := current.Version(p.Name)
-		if on >= m.Legal.From || running == 0 || running == p.Version {
+
+	for i := range file.Procedures {
+		listed := &file.Procedures[i]
+		named := machines[listed.Name].Machine
+		running := current.Version(listed.Name)
+		isEarly := on < named.Legal.From
+		replacesAnother := running != 0 && running != listed.Version
+		if !isEarly || !replacesAnother {
 			continue
 		}
-		if machines[p.Name], err = svc.Node.Machines.Find(ctx, p.Name, running); err != nil {
+
+		kept, err := svc.Node.Machines.Find(ctx, listed.Name, running)
+		if err != nil {
 			return nil, err
 		}
-		p.Version, early = running, append(early, m)
+		machines[listed.Name] = kept
+		listed.Version = running
+		early = append(early, named)
 	}
 	return early, nil
 }
 
-// loadRules returns the calendar and the indicator framework of a district file. If keeps is set and the district
-// exists, it returns the calendar in force and a nil framework.
-func (svc *Service) loadRules(
-	f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
-) (cal *calendar.Calendar, kept keptOverrides, framework *finding.Framework, err error) {
-	state := svc.Node.Registers.Cached(f.District)
-	if keeps && state != nil {
-		kept, err = overridesOf(state)
-		return state.LatestCalendar(), kept, nil, err
+// loadRules sets the calendar and the indicator framework of a district file. With the option KeepsRules, a district
+// that exists keeps the calendar in force, and the framework stays nil. adopted is as in [Service.loadCalendar].
+func (svc *Service) loadRules(file *checkedFile, local source.Lookup, adopted *calendar.Data) (err error) {
+	state := svc.Node.Registers.Cached(file.District)
+	if file.opts.KeepsRules && state != nil {
+		file.calendar = state.LatestCalendar()
+		file.overrides, err = overridesOf(state)
+		return err
 	}
-	if cal, kept, err = svc.loadCalendar(f, local, adopted); err != nil {
-		return cal, kept, framework, err
+
+	file.calendar, file.overrides, err = svc.loadCalendar(file.File, local, adopted)
+	if err != nil {
+		return err
 	}
-	framework, err = svc.Indicators(state, cal)
-	return cal, kept, framework, err
+	file.framework, err = svc.Indicators(state, file.calendar)
+	return err
 }
 
 // Indicators returns the framework that a district with a calendar is to have, or nil for any. state is nil for a new
 // district. A district that has the standard framework cannot shed a part of it by moving its calendar abroad.
 func (svc *Service) Indicators(state *register.State, cal *calendar.Calendar) (*finding.Framework, error) {
-	switch {
-	case svc.config.Indicators != nil:
+	if svc.config.Indicators != nil {
 		framework, err := svc.config.Indicators()
 		if err != nil {
 			return nil, errs.Invalid(err)
 		}
 		return framework, nil
-	case cal.Zone().IsVietnam() || state != nil && state.LatestFramework() != nil && state.LatestFramework().Data().Name == "standard":
+	}
+
+	if cal.Zone().IsVietnam() || hasStandardFramework(state) {
 		return shipped.Framework("standard")
 	}
 	return shipped.Framework("general")
 }
 
+// hasStandardFramework reports whether the standard framework is in force in a register, which may be nil.
+func hasStandardFramework(state *register.State) bool {
+	return state != nil && state.LatestFramework() != nil && state.LatestFramework().Data().Name == "standard"
+}
+
 // checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was made, or
 // has already had a higher revision than the file.
-func checkIsCurrent(f *organisation.File, position int64, s *register.State) error {
-	if f.Revision != 0 && f.Revision < s.Revision {
-		return errOlderFile(f.Revision, s.Revision)
+func checkIsCurrent(file *organisation.File, position int64, state *register.State) error {
+	if file.Revision != 0 && file.Revision < state.Revision {
+		return errOlderFile(file.Revision, state.Revision)
 	}
-	return checkPosition(position, s.Changed, s.Position)
+	return checkPosition(position, state.Changed, state.Position)
 }
 
 // errOlderFile returns the error for a file whose revision is lower than the one in force.
@@ -239,7 +294,8 @@ func errOlderFile(revision, inForce int) error {
 // checkPosition returns ErrConflict if a register has changed since a position, or has not reached it. Position 0
 // always passes. changed and last are the positions of the register's last change and of its last record.
 func checkPosition(position, changed, last int64) error {
-	if position == 0 || changed <= position && position <= last {
+	isCurrent := changed <= position && position <= last
+	if position == 0 || isCurrent {
 		return nil
 	}
 	return errs.New(errs.ErrConflict, "somebody else has changed the district in the meantime").
@@ -251,75 +307,102 @@ func checkPosition(position, changed, last int64) error {
 func (o *organisations) checkKeepsRight(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {
-		return errmap.Wrap(o.err)
+		return errmap.Wrap(o.err) // the author has no right to lose
 	}
+
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
 		return errs.Invalid(err)
 	}
-	keeps := slices.ContainsFunc(file.Units, func(u organisation.Unit) bool {
+	keepsRight := slices.ContainsFunc(file.Units, func(u organisation.Unit) bool {
 		return slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
 	})
+
+	// If the author belongs to another district, the same id in the file means them only if the file
+	// continues that district. Otherwise they must remain a delegate.
 	if home != file.District {
-		district, org, err := o.service.LineageOf(o.ctx, home)
+		lineage, org, err := o.service.LineageOf(o.ctx, home)
 		if err != nil {
 			return err
 		}
-		keeps = keeps && slices.Contains(o.allContinued(file), home) || DelegatedPost(officer, district, org, register.Overseers(after)).IsAdministrator
+		isOwnAdministrator := keepsRight && slices.Contains(o.allContinued(file), home)
+		keepsRight = isOwnAdministrator || DelegatedPost(officer, lineage, org, register.Overseers(after)).IsAdministrator
 	}
-	if keeps {
-		return nil
+
+	if !keepsRight {
+		return errs.New(errs.ErrInvalid, "you cannot remove your own administrator role: make somebody else an administrator, and let them make this change")
 	}
-	return errs.New(errs.ErrInvalid, "you cannot remove your own administrator role: make somebody else an administrator, and let them make this change")
+	return nil
 }
 
 // strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their
 // procedure was dropped or their version has a role that nobody has any more. For a confidential procedure it does
 // not reveal whether there are such cases, and warns only at the time when the role is lost.
-func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
-	org, err := (*organisation.Timeline)(nil).Preview(file)
+func (o *organisations) strandedCaseWarnings(
+	fileName string, file *organisation.File, older []*procedure.Machine,
+) (source.Faults, error) {
+	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
 		return nil, errs.Invalid(err)
 	}
-	var faults source.Faults
-	for _, m := range older {
-		role := vacantRole(org, m)
+
+	var warnings source.Faults
+	for _, machine := range older {
+		role := vacantRole(after, machine)
+		if role == "" {
+			continue
+		}
+
 		for _, log := range append([]string{file.District}, file.Continues...) {
-			if role == "" {
-				break
-			}
-			open, err := o.openCasesText(log, m)
+			open, err := o.openCasesText(log, machine)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
 			if open.IsZero() {
 				continue
 			}
-			faults = append(faults, source.Fault{
-				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Message: i18n.T("open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended", m.Name, log, open, role, m.Version),
+
+			warnings = append(warnings, source.Fault{
+				File: fileName, Line: 1, Col: 1,
+				Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
+				Message: i18n.T(
+					"open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended",
+					machine.Name, log, open, role, machine.Version),
 			})
 		}
 	}
-	return faults, nil
+	return warnings, nil
 }
 
 // openCasesText says how many open cases a procedure version has in one district's log. It returns the
 // zero text if there is nothing to warn of.
-func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i18n.Text, err error) {
+func (o *organisations) openCasesText(log string, machine *procedure.Machine) (i18n.Text, error) {
 	org := o.find(log)
 	if org == nil {
-		return text, o.err
+		return i18n.Text{}, o.err
 	}
-	if m.Confidential {
-		if vacantRole(org, m) == "" && slices.Contains(o.service.Node.Registers.Cached(log).Timeline.Versions(m.Name), m.Version) {
-			text = i18n.T("there may be some (confidential)")
+
+	// Confidential cases must not be counted, so the warning rests on the register alone.
+	if machine.Confidential {
+		if vacantRole(org, machine) != "" { // the role was lost before this file
+			return i18n.Text{}, nil
 		}
-		return text, nil
+		everRun := o.service.Node.Registers.Cached(log).Timeline.Versions(machine.Name)
+		if !slices.Contains(everRun, machine.Version) {
+			return i18n.Text{}, nil
+		}
+		return i18n.T("there may be some (confidential)"), nil
 	}
-	open, err := o.service.config.Above.OpenCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
-	if n := len(slices.DeleteFunc(open, func(c *casefile.Case) bool { return c.District != log || c.Version != m.Version })); n > 0 {
-		text = i18n.Verbatim(strconv.Itoa(n))
+
+	open, err := o.service.config.Above.OpenCases(o.ctx, log, machine.Name, time.Time{}, time.Time{})
+	if err != nil {
+		return i18n.Text{}, err
 	}
-	return text, err
+
+	isOther := func(c *casefile.Case) bool { return c.District != log || c.Version != machine.Version }
+	open = slices.DeleteFunc(open, isOther)
+	if len(open) == 0 {
+		return i18n.Text{}, nil
+	}
+	return i18n.Verbatim(strconv.Itoa(len(open))), nil
 }

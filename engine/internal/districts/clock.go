@@ -33,6 +33,7 @@ func (svc *Service) UntrustedClock(ctx context.Context) (*view.UntrustedClock, e
 	if svc.IsVirtual {
 		return nil, nil
 	}
+
 	_, err := svc.Node.Clock.Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
 		return &view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}, nil
@@ -54,7 +55,7 @@ func (svc *Service) CheckClock(ctx context.Context) error {
 var VirtualEpoch = time.Unix(0, 0).UTC()
 
 // advancePast moves a virtual clock just past the time of a change, because a change is in force only after its
-// time.
+// time. A real clock cannot be moved, so the time is noted for [Service.QueryTime].
 func (svc *Service) advancePast(ctx context.Context, at time.Time) error {
 	if !svc.IsVirtual {
 		svc.lastChange.Store(at.UnixMicro())

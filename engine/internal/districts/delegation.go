@@ -24,18 +24,21 @@ import (
 // DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
 // lineage, and org is its organisation. overseers are the [register.Overseers] of the other lineage.
 func DelegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) Post {
-	p := Post{Officer: officer}
-	all := delegates(delegatedUnits(overseers, append(org.Continues(), home)), org, nil)
-	_, p.IsAuditor = all[delegate{officer, organisation.Auditor}]
-	_, p.IsAdministrator = all[delegate{officer, organisation.Administrator}]
-	return p
+	units := delegatedUnits(overseers, append(org.Continues(), home))
+	all := delegates(units, org, nil)
+
+	post := Post{Officer: officer}
+	_, post.IsAuditor = all[delegate{officer, organisation.Auditor}]
+	_, post.IsAdministrator = all[delegate{officer, organisation.Administrator}]
+	return post
 }
 
 // MayBeDelegate reports whether an officer has a role that can be delegated. Any other officer has no post in
 // another lineage, whatever the register of that lineage says.
 func MayBeDelegate(org *organisation.View, officer string) bool {
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return slices.Contains(u.OfficersInRole(organisation.Auditor), officer) || slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
+		return slices.Contains(u.OfficersInRole(organisation.Auditor), officer) ||
+			slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
 	})
 }
 
@@ -53,10 +56,18 @@ func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer s
 	if !MayBeDelegate(org, officer) {
 		return nil, nil
 	}
+
+	includesOfficer := func(units map[string][]string) bool {
+		for d := range delegates(units, org, nil) {
+			if d.officer == officer {
+				return true
+			}
+		}
+		return false
+	}
+
 	orgs := &organisations{service: svc, ctx: ctx}
-	return orgs.delegating(append(org.Continues(), lineage), func(units map[string][]string) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(delegates(units, org, nil))), func(d delegate) bool { return d.officer == officer })
-	})
+	return orgs.delegating(append(org.Continues(), lineage), includesOfficer)
 }
 
 // delegate is an officer of one lineage who has a role in another.
@@ -65,9 +76,10 @@ type delegate struct{ officer, role string }
 // delegatedUnits returns, by role, those overseers of a lineage that are units of the given districts.
 func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
 	units := map[string][]string{}
-	for role, all := range overseers {
-		for _, bound := range all {
-			if district, unit, _ := strings.Cut(bound, ":"); slices.Contains(districts, district) {
+	for role, boundUnits := range overseers {
+		for _, bound := range boundUnits {
+			district, unit, _ := strings.Cut(bound, ":")
+			if slices.Contains(districts, district) {
 				units[role] = append(units[role], unit)
 			}
 		}
@@ -77,26 +89,30 @@ func delegatedUnits(overseers map[string][]string, districts []string) map[strin
 
 // delegates returns the officers of org who have the delegated roles in the units or their
 // successors, each with their login among people.
-func delegates(units map[string][]string, org *organisation.View, people map[string]organisation.Person) map[delegate]string {
-	all := map[delegate]string{}
-	for role, ids := range units {
-		for _, unit := range ids {
+func delegates(
+	unitsByRole map[string][]string, org *organisation.View, people map[string]organisation.Person,
+) map[delegate]string {
+	logins := map[delegate]string{}
+	for role, units := range unitsByRole {
+		for _, unit := range units {
 			for _, officer := range org.OfficersInRole(org.CurrentUnit(unit), role) {
-				all[delegate{officer, role}] = people[officer].Login
+				logins[delegate{officer, role}] = people[officer].Login
 			}
 		}
 	}
-	return all
+	return logins
 }
 
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
 // satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.service.AllMetadata(o.ctx)
-	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Metadata) bool {
-		units := delegatedUnits(district.Overseers, districts)
-		return slices.Contains(districts, district.District) || len(units) == 0 || !match(units)
-	})), cmp.Or(err, errmap.Wrap(o.err))
+	lineages, err := o.service.AllMetadata(o.ctx)
+	lineages = slices.DeleteFunc(lineages, func(lineage *register.Metadata) bool {
+		isOwn := slices.Contains(districts, lineage.District)
+		units := delegatedUnits(lineage.Overseers, districts)
+		return isOwn || len(units) == 0 || !match(units)
+	})
+	return DistrictsOf(lineages), cmp.Or(err, errmap.Wrap(o.err))
 }
 
 // checkDelegation returns ErrDenied if a valid file changes the delegates of a district that its
@@ -109,21 +125,28 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	if err != nil {
 		return err
 	}
+
 	home, officer := o.author(file, by)
 	for _, district := range concerned {
 		if o.administers(home, officer, district) {
 			continue
 		}
-		if o.err != nil {
-			break
+		if o.err != nil { // a right that could not be read is not a missing right
+			return errmap.Wrap(o.err)
 		}
+
+		title := o.service.DistrictTitle(o.ctx, district)
 		return &errs.Error{
 			Kind:    errs.ErrDenied,
-			Message: i18n.T("this file changes who audits or administers %v, so it needs the right to load files there too", o.service.DistrictTitle(o.ctx, district)),
+			Message: i18n.T("this file changes who audits or administers %v, so it needs the right to load files there too", title),
 			Hint:    i18n.T("leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
 		}
 	}
-	return cmp.Or(errmap.Wrap(o.err), o.checkKeepsOverseers(file, home, officer))
+	if o.err != nil {
+		return errmap.Wrap(o.err)
+	}
+
+	return o.checkKeepsOverseers(file, home, officer)
 }
 
 // checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from a unit of a
@@ -133,29 +156,49 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 	if err != nil {
 		return errs.Invalid(err)
 	}
-	own := append(o.allContinued(file), file.District)
-	for _, log := range own {
+
+	lineage := append(o.allContinued(file), file.District)
+	for _, log := range lineage {
 		before := o.find(log)
 		if before == nil {
 			continue
 		}
+
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 			for _, unit := range o.currentUnits(before.BoundUnits("", role), file.District) {
-				district, id, isForeign := strings.Cut(unit, ":")
-				if !isForeign || slices.Contains(own, district) || slices.Contains(after.BoundUnits("", role), unit) {
+				district, _, isForeign := strings.Cut(unit, ":")
+				isOutside := isForeign && !slices.Contains(lineage, district)
+				if !isOutside || slices.Contains(after.BoundUnits("", role), unit) {
 					continue
 				}
-				if theirs := o.find(district); theirs != nil && theirs.Unit(theirs.CurrentUnit(id)) != nil && !o.administers(home, officer, district) {
-					return cmp.Or[error](errmap.Wrap(o.err), &errs.Error{
-						Kind:    errs.ErrDenied,
-						Message: i18n.T("a district cannot take the role «%s» from %v by itself", role, o.service.DistrictTitle(o.ctx, district)),
-						Hint:    i18n.T("keep «%s» in that role, or ask an administrator of both districts to load the file", unit),
-					})
+				if err := o.checkMayDismiss(unit, role, home, officer); err != nil {
+					return err
 				}
 			}
 		}
 	}
 	return errmap.Wrap(o.err)
+}
+
+// checkMayDismiss returns ErrDenied unless an officer of home may take a role from a unit of another lineage, which
+// is given as "district:unit". Anybody may dismiss a unit that no longer exists.
+func (o *organisations) checkMayDismiss(unit, role, home, officer string) error {
+	district, id, _ := strings.Cut(unit, ":")
+	org := o.find(district)
+	unitExists := org != nil && org.Unit(org.CurrentUnit(id)) != nil
+	if !unitExists || o.administers(home, officer, district) {
+		return nil
+	}
+	if o.err != nil { // a right that could not be read is not a missing right
+		return errmap.Wrap(o.err)
+	}
+
+	title := o.service.DistrictTitle(o.ctx, district)
+	return &errs.Error{
+		Kind:    errs.ErrDenied,
+		Message: i18n.T("a district cannot take the role «%s» from %v by itself", role, title),
+		Hint:    i18n.T("keep «%s» in that role, or ask an administrator of both districts to load the file", unit),
+	}
 }
 
 // concernedBy returns the other lineages whose delegates a file changes. It compares who holds the roles before and
@@ -170,27 +213,31 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 		}
 		timeline = state.Timeline
 	}
+
 	before := timeline.Latest()
 	after, err := timeline.Preview(file)
 	if err != nil {
 		return nil, errs.Invalid(err)
 	}
 	o.service.names.Delete(file.District) // another engine may have changed a login
-	_, people := o.withNames(file.District)
+	_, peopleBefore := o.withNames(file.District)
+
 	continued := o.allContinued(file)
 	isMerger := !slices.Equal(continued, before.Continues())
-	return o.delegating(append(continued, file.District), func(units map[string][]string) bool {
-		return isMerger || !maps.Equal(delegates(units, before, people), delegates(units, after, file.People()))
-	})
+	changesDelegates := func(units map[string][]string) bool {
+		return isMerger || !maps.Equal(delegates(units, before, peopleBefore), delegates(units, after, file.People()))
+	}
+	return o.delegating(append(continued, file.District), changesDelegates)
 }
 
 // author returns the district and the id of a file's author. The author of the first file of a merged district
 // belongs to a district that it continues.
 func (o *organisations) author(file *organisation.File, by string) (district, officer string) {
-	if district, officer, foreign := strings.Cut(by, ":"); foreign {
+	if district, officer, isForeign := strings.Cut(by, ":"); isForeign {
 		return district, officer
 	}
-	if o.find(file.District) == nil {
+
+	if isNew := o.find(file.District) == nil; isNew {
 		for _, district := range o.allContinued(file) {
 			if o.serves(district, by) {
 				return district, by

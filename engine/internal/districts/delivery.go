@@ -32,9 +32,12 @@ const (
 // Pause says that a destination is unreachable. The table kv.Pause holds it until the destination has answered again.
 // The zero value is no pause.
 type Pause struct {
-	// Since is when the destination first failed, and Until when it may be tried again.
-	Since, Until time.Time
-	Failures     int
+	// Since is when the destination first failed.
+	Since time.Time
+	// Until is when it may be tried again.
+	Until time.Time
+	// Failures counts the failures in a row, and is 0 if there is no pause.
+	Failures int
 	subscription.Reason
 }
 
@@ -54,57 +57,78 @@ type destination struct {
 // passes through it. The result is one that a handler of a [subscription.Subscription] can return:
 //
 //   - nil if the message was accepted;
-//   - a *subscription.PostponedError if the destination is paused, or if send returns an *errs.UnreachableError, which pauses it;
+//   - a *subscription.PostponedError if the destination is paused, or if send returns an *errs.UnreachableError,
+//     which pauses it;
 //   - an error that matches subscription.ErrRejected if send returns an *errs.RejectedError;
 //   - any other error of send, which concerns only this attempt.
 func (svc *Service) Send(ctx context.Context, name string, send func() error) error {
-	known, ok := svc.destinations.Load(name)
-	if !ok {
-		known, _ = svc.destinations.LoadOrStore(name, &destination{probe: make(chan struct{}, 1)})
-	}
-	d := known.(*destination)
-	pause := svc.pauseOf(ctx, name, d)
+	dest := svc.destinationNamed(name)
+	pause := svc.pauseOf(ctx, name, dest)
+
+	// After a failure, one message at a time probes the destination, and the others wait for its result.
 	if pause.Failures > 0 {
 		select {
-		case d.probe <- struct{}{}:
+		case dest.probe <- struct{}{}:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		release := sync.OnceFunc(func() { <-d.probe })
+		release := sync.OnceFunc(func() { <-dest.probe })
 		defer release()
-		defer context.AfterFunc(ctx, release)() // send may never return
+		stopWatching := context.AfterFunc(ctx, release) // send may never return
+		defer stopWatching()
+
 		now, err := svc.Now(ctx)
-		switch pause = svc.pauseOf(ctx, name, d); {
-		case err != nil:
+		if err != nil {
 			return err
-		case pause.Until.After(now):
+		}
+		pause = svc.pauseOf(ctx, name, dest) // the probe before this one may have extended or ended the pause
+		if pause.Until.After(now) {
 			return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason}
-		case pause.Failures == 0:
+		}
+		if pause.Failures == 0 {
 			release()
 		}
 	}
+
+	// A cancelled call says nothing about the destination. One that has run out of time does, so its
+	// pause is stored although ctx has ended.
 	err := send()
-	if unreachable, ok := errors.AsType[*errs.UnreachableError](err); ok && !errors.Is(ctx.Err(), context.Canceled) {
-		return svc.pause(context.WithoutCancel(ctx), name, d, unreachable.RetryAfter, err)
+	unreachable, isUnreachable := errors.AsType[*errs.UnreachableError](err)
+	if isUnreachable && !errors.Is(ctx.Err(), context.Canceled) {
+		return svc.pause(context.WithoutCancel(ctx), name, dest, unreachable.RetryAfter, err)
 	}
+
+	// Any other outcome of a probe ends the pause, even a rejection.
 	if pause.Failures > 0 && ctx.Err() == nil {
-		d.mu.Lock()
-		svc.setPause(ctx, name, d, Pause{})
-		d.mu.Unlock()
+		dest.mu.Lock()
+		svc.setPause(ctx, name, dest, Pause{})
+		dest.mu.Unlock()
 	}
-	if _, ok := errors.AsType[*errs.RejectedError](err); ok {
+
+	if _, isRejected := errors.AsType[*errs.RejectedError](err); isRejected {
 		return rejection{err}
 	}
 	return err
 }
 
+// destinationNamed returns what the engine knows of a destination, and creates that on first use.
+func (svc *Service) destinationNamed(name string) *destination {
+	known, ok := svc.destinations.Load(name)
+	if !ok {
+		known, _ = svc.destinations.LoadOrStore(name, &destination{probe: make(chan struct{}, 1)})
+	}
+	return known.(*destination)
+}
+
 // InsistOnEpoch returns the result of sending d, but turns the rejection of an epoch into a pause. If later entries
 // overtook an epoch, their receiver would drop them when it finally got that epoch.
 func InsistOnEpoch(d subscription.Delivery, err error) error {
-	if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && d.Epoch != nil {
-		return &errs.UnreachableError{Err: i18n.NewError("the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())}
+	rejected, isRejected := errors.AsType[*errs.RejectedError](err)
+	if !isRejected || d.Epoch == nil {
+		return err
 	}
-	return err
+	reason := i18n.NewError("the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())
+	return &errs.UnreachableError{Err: reason}
 }
 
 // rejection makes an error match subscription.ErrRejected, and keeps its text.
@@ -113,50 +137,64 @@ type rejection struct{ error }
 func (r rejection) Unwrap() []error { return []error{subscription.ErrRejected, r.error} }
 
 // pauseOf returns the pause of a destination. If the store fails, it returns what this engine knew before.
-func (svc *Service) pauseOf(ctx context.Context, name string, d *destination) Pause {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if svc.IsVirtual || d.pause.Failures > 0 || time.Since(d.readAt) >= pauseRefresh {
-		ctx, cancel := context.WithTimeout(ctx, pauseRefresh)
-		defer cancel()
-		if stored, _, err := kv.Get[Pause](ctx, svc.Store, kv.Pause, kv.WholeStore, name); err == nil {
-			d.pause = stored
-		}
-		d.readAt = time.Now()
+func (svc *Service) pauseOf(ctx context.Context, name string, dest *destination) Pause {
+	dest.mu.Lock()
+	defer dest.mu.Unlock()
+
+	// Only the absence of a pause is cached, so that a pause which was ended elsewhere delays no message.
+	mayUseCache := !svc.IsVirtual && dest.pause.Failures <= 0
+	if mayUseCache && time.Since(dest.readAt) < pauseRefresh {
+		return dest.pause
 	}
-	return d.pause
+
+	ctx, cancel := context.WithTimeout(ctx, pauseRefresh)
+	defer cancel()
+	if stored, _, err := kv.Get[Pause](ctx, svc.Store, kv.Pause, kv.WholeStore, name); err == nil {
+		dest.pause = stored
+	}
+	dest.readAt = time.Now()
+	return dest.pause
 }
 
-// pause pauses a destination after a failure. Messages that were under way together count as one failure.
-func (svc *Service) pause(ctx context.Context, name string, d *destination, retryAfter time.Duration, failure error) error {
+// pause pauses a destination after a failure, and returns the error that postpones the message. If the clock cannot
+// be read, it returns failure itself.
+func (svc *Service) pause(
+	ctx context.Context, name string, dest *destination, retryAfter time.Duration, failure error,
+) error {
 	now, err := svc.Now(ctx)
 	if err != nil {
 		return failure
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	p := d.pause
-	if !p.IsCurrent(now) {
-		p = Pause{Since: now}
+
+	dest.mu.Lock()
+	defer dest.mu.Unlock()
+
+	pause := dest.pause
+	if !pause.IsCurrent(now) {
+		pause = Pause{Since: now}
 	}
-	if !p.Until.After(now) {
-		p.Failures++
-		p.Until = now.Add(backoff.Delay(firstPause, lastPause, p.Failures))
+	// Messages that were under way together count as one failure.
+	if isPaused := pause.Until.After(now); !isPaused {
+		pause.Failures++
+		pause.Until = now.Add(backoff.Delay(firstPause, lastPause, pause.Failures))
 	}
-	p.Until = calendar.Later(p.Until, now.Add(min(retryAfter, maxRetryAfter)))
-	p.Reason = subscription.ReasonOf(failure)
-	svc.setPause(ctx, name, d, p)
-	return &subscription.PostponedError{Until: p.Until, Reason: p.Reason, Err: failure}
+	pause.Until = calendar.Later(pause.Until, now.Add(min(retryAfter, maxRetryAfter)))
+	pause.Reason = subscription.ReasonOf(failure)
+
+	svc.setPause(ctx, name, dest, pause)
+	return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason, Err: failure}
 }
 
-// setPause stores or ends a pause. It needs d.mu. If the store fails, messages are only tried more often, because
+// setPause stores or ends a pause. It needs dest.mu. If the store fails, messages are only tried more often, because
 // each parked case has a back-off of its own.
-func (svc *Service) setPause(ctx context.Context, name string, d *destination, p Pause) {
+func (svc *Service) setPause(ctx context.Context, name string, dest *destination, pause Pause) {
 	ctx, cancel := context.WithTimeout(ctx, pauseRefresh)
 	defer cancel()
+
+	dest.pause = pause
 	item := kv.Pause.Deletion(name)
-	if d.pause = p; p.Failures > 0 {
-		item = kv.Pause.JSON(name, p)
+	if pause.Failures > 0 {
+		item = kv.Pause.JSON(name, pause)
 	}
 	_ = kv.Write(ctx, svc.Store, kv.WholeStore, item)
 }
@@ -187,18 +225,32 @@ func (svc *Service) Retry(ctx context.Context, name string, logs []string) error
 	if err := kv.Pause.Delete(ctx, svc.Store, kv.WholeStore, name); err != nil {
 		return errmap.Wrap(err)
 	}
+
 	for _, log := range logs {
-		letters, err := svc.DeadLetters(ctx, log)
-		for _, l := range letters {
-			if l.Subscription == name && err == nil {
-				err = kv.Write(ctx, svc.Store, log, subscription.Requeue(name, l.Case, l.Seq, now), kv.DeadLetter.Deletion(l.Name()))
-			}
-		}
-		if err != nil {
+		if err := svc.requeueDeadLetters(ctx, name, log, now); err != nil {
 			return errmap.Wrap(err)
 		}
 		if err := svc.Node.Subscriptions.RequestRetry(ctx, log, name); err != nil {
 			return errmap.Wrap(err)
+		}
+	}
+	return nil
+}
+
+// requeueDeadLetters turns each dead letter of the named subscription in one log into a parked case.
+func (svc *Service) requeueDeadLetters(ctx context.Context, name, log string, now time.Time) error {
+	letters, err := svc.DeadLetters(ctx, log)
+	if err != nil {
+		return err
+	}
+
+	for _, letter := range letters {
+		if letter.Subscription != name {
+			continue
+		}
+		parked := subscription.Requeue(name, letter.Case, letter.Seq, now)
+		if err := kv.Write(ctx, svc.Store, log, parked, kv.DeadLetter.Deletion(letter.Name())); err != nil {
+			return err
 		}
 	}
 	return nil

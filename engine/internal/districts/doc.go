@@ -30,6 +30,6 @@
 //
 // # Errors
 //
-// Unless a function says otherwise, its errors are those of package errs. [errmap.Wrap] converts the errors of the store
-// and the node into these.
+// Unless a function says otherwise, its errors are those of package errs. [errmap.Wrap] converts the errors of the
+// store and the node into these.
 package districts

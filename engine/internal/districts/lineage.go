@@ -1,6 +1,7 @@
 package districts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -22,14 +23,22 @@ func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
 
 // LineagesAmong returns those districts that no other district continues. It reads their registers, and reuses the
 // slice.
-func (svc *Service) LineagesAmong(ctx context.Context, districts []string) (_ []string, err error) {
-	return slices.DeleteFunc(districts, func(name string) bool {
-		state, readErr := svc.Node.Registers.Get(ctx, name)
-		if readErr != nil && !errors.Is(readErr, directory.ErrNoDistrict) {
-			err = errors.Join(err, errmap.Wrap(readErr))
+func (svc *Service) LineagesAmong(ctx context.Context, districts []string) ([]string, error) {
+	var failures error
+	isContinued := func(name string) bool {
+		state, err := svc.Node.Registers.Get(ctx, name)
+		if errors.Is(err, directory.ErrNoDistrict) {
+			return false
 		}
-		return readErr == nil && state.Timeline.Latest().ContinuedBy() != ""
-	}), err
+		if err != nil {
+			failures = errors.Join(failures, errmap.Wrap(err))
+			return false
+		}
+		return state.Timeline.Latest().ContinuedBy() != ""
+	}
+
+	lineages := slices.DeleteFunc(districts, isContinued)
+	return lineages, failures
 }
 
 // Logs returns the districts whose logs hold the cases of a lineage: the district itself, followed by those that it
@@ -42,20 +51,31 @@ func (svc *Service) Logs(ctx context.Context, district string) ([]string, error)
 		all, err := svc.Node.Districts.Logs(ctx)
 		return svc.ExistingDistricts(ctx, NamesOf(all)), errmap.Wrap(err)
 	}
+
 	state, err := svc.Node.Registers.Recent(ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
-		if svc.Present != nil {
-			continued, err := svc.Present.Logs(ctx, district)
-			if continued = svc.ExistingDistricts(ctx, continued); err != nil || len(continued) > 0 {
-				return continued, err
-			}
-		}
-		return []string{district}, nil
+		return svc.logsOfUnknown(ctx, district)
 	}
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
+}
+
+// logsOfUnknown is [Service.Logs] for a district that does not exist at the service's time.
+func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]string, error) {
+	if svc.Present == nil {
+		return []string{district}, nil
+	}
+
+	today, err := svc.Present.Logs(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	if predecessors := svc.ExistingDistricts(ctx, today); len(predecessors) > 0 {
+		return predecessors, nil
+	}
+	return []string{district}, nil
 }
 
 // ExistingDistricts removes the districts that did not exist yet at the service's time, and reuses the slice. A
@@ -82,9 +102,9 @@ func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
 
 // LineageLogs returns the logs of the lineage to which a district now belongs.
 func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string, error) {
-	state, err := svc.Node.Registers.Recent(ctx, district)
-	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
-		district = state.Timeline.Latest().ContinuedBy()
+	// If the register cannot be read, Logs reads it again and deals with the error.
+	if state, err := svc.Node.Registers.Recent(ctx, district); err == nil {
+		district = cmp.Or(state.Timeline.Latest().ContinuedBy(), district)
 	}
 	return svc.Logs(ctx, district)
 }
@@ -103,6 +123,7 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 	if len(continued) == 0 {
 		return district, nil
 	}
+
 	keys := []store.Key{{District: district, Case: id}}
 	for _, name := range continued {
 		keys = append(keys, store.Key{District: name, Case: id})
@@ -111,8 +132,11 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 	if err != nil {
 		return "", errmap.Wrap(err)
 	}
-	if i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 }); i >= 0 {
-		return keys[i].District, nil
+
+	for i := range rows {
+		if exists := rows[i].Seq > 0; exists {
+			return keys[i].District, nil
+		}
 	}
 	return district, nil
 }
@@ -125,32 +149,43 @@ func (svc *Service) LineageOf(ctx context.Context, district string) (string, *or
 	if err != nil {
 		return "", nil, err
 	}
-	if state.Timeline.Latest().ContinuedBy() != "" {
-		district = state.Timeline.Latest().ContinuedBy()
-		state, err = svc.Register(ctx, district)
+	successor := state.Timeline.Latest().ContinuedBy()
+	if successor == "" {
+		return district, state.Timeline.Latest(), nil
 	}
+
+	state, err = svc.Register(ctx, successor)
 	if err != nil {
 		return "", nil, err
 	}
-	return district, state.Timeline.Latest(), nil
+	return successor, state.Timeline.Latest(), nil
 }
 
 // IsEmpty reports whether the store has no district. It uses no cache, and never treats a district that does not
 // answer as absent.
 func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 	listed, err := svc.Store.Directory(ctx)
-	if err != nil || len(listed) == 0 {
-		return err == nil, errmap.Wrap(err)
+	if err != nil {
+		return false, errmap.Wrap(err)
 	}
+	if len(listed) == 0 {
+		return true, nil
+	}
+
+	// A listed district may have no record. One that has a record settles the question, even if others
+	// do not answer.
 	names := make([]string, len(listed))
-	for i, l := range listed {
-		names[i] = l.Name
+	for i, district := range listed {
+		names[i] = district.Name
 	}
-	found, err := svc.Node.Districts.Logs(ctx, names...) // a listed district may have no record
+	found, err := svc.Node.Districts.Logs(ctx, names...)
 	if len(found) > 0 {
 		return false, nil
 	}
-	return err == nil, errmap.Wrap(err)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	return true, nil
 }
 
 // LogsOfEach returns the [Service.Logs] of each district, in the same order.

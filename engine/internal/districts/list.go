@@ -2,7 +2,6 @@ package districts
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -47,28 +46,43 @@ type publicList struct {
 // Encode returns the stored form of a list. It omits the applicants of the external cases whose codes are in
 // erased.
 func (l List) Encode(erased map[string]bool) (stored register.StoredList, err error) {
+	// Move the applicants out of the public part, so that they can be erased without changing its digest.
 	applicants := listedApplicants{}
-	l.Cases = slices.Clone(l.Cases)
-	for i := range l.Cases {
-		c := &l.Cases[i]
-		if c.Applicant+c.Phone != "" && !erased[c.Code] {
+	cases := slices.Clone(l.Cases)
+	for i := range cases {
+		c := &cases[i]
+		hasApplicant := c.Applicant != "" || c.Phone != ""
+		if hasApplicant && !erased[c.Code] {
 			applicants[i] = [2]string{c.Applicant, c.Phone}
 		}
-		c.Applicant, c.Phone = "", ""
+		c.Applicant = ""
+		c.Phone = ""
 	}
-	public := publicList{l.System, l.Day, l.File, l.Place, l.Cases, l.Doubts}
-	if stored.Public, err = json.Marshal(public); err == nil && len(applicants) > 0 {
+
+	public, err := json.Marshal(publicList{l.System, l.Day, l.File, l.Place, cases, l.Doubts})
+	if err != nil {
+		return stored, err
+	}
+	stored.Public = append(public, '\n')
+
+	if len(applicants) > 0 {
 		stored.Personal, err = json.Marshal(applicants)
 	}
-	stored.Public = append(stored.Public, '\n')
 	return stored, err
 }
 
 // DecodePublic decodes a stored list without its applicants.
 func DecodePublic(stored register.StoredList) (List, error) {
-	var l publicList
-	err := json.Unmarshal(stored.Public, &l)
-	return List{l.System, externallist.List{Day: l.Day, File: l.File, Place: l.Place, Cases: l.Cases, Doubts: l.Doubts}}, err
+	var public publicList
+	err := json.Unmarshal(stored.Public, &public)
+	list := externallist.List{
+		Day:    public.Day,
+		File:   public.File,
+		Place:  public.Place,
+		Cases:  public.Cases,
+		Doubts: public.Doubts,
+	}
+	return List{System: public.System, List: list}, err
 }
 
 // ID returns what identifies the list in the register: its system, day and file name.
@@ -87,16 +101,20 @@ func (svc *Service) PruneApplicants(ctx context.Context, district string) error 
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	current, erased := state.Lists()
+	digests, erased := state.Lists()
+
 	var changed []store.Item
 	for _, item := range items {
-		l, stored, err := decodeList(&item, erased)
+		list, stored, err := decodeList(&item, erased)
 		if err != nil {
 			return err
 		}
-		var kept register.StoredList
-		if len(stored.Personal) > 0 && current[l.ID().Key()] == item.Name {
-			if kept, err = l.Encode(erased); err != nil {
+
+		var kept register.StoredList // a list that was replaced keeps no applicant
+		isInForce := digests[list.ID().Key()] == item.Name
+		if isInForce && len(stored.Personal) > 0 {
+			kept, err = list.Encode(erased)
+			if err != nil {
 				return err
 			}
 		}
@@ -105,6 +123,7 @@ func (svc *Service) PruneApplicants(ctx context.Context, district string) error 
 			changed = append(changed, item)
 		}
 	}
+
 	if len(changed) == 0 {
 		return nil
 	}
@@ -115,54 +134,86 @@ func (svc *Service) PruneApplicants(ctx context.Context, district string) error 
 // so a query about an earlier time also uses today's lists. The result is shared and must not be changed.
 func (svc *Service) Lists(ctx context.Context, district string) ([]List, error) {
 	items, err := kv.List.Items(ctx, svc.Store, district)
-	if err != nil || len(items) == 0 {
-		return nil, errmap.Wrap(err)
-	}
-	state, err := cmp.Or(svc.Present, svc).Node.Registers.Refresh(ctx, district)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	current, erased := state.Lists()
-	sum, inForce := sha256.New(), []store.Item{}
-	fmt.Fprintln(sum, len(erased))
-	for _, key := range slices.Sorted(maps.Keys(current)) {
-		i, found := slices.BinarySearchFunc(items, current[key], func(item store.Item, digest string) int { return strings.Compare(item.Name, digest) })
+	if len(items) == 0 {
+		return nil, nil
+	}
+
+	state, err := svc.present().Node.Registers.Refresh(ctx, district)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	digests, erased := state.Lists()
+
+	var inForce []store.Item
+	compareName := func(item store.Item, digest string) int { return strings.Compare(item.Name, digest) }
+	for _, key := range slices.Sorted(maps.Keys(digests)) {
+		i, found := slices.BinarySearchFunc(items, digests[key], compareName)
 		if found { // an audit reports a list that is missing
 			inForce = append(inForce, items[i])
-			fmt.Fprintln(sum, len(items[i].Value))
-			sum.Write(items[i].Value)
 		}
 	}
-	fresh := cachedLists{itemsHash: [sha256.Size]byte(sum.Sum(nil))}
-	svc.lists.mu.Lock()
-	defer svc.lists.mu.Unlock()
-	if stored, ok := svc.lists.byDistrict.Get(district); ok && stored.itemsHash == fresh.itemsHash {
-		return stored.lists, nil
+	return svc.lists.decode(district, inForce, erased)
+}
+
+// decode returns the lists that the items of a district hold. It decodes them only if the items or the erasures have
+// changed since the last call.
+func (c *listCache) decode(district string, items []store.Item, erased map[string]bool) ([]List, error) {
+	itemsHash := hashListItems(items, len(erased))
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if cached, ok := c.byDistrict.Get(district); ok && cached.itemsHash == itemsHash {
+		return cached.lists, nil
 	}
-	interned, externalCases := map[string]string{}, 0
-	for _, item := range inForce {
-		l, _, err := decodeList(&item, erased)
+
+	var lists []List
+	externalCases := 0
+	interned := map[string]string{}
+	for _, item := range items {
+		list, _, err := decodeList(&item, erased)
 		if err != nil {
 			return nil, err
 		}
-		for i := range l.Cases {
-			c := &l.Cases[i]
-			for _, text := range []*string{&c.Code, &c.Unit, &c.Officer, &c.Status, &c.Procedure, &c.Field} { // these repeat every day
-				if _, ok := interned[*text]; !ok {
-					interned[*text] = *text
-				}
-				*text = interned[*text]
+		internTexts(list.Cases, interned)
+		lists = append(lists, list)
+		externalCases += len(list.Cases)
+	}
+
+	c.externalCases += externalCases
+	if c.externalCases > maxCachedExternalCases {
+		c.byDistrict.Clear()
+		c.externalCases = externalCases
+	}
+	c.byDistrict.Put(district, cachedLists{itemsHash: itemsHash, lists: lists})
+	return lists, nil
+}
+
+// hashListItems returns a hash that changes with the items, and with the number of erased applicants. An erasure is
+// recorded in the register, so it can apply before the items have been pruned.
+func hashListItems(items []store.Item, erasures int) [sha256.Size]byte {
+	hash := sha256.New()
+	fmt.Fprintln(hash, erasures)
+	for _, item := range items {
+		fmt.Fprintln(hash, len(item.Value))
+		hash.Write(item.Value)
+	}
+	return [sha256.Size]byte(hash.Sum(nil))
+}
+
+// internTexts saves memory by making equal texts of external cases share one string. They repeat in every day's list.
+func internTexts(cases []externallist.Case, interned map[string]string) {
+	for i := range cases {
+		c := &cases[i]
+		for _, text := range []*string{&c.Code, &c.Unit, &c.Officer, &c.Status, &c.Procedure, &c.Field} {
+			if _, ok := interned[*text]; !ok {
+				interned[*text] = *text
 			}
+			*text = interned[*text]
 		}
-		fresh.lists = append(fresh.lists, l)
-		externalCases = externalCases + len(l.Cases)
 	}
-	if svc.lists.externalCases += externalCases; svc.lists.externalCases > maxCachedExternalCases {
-		svc.lists.byDistrict.Clear()
-		svc.lists.externalCases = externalCases
-	}
-	svc.lists.byDistrict.Put(district, fresh)
-	return fresh.lists, nil
 }
 
 // ReadLists is [externallist.Read] with the calendar of a district and the shipped framework "lists".
@@ -176,25 +227,30 @@ func ReadLists(lists []externallist.List, d *presenter.District, at time.Time) (
 type listedApplicants map[int][2]string
 
 // decodeList decodes a stored list. It omits the applicants of the external cases whose codes are in erased.
-func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
+func decodeList(item *store.Item, erased map[string]bool) (list List, stored register.StoredList, err error) {
+	stored, err = register.UnpackList(item.Value)
+	if err != nil {
+		return list, stored, errmap.Wrap(item.Unreadable(err))
+	}
+	list, err = DecodePublic(stored)
+	if err != nil {
+		return list, stored, errmap.Wrap(item.Unreadable(err))
+	}
+
 	var applicants listedApplicants
-	if stored, err = register.UnpackList(item.Value); err != nil {
-		return l, stored, errmap.Wrap(item.Unreadable(err))
-	}
-	if l, err = DecodePublic(stored); err != nil {
-		return l, stored, errmap.Wrap(item.Unreadable(err))
-	}
 	if len(stored.Personal) > 0 {
 		if err := json.Unmarshal(stored.Personal, &applicants); err != nil {
-			return l, stored, errmap.Wrap(item.Unreadable(err))
+			return list, stored, errmap.Wrap(item.Unreadable(err))
 		}
 	}
-	for i := range l.Cases {
-		if c := &l.Cases[i]; !erased[c.Code] {
-			c.Applicant, c.Phone = applicants[i][0], applicants[i][1]
+
+	for i := range list.Cases {
+		if c := &list.Cases[i]; !erased[c.Code] {
+			c.Applicant = applicants[i][0]
+			c.Phone = applicants[i][1]
 		}
 	}
-	return l, stored, nil
+	return list, stored, nil
 }
 
 // listCache caches the decoded lists of districts. A district that stores one list a day has a hundred thousand

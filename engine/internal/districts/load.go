@@ -64,130 +64,184 @@ type Loaded struct {
 // returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries all of them as a
 // *source.Error. If the file has an older revision than the register, or conflicts with a change that was made
 // after its base, the error is ErrConflict.
-func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions) (l Loaded, err error) {
+func (svc *Service) Load(ctx context.Context, file source.File, opts LoadOptions) (loaded Loaded, err error) {
 	now, err := svc.Now(ctx)
 	if err != nil {
-		return l, err
+		return Loaded{}, err
 	}
-	if opts.On == 0 && !opts.DryRun {
+
+	// The plans that are due belong before this file in the register.
+	isScheduled := opts.On != 0
+	if !isScheduled && !opts.DryRun {
 		svc.TryApplyPlans(ctx, now)
 	}
-	var stale source.Faults
+
+	var rebaseWarnings source.Faults
 	if !opts.IgnoresBase {
-		if stale, err = svc.rebase(ctx, &file, &opts); err != nil {
-			return l, err
+		rebaseWarnings, err = svc.rebase(ctx, &file, &opts)
+		if err != nil {
+			return Loaded{}, err
 		}
 	}
-	if opts.On != 0 {
-		l, err = svc.planFile(ctx, file, opts, now)
+
+	if isScheduled {
+		loaded, err = svc.planFile(ctx, file, opts, now)
 	} else {
-		l, err = svc.loadNow(ctx, file, opts, now)
+		loaded, err = svc.loadNow(ctx, file, opts, now)
 	}
-	l.Warnings = slices.DeleteFunc(append(stale, l.Warnings...), func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) })
-	return l, err
+
+	isExpected := func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) }
+	loaded.Warnings = slices.DeleteFunc(append(rebaseWarnings, loaded.Warnings...), isExpected)
+	return loaded, err
 }
 
 // loadNow records or previews a file, and then reviews the district's plans.
-func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (l Loaded, err error) {
-	f, err := svc.checkFile(ctx, file, opts)
+func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
+	checked, err := svc.checkFile(ctx, file, opts)
 	if err != nil {
-		return l, err
+		return Loaded{}, err
 	}
-	before, _, _ := svc.CurrentFile(ctx, f.District) // without it, the load warns of every conflict
+
+	// An error does not stop the load. Without the earlier file, it only warns of every conflict with a plan.
+	before, _, _ := svc.CurrentFile(ctx, checked.District)
+
+	var loaded Loaded
 	if opts.DryRun {
-		l, err = svc.preview(ctx, f)
-	} else if l, err = svc.record(ctx, f); err == nil {
-		err = svc.reviewPlans(ctx, &l, now)
+		loaded, err = svc.preview(ctx, checked)
+		if err != nil {
+			return loaded, err
+		}
+	} else {
+		loaded, err = svc.record(ctx, checked)
+		if err != nil {
+			return loaded, err
+		}
+		if err := svc.reviewPlans(ctx, &loaded, now); err != nil {
+			return loaded, err
+		}
 	}
-	if err != nil {
-		return l, err
-	}
-	return l, svc.previewPlans(ctx, &l, before, f.File, nil, now)
+
+	err = svc.previewPlans(ctx, &loaded, before, checked.File, nil, now)
+	return loaded, err
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its
 // district and of the districts that it continues.
-func (svc *Service) record(ctx context.Context, f *checkedFile) (l Loaded, err error) {
-	if err := f.publish(ctx); err != nil {
-		return l, errmap.WrapFileError(err)
+func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loaded, err error) {
+	if err := file.publish(ctx); err != nil {
+		return Loaded{}, errmap.WrapFileError(err)
 	}
-	l = f.result()
-	if l.registerUpdate, err = svc.recordFile(ctx, f.File, f, f.opts.Position); err != nil {
-		return l, err
+
+	loaded = file.result()
+	loaded.registerUpdate, err = svc.recordFile(ctx, file.File, file, file.opts.Position)
+	if err != nil {
+		return loaded, err
 	}
+
+	// Each register has a transaction of its own. If this is interrupted, the next load writes the rest.
 	orgs := &organisations{service: svc, ctx: ctx}
-	for _, name := range f.Continues { // if this is interrupted, the next load writes the rest
-		before := orgs.find(name)
+	for _, continued := range file.Continues {
+		before := orgs.find(continued)
 		if orgs.err != nil {
-			return l, errmap.Wrap(orgs.err)
+			return loaded, errmap.Wrap(orgs.err)
 		}
-		update, err := svc.recordFile(ctx, f.ForContinued(name, before), f, 0)
-		if l.Continued = append(l.Continued, update); err != nil {
-			return l, err
+		update, err := svc.recordFile(ctx, file.ForContinued(continued, before), file, 0)
+		loaded.Continued = append(loaded.Continued, update)
+		if err != nil {
+			return loaded, err
 		}
 	}
-	if err := orgs.redirectOthers(f.File, f.opts.By); err != nil {
-		return l, err
+	if err := orgs.redirectOthers(file.File, file.opts.By); err != nil {
+		return loaded, err
 	}
-	withdrawn, withdrawnErr := svc.withdrawalWarnings(ctx, f.DistrictFile, f.before)
-	unfit, err := svc.scheduleWarnings(ctx, f.DistrictFile)
-	if l.Warnings = slices.Concat(l.Warnings, withdrawn, unfit); withdrawnErr != nil || err != nil {
-		return l, cmp.Or(withdrawnErr, err)
+
+	withdrawn, withdrawnErr := svc.withdrawalWarnings(ctx, file.DistrictFile, file.before)
+	heldUp, heldUpErr := svc.scheduleWarnings(ctx, file.DistrictFile)
+	loaded.Warnings = slices.Concat(loaded.Warnings, withdrawn, heldUp)
+	if err := cmp.Or(withdrawnErr, heldUpErr); err != nil {
+		return loaded, err
 	}
-	return l, svc.correctCases(ctx, &l)
+
+	err = svc.correctCases(ctx, &loaded)
+	return loaded, err
 }
 
 // recordFile appends the differences between a file and its district's register. It stores the names that the file
 // gives, and erases the name of each officer whom the file lists without one.
 // The calendar, the indicators and the author are those of checked.
-func (svc *Service) recordFile(ctx context.Context, f *organisation.File, checked *checkedFile, position int64) (registerUpdate, error) {
-	by := checked.opts.By
+func (svc *Service) recordFile(
+	ctx context.Context, file *organisation.File, checked *checkedFile, position int64,
+) (registerUpdate, error) {
 	defer svc.titles.Clear()
-	defer svc.names.Delete(f.District)
-	return svc.AppendWithNames(ctx, f.District, f.People(), by, func(s *register.State, now time.Time) ([]register.Record, error) {
-		if err := checkIsCurrent(f, position, s); err != nil {
+	defer svc.names.Delete(file.District)
+
+	by := checked.opts.By
+	changes := func(state *register.State, now time.Time) ([]register.Record, error) {
+		if err := checkIsCurrent(file, position, state); err != nil {
 			return nil, err
 		}
-		records, err := s.RecordsForFile(f, checked.calendar, checked.framework, by, now)
+
+		records, err := state.RecordsForFile(file, checked.calendar, checked.framework, by, now)
 		if err != nil {
 			return nil, err
 		}
-		if f.District == checked.District { // a continued district keeps its own title
-			records, err = s.WithTitle(records, f.Title, by, now)
+		if file.District == checked.District { // a continued district keeps its own title
+			records, err = state.WithTitle(records, file.Title, by, now)
 			if err != nil {
 				return nil, err
 			}
 		}
-		records, err = s.WithOverrides(records, jsonOf(checked.overrides), by, now)
-		if err != nil || s.Position > 0 {
-			return records, err
-		}
-		records, err = svc.withWaitingPlans(ctx, s, records, by, now)
+		records, err = state.WithOverrides(records, jsonOf(checked.overrides), by, now)
 		if err != nil {
 			return nil, err
 		}
-		epoch, err := svc.Node.Epochs.Inherited(ctx, now)
-		if err != nil || epoch.ID == "" {
-			return records, err
+		if exists := state.Position > 0; exists {
+			return records, nil
 		}
-		if s, err = s.With(records); err != nil {
+
+		records, err = svc.withWaitingPlans(ctx, state, records, by, now)
+		if err != nil {
 			return nil, err
 		}
-		more, err := s.RecordsForEpoch(epoch, by, now)
-		return append(records, more...), err
-	})
+		return svc.withInheritedEpoch(ctx, state, records, by, now)
+	}
+	return svc.AppendWithNames(ctx, file.District, file.People(), by, changes)
 }
 
-// correctCases applies the new records to the cases of the lineage, and adds the adjustments to l.
-func (svc *Service) correctCases(ctx context.Context, l *Loaded) error {
-	now, err := svc.Now(ctx)
-	for _, update := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
-		if err != nil {
-			break
-		}
-		var moved []scheduler.Adjustment
-		moved, err = svc.Node.Scheduler.Correct(ctx, update.District, now)
-		l.Adjusted = append(l.Adjusted, moved...)
+// withInheritedEpoch adds to the first records of a district the epoch with which it must begin, if there is one. A
+// district that is created in a restored database may have existed in the time that was lost.
+func (svc *Service) withInheritedEpoch(
+	ctx context.Context, empty *register.State, records []register.Record, by string, now time.Time,
+) ([]register.Record, error) {
+	epoch, err := svc.Node.Epochs.Inherited(ctx, now)
+	if err != nil {
+		return nil, err
 	}
-	return errmap.Wrap(err)
+	if epoch.ID == "" {
+		return records, nil
+	}
+
+	state, err := empty.With(records)
+	if err != nil {
+		return nil, err
+	}
+	more, err := state.RecordsForEpoch(epoch, by, now)
+	return append(records, more...), err
+}
+
+// correctCases applies the new records to the cases of the lineage, and adds the adjustments to loaded.
+func (svc *Service) correctCases(ctx context.Context, loaded *Loaded) error {
+	now, err := svc.Now(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	for _, update := range append([]registerUpdate{loaded.registerUpdate}, loaded.Continued...) {
+		adjusted, err := svc.Node.Scheduler.Correct(ctx, update.District, now)
+		loaded.Adjusted = append(loaded.Adjusted, adjusted...)
+		if err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	return nil
 }

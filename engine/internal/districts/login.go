@@ -34,45 +34,68 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 // every other lineage in which a new login is already in use, because the officer who has it there could no longer
 // sign in without naming their district. by is as in [LoadOptions].
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
-	people, owners := file.People(), map[string]string{}
-	for _, id := range slices.Sorted(maps.Keys(people)) {
-		login := people[id].Login
-		if owner, isTaken := owners[login]; isTaken && login != "" {
-			return errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
-		}
-		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
-			return errLoginTaken(i18n.T("«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
-		}
-		owners[login] = id
+	owners, err := loginOwners(file.People())
+	if err != nil {
+		return err
 	}
 	if by == register.CommandLine {
 		return nil
 	}
+
+	// Only the logins that are new to the lineage concern other districts.
 	for _, district := range append(o.allContinued(file), file.District) {
 		for _, login := range o.logins(district) {
-			delete(owners, login) // it is not new
+			delete(owners, login)
 		}
 	}
-	if delete(owners, ""); len(owners) == 0 {
+	if len(owners) == 0 {
 		return errmap.Wrap(o.err)
 	}
+
 	lineages, err := o.service.AllMetadata(o.ctx)
 	if err != nil {
 		return err
 	}
 	home, officer := o.author(file, by)
-	fresh := slices.Sorted(maps.Keys(owners))
+	newLogins := slices.Sorted(maps.Keys(owners))
 	for _, lineage := range lineages {
-		if !slices.ContainsFunc(fresh, func(login string) bool { return lineage.MayHaveLogin(login, false) }) {
+		// The metadata rules out most lineages, whose names then need not be read.
+		mayHave := func(login string) bool { return lineage.MayHaveLogin(login, false) }
+		if !slices.ContainsFunc(newLogins, mayHave) {
 			continue
 		}
+
 		for _, login := range o.logins(lineage.District) {
-			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, lineage.District) && o.err == nil {
+			id, isCopied := owners[login]
+			if !isCopied || o.administers(home, officer, lineage.District) {
+				continue
+			}
+			if o.err == nil { // otherwise the right may only have been unreadable
 				return errLoginTaken(i18n.T("the login «%s» of «%s» is in use in another district", login, id))
 			}
 		}
 	}
 	return errmap.Wrap(o.err)
+}
+
+// loginOwners returns the ids of those people who have a login, by login. It returns ErrInvalid if two people would
+// sign in under the same name.
+func loginOwners(people map[string]organisation.Person) (map[string]string, error) {
+	owners := map[string]string{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		login := people[id].Login
+		if owner, isTaken := owners[login]; isTaken {
+			return nil, errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
+		}
+		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
+			return nil, errLoginTaken(i18n.T("«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
+		}
+
+		if login != "" {
+			owners[login] = id
+		}
+	}
+	return owners, nil
 }
 
 // logins returns the logins of the officers who serve in a district.

@@ -21,17 +21,22 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
 		return all, errmap.Wrap(err)
 	}
-	all, err := svc.Present.ListMetadata(ctx, districts)
+
+	today, err := svc.Present.ListMetadata(ctx, districts)
 	if err != nil {
 		return nil, err
 	}
 	then, _, err := svc.Store.Now(ctx)
-	past := all[:0]
-	for _, meta := range all {
-		if !meta.Began.Before(then) {
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	past := today[:0]
+	for _, meta := range today {
+		if existed := meta.Began.Before(then); !existed {
 			continue
 		}
-		if !meta.ChangedAt.Before(then) {
+		if hasChanged := !meta.ChangedAt.Before(then); hasChanged {
 			state, err := svc.Node.Registers.Peek(ctx, meta.District)
 			if err != nil {
 				return nil, errmap.Wrap(err)
@@ -40,7 +45,7 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		}
 		past = append(past, meta)
 	}
-	return past, errmap.Wrap(err)
+	return past, nil
 }
 
 // LineageMetadata is [Service.ListMetadata] without the districts that another district continues.
@@ -69,18 +74,25 @@ func (svc *Service) ReachableMetadata(ctx context.Context) ([]*register.Metadata
 
 // LogsWithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
 // a code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
-func (svc *Service) LogsWithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
+func (svc *Service) LogsWithCode(
+	ctx context.Context, logs func() ([]string, error), fits func(code string) bool,
+) func() ([]string, error) {
 	return func() ([]string, error) {
 		names, err := logs()
-		if err != nil || len(names) <= directory.FewDistricts {
+		if err != nil {
 			return names, err
 		}
+		if len(names) <= directory.FewDistricts {
+			return names, nil
+		}
+
 		districts, err := svc.Node.Districts.Logs(ctx, names...)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
 		all, err := svc.ListMetadata(ctx, districts)
-		return DistrictsOf(slices.DeleteFunc(all, func(meta *register.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) })), err
+		lacksCode := func(meta *register.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) }
+		return DistrictsOf(slices.DeleteFunc(all, lacksCode)), err
 	}
 }
 

@@ -30,9 +30,10 @@ const namesTTL = 10 * time.Second
 // another engine has changed them. The result is shared and must not be changed.
 func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
 	now := svc.Node.LocalNow()
-	if n, ok := svc.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
-		return &n.Names, nil
+	if cached, ok := svc.names.Get(district); ok && now.Sub(cached.readAt) < namesTTL {
+		return &cached.Names, nil
 	}
+
 	items, err := kv.Name.Items(ctx, svc.Store, district)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -41,18 +42,23 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	if err != nil {
 		return nil, err
 	}
-	n := &cachedNames{presenter.Names{District: cmp.Or(title, i18n.Verbatim(district)), Officers: map[string]organisation.Person{}}, now}
-	n.Histories = map[string]register.NameHistory{}
+
+	fresh := &cachedNames{readAt: now, Names: presenter.Names{
+		District:  cmp.Or(title, i18n.Verbatim(district)),
+		Officers:  map[string]organisation.Person{},
+		Histories: map[string]register.NameHistory{},
+	}}
 	for _, item := range items {
 		name, err := kv.Decode[register.Name](item)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		n.Officers[item.Name] = name.Person
-		n.Histories[item.Name] = name.History()
+		fresh.Officers[item.Name] = name.Person
+		fresh.Histories[item.Name] = name.History()
 	}
-	svc.names.Put(district, n)
-	return &n.Names, nil
+
+	svc.names.Put(district, fresh)
+	return &fresh.Names, nil
 }
 
 // AppendWithNames is [Service.AppendToRegister] that also sets the names of the officers in people, by id. The
@@ -70,37 +76,46 @@ func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*register.State, time.Time) ([]register.Record, error), hooks plugin.List,
 ) (registerUpdate, error) {
-	var items, hookItems []store.Item
-	update, err := svc.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
-		records, err := changes(s, now)
+	// Each attempt replaces these, so they end up as the items that match the recorded commitments.
+	var nameItems, hookItems []store.Item
+	changesWithNames := func(state *register.State, now time.Time) ([]register.Record, error) {
+		records, err := changes(state, now)
 		if err != nil {
 			return nil, err
 		}
-		var names register.Names
-		if names, items, err = svc.nameChanges(ctx, s, people); err != nil {
+
+		var commitments register.Names
+		commitments, nameItems, err = svc.nameChanges(ctx, state, people)
+		if err != nil {
 			return nil, err
 		}
-		if hookItems, err = hooks.Renaming(ctx, s, items, by, now); err != nil {
+		hookItems, err = hooks.Renaming(ctx, state, nameItems, by, now)
+		if err != nil {
 			return nil, err
 		}
-		return s.WithNames(records, names, by, now)
-	})
+		return state.WithNames(records, commitments, by, now)
+	}
+
+	update, err := svc.AppendToRegister(ctx, district, changesWithNames)
 	if err != nil {
 		return update, err
 	}
+
 	if len(hookItems) > 0 {
 		defer hooks.Wake(district)
 	}
-	return update, svc.putNames(ctx, district, append(items, hookItems...))
+	return update, svc.putNames(ctx, district, append(nameItems, hookItems...))
 }
 
 // ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it
 // continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
 // no name is stored.
 func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by string) error {
-	if officer == "" || store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) != nil {
+	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
+	if !isStorable {
 		return svc.errNoName(ctx, district, officer)
 	}
+
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {
 		return err
@@ -108,6 +123,7 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 	if err := svc.config.Hooks.Forgetting(ctx, district, officer, by); err != nil {
 		return err
 	}
+
 	erased, err := kv.ForgetOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
 		kv.Plan:  func() (bool, error) { return svc.forgetInPlans(ctx, district, logs, officer, by) },
 		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
@@ -115,12 +131,16 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 	if err != nil {
 		return errmap.Wrap(err)
 	}
+
+	// The names go last, because the erasers above need them if an interrupted erasure is repeated.
+	nameless := map[string]organisation.Person{officer: {}}
+	nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
 	for _, log := range logs {
-		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
-		if _, err := svc.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse, nil); err != nil {
+		if _, err := svc.appendWithNames(ctx, log, nameless, by, nothingElse, nil); err != nil {
 			return err
 		}
 	}
+
 	if !erased {
 		return svc.errNoName(ctx, district, officer)
 	}
@@ -131,14 +151,18 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
 	for _, log := range logs {
 		alerts, err := kv.All[struct{ To view.Recipient }](ctx, svc.Store, kv.Alert, log)
-		for _, a := range alerts {
-			if a.Value.To.Officer == officer && err == nil {
-				found = true
-				err = kv.Alert.Delete(ctx, svc.Store, log, a.Name)
-			}
-		}
 		if err != nil {
 			return false, err
+		}
+
+		for _, alert := range alerts {
+			if alert.Value.To.Officer != officer {
+				continue
+			}
+			if err := kv.Alert.Delete(ctx, svc.Store, log, alert.Name); err != nil {
+				return false, err
+			}
+			found = true
 		}
 	}
 	return found, nil
@@ -152,41 +176,44 @@ type cachedNames struct {
 
 // nameChanges returns the commitments to record and the items to write, so that officers have the names in people.
 func (svc *Service) nameChanges(
-	ctx context.Context, s *register.State, people map[string]organisation.Person,
-) (changes register.Names, items []store.Item, err error) {
-	stored, err := kv.Name.Items(ctx, svc.Store, s.District)
+	ctx context.Context, state *register.State, people map[string]organisation.Person,
+) (commitments register.Names, items []store.Item, err error) {
+	storedItems, err := kv.Name.Items(ctx, svc.Store, state.District)
 	if err != nil {
 		return nil, nil, err
 	}
-	old := map[string][]byte{}
-	for _, item := range stored {
-		old[item.Name] = item.Value
-	}
-	changes = register.Names{}
+	stored := kv.Values(storedItems)
+
+	commitments = register.Names{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		var name register.Name
-		_ = json.Unmarshal(old[id], &name) // a name that cannot be read is replaced
-		item := kv.Name.Deletion(id)
+		person := people[id]
+		recorded := state.Names()[id]
+		var old register.Name
+		_ = json.Unmarshal(stored[id], &old) // a name that cannot be read is replaced
+
+		var item store.Item
 		switch {
-		case people[id] == organisation.Person{}:
-			if s.Names()[id] != "" {
-				changes[id] = ""
+		case person == organisation.Person{}: // an erasure
+			if recorded != "" {
+				commitments[id] = ""
 			}
-		case name.Person == people[id] && name.Commitment() == s.Names()[id]:
+			item = kv.Name.Deletion(id)
+		case old.Person == person && old.Commitment() == recorded:
 			continue
 		default:
-			name = register.Name{Person: people[id], Salt: make([]byte, 32), Earlier: s.EarlierNames(id, name)}
+			name := register.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
 			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
 			}
-			changes[id] = name.Commitment()
+			commitments[id] = name.Commitment()
 			item = kv.Name.JSON(id, name)
 		}
-		if !bytes.Equal(item.Value, old[id]) {
+
+		if !bytes.Equal(item.Value, stored[id]) {
 			items = append(items, item)
 		}
 	}
-	return changes, items, nil
+	return commitments, items, nil
 }
 
 // putNames writes items of a district, and drops the district's cached names.

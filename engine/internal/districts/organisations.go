@@ -40,8 +40,9 @@ func (o *organisations) find(district string) *organisation.View {
 // serves reports whether an officer has a role in a district or heads one of its units.
 // "district:officer" is looked up in that district.
 func (o *organisations) serves(district, officer string) bool {
-	if owner, id, foreign := strings.Cut(officer, ":"); foreign {
-		district, officer = owner, id
+	if home, id, isForeign := strings.Cut(officer, ":"); isForeign {
+		district = home
+		officer = id
 	}
 	org := o.find(district)
 	return org != nil && org.IsServing(officer)
@@ -51,32 +52,40 @@ func (o *organisations) serves(district, officer string) bool {
 // unless it is the first file of its lineage.
 func (o *organisations) maySign(file *organisation.File, officer string) bool {
 	continued := o.allContinued(file)
-	if len(continued) == 0 && o.find(file.District) == nil && file.HasOfficer(officer) {
+	isFirstFile := len(continued) == 0 && o.find(file.District) == nil
+	if isFirstFile && file.HasOfficer(officer) {
 		return true
 	}
-	return o.serves(file.District, officer) ||
-		file.HasOfficer(officer) && slices.ContainsFunc(continued, func(log string) bool { return o.serves(log, officer) })
+	if o.serves(file.District, officer) {
+		return true
+	}
+
+	// An officer of a continued district may sign a file that keeps them.
+	servesIn := func(district string) bool { return o.serves(district, officer) }
+	return file.HasOfficer(officer) && slices.ContainsFunc(continued, servesIn)
 }
 
 // allContinued returns the sorted districts that a file's district continues: those that
 // the file names, those recorded before, and those that they continue.
 func (o *organisations) allContinued(file *organisation.File) []string {
-	var all []string
-	todo := slices.Clone(file.Continues)
+	queue := slices.Clone(file.Continues)
 	if current := o.find(file.District); current != nil {
-		todo = append(todo, current.Continues()...)
+		queue = append(queue, current.Continues()...)
 	}
-	for len(todo) > 0 {
-		name := todo[0]
-		todo = todo[1:]
+
+	var all []string
+	for len(queue) > 0 {
+		name := queue[0]
+		queue = queue[1:]
 		if slices.Contains(all, name) || name == file.District {
 			continue
 		}
 		all = append(all, name)
 		if org := o.find(name); org != nil {
-			todo = append(todo, org.Continues()...)
+			queue = append(queue, org.Continues()...)
 		}
 	}
+
 	slices.Sort(all)
 	return all
 }
@@ -87,6 +96,7 @@ func (o *organisations) withNames(district string) (*organisation.View, map[stri
 	if org == nil {
 		return nil, nil
 	}
+
 	names, err := o.service.DisplayNames(o.ctx, district)
 	if err != nil {
 		o.err = err

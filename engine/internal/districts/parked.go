@@ -15,6 +15,15 @@ func DescribeParked(p subscription.Parked, lang i18n.Lang) view.Parked {
 }
 
 // DescribeDeadLetter is [DescribeParked] for a dead letter.
-func DescribeDeadLetter(l subscription.DeadLetter, lang i18n.Lang) view.Parked {
-	return DescribeParked(subscription.Parked{Subscription: l.Subscription, District: l.District, Case: l.Case, Seq: l.Seq, Attempts: 1, Since: l.Since, Reason: l.Reason}, lang)
+func DescribeDeadLetter(letter subscription.DeadLetter, lang i18n.Lang) view.Parked {
+	parked := subscription.Parked{
+		Subscription: letter.Subscription,
+		District:     letter.District,
+		Case:         letter.Case,
+		Seq:          letter.Seq,
+		Attempts:     1,
+		Since:        letter.Since,
+		Reason:       letter.Reason,
+	}
+	return DescribeParked(parked, lang)
 }

@@ -20,23 +20,27 @@ import (
 // Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
 // register commits to its digest, so that nobody can alter what will be recorded under the name of its author.
 type Plan struct {
-	// At is the time at which the date begins. By is the author, as the register will name them.
+	// At is the time at which the date begins.
 	At time.Time `json:"at"`
-	By string    `json:"by"`
-	// Name and File are the name and the text of the district file. Local has the files beside it that it
-	// refers to, by name.
-	Name   string            `json:"name"`
-	File   []byte            `json:"file"`
+	// By is the author, as the register will name them.
+	By string `json:"by"`
+	// Name is the name of the district file.
+	Name string `json:"name"`
+	// File is the text of the district file.
+	File []byte `json:"file"`
+	// Beside has the files beside the district file to which it refers, by name.
 	Beside map[string][]byte `json:"beside,omitempty"`
 	// Base is the district's file at the time of scheduling, or nil if the district did not exist. Only the
-	// differences between Base and File are recorded. Changes describes those differences.
-	Base    []byte      `json:"base,omitempty"`
+	// differences between Base and File are recorded.
+	Base []byte `json:"base,omitempty"`
+	// Changes describes those differences.
 	Changes []i18n.Text `json:"changes,omitempty"`
 	// Overrides names the things that a file for an earlier date also changes, as the author was warned.
 	Overrides []i18n.Text `json:"overrides,omitempty"`
-	// Author is By with their district. The plan lapses if they stop administering any district in Rights.
+	// Author is By with their district.
 	Author planAuthor `json:"author,omitzero"`
-	Rights []string   `json:"rights,omitempty"`
+	// Rights lists districts that the author administers. The plan lapses if they stop administering any of them.
+	Rights []string `json:"rights,omitempty"`
 	// IsAlone is as in [LoadOptions].
 	IsAlone bool `json:"alone,omitempty"`
 	// Salt keeps the digest of a file from revealing a name that is erased later.
@@ -59,49 +63,56 @@ type planAuthor struct {
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
 
 // putFile stores a scheduled file with a new salt, and replaces any plan with the same District and ID.
-func (svc *Service) putFile(ctx context.Context, p Plan, by string) error {
-	p.Salt = make([]byte, 32)
-	if _, err := io.ReadFull(svc.config.Random, p.Salt); err != nil {
+func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
+	plan.Salt = make([]byte, 32)
+	if _, err := io.ReadFull(svc.config.Random, plan.Salt); err != nil {
 		return fmt.Errorf("cannot generate a salt: %w", err)
 	}
-	old, err := svc.Plans(ctx, p.District)
+
+	stored, err := svc.Plans(ctx, plan.District)
 	if err != nil {
 		return err
 	}
-	old = slices.DeleteFunc(old, func(o Plan) bool { return o.ID != p.ID })
-	return svc.ReplacePlans(ctx, old, []Plan{p}, by)
+	replaced := slices.DeleteFunc(stored, func(other Plan) bool { return other.ID != plan.ID })
+	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, by)
 }
 
 // ReplacePlans removes some plans and stores others, under their District and ID. The registers record that first,
 // with by as the author. It then writes the items of each district in one transaction, beginning with the districts
 // that get plans. If that fails, an audit reports the new plans until the call is repeated.
-func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) (err error) {
+func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
 	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
 		return err
 	}
+
+	// The first item under a key wins. The new plans come first, so a plan that is replaced is not also deleted.
 	var districts []string
 	items := map[string][]store.Item{}
-	add := func(p Plan, item store.Item) {
-		if items[p.District] == nil {
-			districts = append(districts, p.District)
+	add := func(plan Plan, item store.Item) {
+		if items[plan.District] == nil {
+			districts = append(districts, plan.District)
 		}
-		if !slices.ContainsFunc(items[p.District], func(o store.Item) bool { return o.Name == p.ID }) {
-			items[p.District] = append(items[p.District], item)
+		hasSameKey := func(other store.Item) bool { return other.Name == plan.ID }
+		if !slices.ContainsFunc(items[plan.District], hasSameKey) {
+			items[plan.District] = append(items[plan.District], item)
 		}
 	}
-	for _, p := range plans {
-		add(p, p.item())
+	for _, plan := range plans {
+		add(plan, plan.item())
 	}
-	for _, p := range old {
-		add(p, kv.Plan.Deletion(p.ID))
+	for _, plan := range old {
+		add(plan, kv.Plan.Deletion(plan.ID))
 	}
-	for i := 0; err == nil && i < len(districts); i++ {
-		err = kv.Write(ctx, svc.Store, districts[i], items[districts[i]]...)
-	}
+
 	if len(plans) > 0 {
-		svc.plans.recheck()
+		defer svc.plans.recheck() // also after an error, because some plans may have been stored
 	}
-	return errmap.Wrap(err)
+	for _, district := range districts {
+		if err := kv.Write(ctx, svc.Store, district, items[district]...); err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	return nil
 }
 
 // recheck makes the engine read the plans at the next opportunity.
@@ -148,10 +159,11 @@ func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan
 	if _, err := directory.Missing(readErr); err != nil {
 		return nil, errmap.Wrap(err)
 	}
+
 	var plans []Plan
 	for _, item := range items {
-		if p, err := decodePlan(item); err == nil { // an audit reports the others
-			plans = append(plans, p)
+		if plan, err := decodePlan(item); err == nil { // an audit reports the others
+			plans = append(plans, plan)
 		}
 	}
 	slices.SortStableFunc(plans, func(a, b Plan) int { return a.At.Compare(b.At) })

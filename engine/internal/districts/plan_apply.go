@@ -2,7 +2,6 @@ package districts
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,31 +43,38 @@ func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool
 	if now.UnixMicro() < svc.plans.next.Load() {
 		return false, nil // another caller has done it
 	}
+
+	// Districts that do not answer are reported at the end, and do not hold up the plans of the others.
 	plans, readErr := svc.UncheckedPlans(ctx, "")
 	if _, err := directory.Missing(readErr); err != nil {
 		return false, errmap.Wrap(err)
 	}
 	svc.plans.known.Store(&plans)
-	next := now.Add(planPollInterval).UnixMicro()
+	failures := []error{errmap.Wrap(readErr)}
+
+	nextCheck := now.Add(planPollInterval).UnixMicro()
 	if svc.IsVirtual {
-		next = math.MaxInt64 // only this engine stores plans
+		nextCheck = math.MaxInt64 // only this engine stores plans
 	}
-	errs := []error{errmap.Wrap(readErr)}
+
 	for rest := plans; len(rest) > 0; {
 		batch := leadingBatch(rest)
-		p := &batch[0]
-		if p.At.After(now) {
-			next = min(next, p.At.UnixMicro())
+		rest = rest[len(batch):]
+		first := &batch[0]
+		if first.At.After(now) {
+			nextCheck = min(nextCheck, first.At.UnixMicro())
 			break
 		}
+
 		isApplied, err := svc.applyBatch(ctx, batch)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s, %s: %w", p.District, p.ID, err))
+			failures = append(failures, fmt.Errorf("%s, %s: %w", first.District, first.ID, err))
 		}
-		applied, rest = applied || isApplied, rest[len(batch):]
+		applied = applied || isApplied
 	}
-	svc.plans.next.Store(next)
-	return applied, errors.Join(errs...)
+
+	svc.plans.next.Store(nextCheck)
+	return applied, errors.Join(failures...)
 }
 
 // ApplyDuePlans is [Service.ApplyPlans] at the current time. It is the job that [New] adds to the node, so it does
@@ -81,10 +87,14 @@ func (svc *Service) ApplyDuePlans(ctx context.Context) (again bool, err error) {
 	return svc.ApplyPlans(ctx, now)
 }
 
-// TryApplyPlans is [Service.ApplyPlans] for callers that continue after an error. It logs the error.
+// TryApplyPlans is [Service.ApplyPlans] for callers that continue after an error. It logs the error, unless ctx has
+// ended.
 func (svc *Service) TryApplyPlans(ctx context.Context, now time.Time) bool {
 	applied, err := svc.ApplyPlans(ctx, now)
-	if err != nil && ctx.Err() == nil {
+	if ctx.Err() != nil {
+		return applied
+	}
+	if err != nil {
 		svc.Node.Log.ErrorContext(ctx, "cannot record a scheduled district file", "error", err)
 	}
 	return applied
@@ -93,10 +103,18 @@ func (svc *Service) TryApplyPlans(ctx context.Context, now time.Time) bool {
 // ApplyPlansOf is [Service.TryApplyPlans] before a change in a district, or in any district for "". While the node
 // runs on a real clock, the change waits only if a plan that is due mentions the district.
 func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.Time) bool {
-	concerns := func(p Plan) bool {
-		return !p.At.After(now) && (p.Adoption != nil && p.District == district || bytes.Contains(p.File, []byte(district)))
+	isDueHere := func(plan Plan) bool {
+		if plan.At.After(now) {
+			return false
+		}
+		// A file can also concern the districts that it continues or binds, so any mention counts.
+		isOwnAdoption := plan.Adoption != nil && plan.District == district
+		return isOwnAdoption || bytes.Contains(plan.File, []byte(district))
 	}
-	if known := svc.plans.known.Load(); known != nil && svc.Node.Health.IsRunning() && !svc.IsVirtual && !slices.ContainsFunc(*known, concerns) {
+
+	known := svc.plans.known.Load()
+	isKeptCurrent := known != nil && svc.Node.Health.IsRunning() && !svc.IsVirtual
+	if isKeptCurrent && !slices.ContainsFunc(*known, isDueHere) {
 		return false
 	}
 	return svc.TryApplyPlans(ctx, now)
@@ -106,50 +124,72 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 // skips those that do not match the register.
 func (svc *Service) applyBatch(ctx context.Context, batch []Plan) (applied bool, err error) {
 	batch, err = svc.genuinePlans(ctx, batch)
-	if err != nil || len(batch) == 0 {
+	if err != nil {
 		return false, err
 	}
-	if slices.ContainsFunc(batch, func(p Plan) bool { return p.By != batch[0].By }) {
-		batch[0].By = register.CommandLine // they are recorded together, and the author of some is not proved
+	if len(batch) == 0 {
+		return false, nil
 	}
+
+	// The plans are recorded together, under the author of the first. If the authors differ by now, the
+	// author of some is not proved.
+	first := &batch[0]
+	if slices.ContainsFunc(batch, func(p Plan) bool { return p.By != first.By }) {
+		first.By = register.CommandLine
+	}
+
 	if svc.IsVirtual {
-		if err := svc.Store.Advance(ctx, batch[0].At); err != nil {
+		if err := svc.Store.Advance(ctx, first.At); err != nil {
 			return false, errmap.Wrap(err)
 		}
 	}
-	if batch[0].Adoption != nil {
+
+	if first.Adoption != nil {
 		return svc.applyAdoptions(ctx, batch)
 	}
-	err = svc.applyFile(ctx, &batch[0])
-	return err == nil, err
+	if err := svc.applyFile(ctx, first); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
-// applyFile records a scheduled district file, and removes its plan.
-func (svc *Service) applyFile(ctx context.Context, p *Plan) error {
-	if lapsed, err := svc.dropIfLapsed(ctx, p); err != nil || lapsed {
-		return cmp.Or[error](err, &errs.Error{Kind: errs.ErrDenied, Message: p.lapsedText()})
-	}
-	var l Loaded
-	err := RetryConflicts(func() error {
-		f, conflicts, err := svc.checkPlan(ctx, p)
-		if err != nil {
-			return err
-		}
-		l, err = svc.record(ctx, f)
-		if err != nil {
-			return err
-		}
-		if !p.overrides(conflicts) {
-			err = svc.recordOmission(ctx, p, conflicts)
-		}
+// applyFile records a scheduled district file, and removes its plan. If the author has lost the right to load the
+// file, it discards the plan and returns ErrDenied.
+func (svc *Service) applyFile(ctx context.Context, plan *Plan) error {
+	lapsed, err := svc.dropIfLapsed(ctx, plan)
+	if err != nil {
 		return err
+	}
+	if lapsed {
+		return &errs.Error{Kind: errs.ErrDenied, Message: plan.lapsedText()}
+	}
+
+	// The plan is merged into the district's current file, so a concurrent change needs a new merge.
+	var loaded Loaded
+	err = RetryConflicts(func() error {
+		checked, conflicts, err := svc.checkPlan(ctx, plan)
+		if err != nil {
+			return err
+		}
+		loaded, err = svc.record(ctx, checked)
+		if err != nil {
+			return err
+		}
+
+		if hasYielded := !plan.overrides(conflicts); hasYielded {
+			return svc.recordOmission(ctx, plan, conflicts)
+		}
+		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if err := svc.DropPlan(ctx, p, p.By); err != nil {
+
+	if err := svc.DropPlan(ctx, plan, plan.By); err != nil {
 		return err
 	}
-	_, err = svc.dropSuperseded(ctx, &l, time.Time{})
+
+	// With the zero time, only the files of the continued districts are dropped.
+	_, err = svc.dropSuperseded(ctx, &loaded, time.Time{})
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -22,43 +23,56 @@ import (
 
 // planFile checks a district file, and stores it for the date opts.On.
 func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
-	p := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
-	file.Beside = p.recording(file.Beside)
-	f, err := svc.checkFile(ctx, file, opts)
+	// The files that the check reads are needed again on the date, so the plan keeps them.
+	plan := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
+	file.Beside = plan.recording(file.Beside)
+	checked, err := svc.checkFile(ctx, file, opts)
 	if err != nil {
 		return Loaded{}, err
 	}
-	l, err := svc.preview(ctx, f)
+	loaded, err := svc.preview(ctx, checked)
 	if err != nil {
-		return l, err
+		return loaded, err
 	}
-	if p.By, p.At, p.Changes = f.opts.By, l.Previewed.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
-		return l, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
+
+	plan.At = loaded.Previewed.Calendar().Midnight(opts.On)
+	if !plan.At.After(now) {
+		return loaded, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
 			WithHint("load the file without a date")
 	}
-	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
-	p.District = l.District
-	p.ID = fmt.Sprintf("%s-%x", opts.On, sum[:4])
-	if l.Position > 0 {
-		current, err := svc.addBase(ctx, &p, l.Position)
+	plan.By = checked.opts.By
+	plan.Changes = loaded.Changes
+	plan.District = loaded.District
+	plan.ID = filePlanID(opts.On, plan.By, file.Name)
+
+	if districtExists := loaded.Position > 0; districtExists {
+		current, err := svc.addBase(ctx, &plan, loaded.Position)
 		if err != nil {
-			return l, err
+			return loaded, err
 		}
-		if err := svc.previewPlans(ctx, &l, current, current, &p, now); err != nil {
-			return l, err
+		if err := svc.previewPlans(ctx, &loaded, current, current, &plan, now); err != nil {
+			return loaded, err
 		}
 	}
 	if opts.DryRun {
-		return l, nil
+		return loaded, nil
 	}
-	if err := f.publish(ctx); err != nil {
-		return l, errmap.WrapFileError(err)
+
+	if err := checked.publish(ctx); err != nil {
+		return loaded, errmap.WrapFileError(err)
 	}
-	if err := svc.addRights(ctx, &p); err != nil {
-		return l, err
+	if err := svc.addRights(ctx, &plan); err != nil {
+		return loaded, err
 	}
-	l.Records = 0
-	return l, svc.putFile(ctx, p, p.By)
+	loaded.Records = 0 // the preview has counted records that are written only on the date
+	return loaded, svc.putFile(ctx, plan, plan.By)
+}
+
+// filePlanID returns the id of a scheduled file. An author who schedules a file of the same name for the same date
+// gets the same id, and so replaces their plan.
+func filePlanID(on calendar.Date, by, fileName string) string {
+	sum := sha256.Sum256([]byte(by + "\n" + path.Base(fileName)))
+	return fmt.Sprintf("%s-%x", on, sum[:4])
 }
 
 // recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
@@ -68,58 +82,72 @@ func (p *Plan) recording(beside source.Lookup) source.Lookup {
 		if beside == nil {
 			return nil, nil
 		}
-		b, err := beside(name)
+		text, err := beside(name)
 		if err != nil {
-			return b, err
+			return text, err
 		}
-		if b != nil {
+
+		if text != nil {
 			mu.Lock()
 			defer mu.Unlock()
-			p.Beside[name] = b
+			p.Beside[name] = text
 		}
-		return b, nil
+		return text, nil
 	}
 }
 
 // addBase adds the district's current file to a plan, and returns that file. It returns ErrConflict if the register
 // has changed since the position at which the plan was checked.
-func (svc *Service) addBase(ctx context.Context, p *Plan, checkedAt int64) (*organisation.File, error) {
-	base, position, err := svc.CurrentFile(ctx, p.District)
+func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*organisation.File, error) {
+	base, position, err := svc.CurrentFile(ctx, plan.District)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkPosition(checkedAt, svc.Node.Registers.Cached(p.District).Changed, position); err != nil {
+	lastChange := svc.Node.Registers.Cached(plan.District).Changed
+	if err := checkPosition(checkedAt, lastChange, position); err != nil {
 		return nil, err
 	}
-	p.Base = source.FormatDistrict(base)
-	return base, svc.dropUnchangedCalendar(p, p.District)
+
+	plan.Base = source.FormatDistrict(base)
+	return base, svc.dropUnchangedCalendar(plan, plan.District)
 }
 
 // dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
-func (svc *Service) dropUnchangedCalendar(p *Plan, district string) error {
+func (svc *Service) dropUnchangedCalendar(plan *Plan, district string) error {
 	kept, err := overridesOf(svc.Node.Registers.Cached(district))
-	if err != nil || kept.Base == nil {
+	if err != nil {
 		return err
 	}
-	if beside, err := source.Calendar(kept.Name, p.Beside[kept.Name]); err == nil && beside.JSON() == jsonOf(kept.Base) {
-		delete(p.Beside, kept.Name)
+	if kept.Base == nil { // the district has no calendar of its own
+		return nil
+	}
+
+	beside, err := source.Calendar(kept.Name, plan.Beside[kept.Name])
+	if err != nil {
+		return nil // the plan has no valid calendar of that name
+	}
+	if beside.JSON() == jsonOf(kept.Base) {
+		delete(plan.Beside, kept.Name)
 	}
 	return nil
 }
 
 // addRights sets a plan's Author, and its Rights to those districts of its file that the author administers. There
 // may be none, because the operator can name any officer as the author.
-func (svc *Service) addRights(ctx context.Context, p *Plan) error {
-	if p.By == register.CommandLine {
+func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
+	if plan.By == register.CommandLine {
 		return nil
 	}
+
 	orgs := &organisations{service: svc, ctx: ctx}
-	file := source.District(p.Name, p.File).File
-	p.Author.District, p.Author.Officer = orgs.author(file, p.By)
+	file := source.District(plan.Name, plan.File).File
+	home, officer := orgs.author(file, plan.By)
+	plan.Author = planAuthor{District: home, Officer: officer}
+
 	for _, district := range append([]string{file.District}, file.Continues...) {
-		if orgs.administers(p.Author.District, p.Author.Officer, district) {
-			p.Rights = append(p.Rights, district)
+		if orgs.administers(home, officer, district) {
+			plan.Rights = append(plan.Rights, district)
 		}
 	}
 	return errmap.Wrap(orgs.err)
@@ -127,24 +155,30 @@ func (svc *Service) addRights(ctx context.Context, p *Plan) error {
 
 // checkPlan applies the changes of a plan to the district's current file, and checks the result. conflicts are those
 // of [Plan.AppliedTo].
-func (svc *Service) checkPlan(ctx context.Context, p *Plan) (f *checkedFile, conflicts []i18n.Text, err error) {
-	if p.Base == nil {
-		f, err = svc.checkPlanAs(ctx, p, p.File, 0)
-		return f, nil, err
+func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, conflicts []i18n.Text, err error) {
+	if plan.Base == nil { // the district did not exist, so the file describes all of it
+		checked, err := svc.checkPlanAs(ctx, plan, plan.File, 0)
+		return checked, nil, err
 	}
-	current, position, err := svc.CurrentFile(ctx, p.District)
+
+	current, position, err := svc.CurrentFile(ctx, plan.District)
 	if err != nil {
 		return nil, nil, err
 	}
-	merged, conflicts, err := p.AppliedTo(current)
+	merged, conflicts, err := plan.AppliedTo(current)
 	if err != nil {
 		return nil, nil, err
 	}
-	if revision := source.District(p.Name, p.File).Revision; revision > svc.Node.Registers.Cached(p.District).Revision {
+
+	// A merge has no revision. It gets that of the scheduled file unless the district has reached it meanwhile,
+	// because a lower revision would be refused.
+	revision := source.District(plan.Name, plan.File).Revision
+	if revision > svc.Node.Registers.Cached(plan.District).Revision {
 		merged.Revision = revision
 	}
-	f, err = svc.checkPlanAs(ctx, p, source.FormatDistrict(merged), position)
-	return f, conflicts, err
+
+	checked, err := svc.checkPlanAs(ctx, plan, source.FormatDistrict(merged), position)
+	return checked, conflicts, err
 }
 
 // checkPlanAs checks a text in the place of a plan's file.
@@ -157,13 +191,19 @@ func (svc *Service) checkPlanAs(ctx context.Context, p *Plan, text []byte, posit
 func (p *Plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
 
 // dropIfLapsed removes a plan whose author has lost the right to load it, and reports whether it did.
-func (svc *Service) dropIfLapsed(ctx context.Context, p *Plan) (bool, error) {
+func (svc *Service) dropIfLapsed(ctx context.Context, plan *Plan) (bool, error) {
 	orgs := &organisations{service: svc, ctx: ctx}
-	isLost := func(district string) bool { return !orgs.administers(p.Author.District, p.Author.Officer, district) }
-	if !slices.ContainsFunc(p.Rights, isLost) || orgs.err != nil {
+	hasLostRight := slices.ContainsFunc(plan.Rights, func(district string) bool {
+		return !orgs.administers(plan.Author.District, plan.Author.Officer, district)
+	})
+	if orgs.err != nil { // a right that could not be read is not lost
 		return false, errmap.Wrap(orgs.err)
 	}
-	return true, svc.discard(ctx, p)
+
+	if !hasLostRight {
+		return false, nil
+	}
+	return true, svc.discard(ctx, plan)
 }
 
 // discard removes a scheduled file that will never be recorded, and says so in the register.
@@ -176,18 +216,25 @@ func (svc *Service) discard(ctx context.Context, p *Plan) error {
 
 // recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
 // records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so.
-func (svc *Service) recordOmission(ctx context.Context, p *Plan, conflicts []i18n.Text) error {
-	isIt := func(x register.Record) bool {
-		return x.Kind == register.OmissionKind && x.Key == p.ID && !x.At.Before(p.At)
+func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []i18n.Text) error {
+	isThisOmission := func(rec register.Record) bool {
+		return rec.Kind == register.OmissionKind && rec.Key == plan.ID && !rec.At.Before(plan.At)
 	}
-	return svc.AppendEvidence(ctx, p.District, p.By, func(s *register.State) ([]register.Record, error) {
-		if s.Position == 0 {
+
+	return svc.AppendEvidence(ctx, plan.District, plan.By, func(state *register.State) ([]register.Record, error) {
+		if state.Position == 0 {
 			return nil, nil
 		}
-		if all, err := svc.Node.Registers.Records(ctx, p.District, 0); err != nil || slices.ContainsFunc(all, isIt) {
+		records, err := svc.Node.Registers.Records(ctx, plan.District, 0)
+		if err != nil {
 			return nil, err
 		}
-		return []register.Record{register.Evidence(register.OmissionKind, p.ID, register.Omission{On: p.Date(), Conflicts: conflicts})}, nil
+		if slices.ContainsFunc(records, isThisOmission) {
+			return nil, nil
+		}
+
+		omission := register.Omission{On: plan.Date(), Conflicts: conflicts}
+		return []register.Record{register.Evidence(register.OmissionKind, plan.ID, omission)}, nil
 	})
 }
 
@@ -199,23 +246,26 @@ func (p *Plan) lapsedText() i18n.Text {
 // dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
 // to the time until, and all those of the districts that it continues. These files have failed, and must not take
 // effect unexpectedly at some later time.
-func (svc *Service) dropSuperseded(ctx context.Context, l *Loaded, until time.Time) (dropped []Plan, err error) {
-	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
-		plans, err := svc.Plans(ctx, log.District)
+func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
+	for _, update := range append([]registerUpdate{loaded.registerUpdate}, loaded.Continued...) {
+		plans, err := svc.Plans(ctx, update.District)
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range plans {
-			if log.District == l.District && p.At.After(until) {
+
+		isContinued := update.District != loaded.District
+		for _, plan := range plans {
+			if !isContinued && plan.At.After(until) {
 				break
 			}
-			if p.Adoption != nil {
+			if plan.Adoption != nil { // no file can undo an adoption
 				continue
 			}
-			if err := svc.discard(ctx, &p); err != nil {
+
+			if err := svc.discard(ctx, &plan); err != nil {
 				return nil, err
 			}
-			dropped = append(dropped, p)
+			dropped = append(dropped, plan)
 		}
 	}
 	return dropped, nil
@@ -227,96 +277,142 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 }
 
 // reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author, and the
-// damaged ones whose date has come. It adds a warning to l for each.
-func (svc *Service) reviewPlans(ctx context.Context, l *Loaded, now time.Time) error {
-	damaged, err := svc.dropDamagedPlans(ctx, l.District, now)
+// damaged ones whose date has come. It adds a warning to loaded for each. It also tries the overdue adoptions again.
+func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Time) error {
+	damaged, err := svc.dropDamagedPlans(ctx, loaded.District, now)
 	if err != nil {
 		return err
 	}
-	for _, p := range damaged {
-		l.warnOfPlan(&p, i18n.T("the change scheduled for %s did not match the register and has been discarded; if it is still wanted, make it again", p.Date()))
+	for _, plan := range damaged {
+		warning := i18n.T("the change scheduled for %s did not match the register and has been discarded; if it is still wanted, make it again", plan.Date())
+		loaded.warnOfPlan(&plan, warning)
 	}
-	dropped, err := svc.dropSuperseded(ctx, l, now)
+
+	superseded, err := svc.dropSuperseded(ctx, loaded, now)
 	if err != nil {
 		return err
 	}
-	for _, p := range dropped {
-		l.warnOfPlan(&p, i18n.T("the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
+	for _, plan := range superseded {
+		warning := i18n.T("the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", plan.Date())
+		loaded.warnOfPlan(&plan, warning)
 	}
-	plans, err := svc.Plans(ctx, l.District)
+
+	plans, err := svc.Plans(ctx, loaded.District)
 	if err != nil {
 		return err
 	}
 	for len(plans) > 0 {
 		batch := leadingBatch(plans)
-		p := &batch[0]
-		switch lapsed, err := svc.dropIfLapsed(ctx, p); {
-		case err != nil:
+		plans = plans[len(batch):]
+		first := &batch[0]
+
+		lapsed, err := svc.dropIfLapsed(ctx, first)
+		if err != nil {
 			return err
-		case lapsed:
-			l.warnOfPlan(p, p.lapsedText())
-		case p.Adoption != nil && !p.At.After(now): // the file may have made the district ready
-			if _, err := svc.applyAdoptions(ctx, batch); err != nil && !errors.Is(err, errs.ErrInvalid) {
+		}
+		if lapsed {
+			loaded.warnOfPlan(first, first.lapsedText())
+			continue
+		}
+
+		// The file may have made the district ready for an adoption that was held up. ErrInvalid means that
+		// it has not, which is no fault of this load.
+		if isOverdueAdoption := first.Adoption != nil && !first.At.After(now); isOverdueAdoption {
+			_, err := svc.applyAdoptions(ctx, batch)
+			if err != nil && !errors.Is(err, errs.ErrInvalid) {
 				return err
 			}
 		}
-		plans = plans[len(batch):]
 	}
 	return nil
 }
 
 // previewPlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
-// adds a warning to l for each that could not be recorded, or that conflicts with this load. before is the district's
-// file without this load, or nil. added, which may be nil, is a plan that is about to be stored; previewPlans sets its Overrides.
-func (svc *Service) previewPlans(ctx context.Context, l *Loaded, before, file *organisation.File, added *Plan, now time.Time) error {
-	plans, err := svc.Plans(ctx, l.District)
+// adds a warning to loaded for each that could not be recorded, or that conflicts with this load.
+//
+// before is the district's file without this load, or nil. added, which may be nil, is a plan that is about to be
+// stored; previewPlans sets its Overrides.
+func (svc *Service) previewPlans(
+	ctx context.Context, loaded *Loaded, before, file *organisation.File, added *Plan, now time.Time,
+) error {
+	plans, err := svc.Plans(ctx, loaded.District)
 	if err != nil {
 		return err
 	}
-	plans = slices.DeleteFunc(plans, func(p Plan) bool { return p.Adoption != nil || !p.At.After(now) || added != nil && p.ID == added.ID })
+
+	isAdded := func(plan *Plan) bool { return added != nil && plan.ID == added.ID }
+	plans = slices.DeleteFunc(plans, func(plan Plan) bool {
+		isFutureFile := plan.Adoption == nil && plan.At.After(now)
+		return !isFutureFile || isAdded(&plan) // added replaces a stored plan with its id
+	})
 	if added != nil && len(plans) > 0 { // alone, it has just been checked
 		plans = append(plans, *added)
 		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
 	}
+
+	// Each plan is applied both to file and to before, which tells new conflicts from old ones.
 	for i := range plans {
-		p := &plans[i]
+		plan := &plans[i]
 		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone
-		if added != nil && p.ID == added.ID {
-			p = added
-			_, p.Overrides, _ = p.AppliedTo(file) // previewPlan meets the same error
+		if isAdded(plan) {
+			plan = added
+			_, plan.Overrides, _ = plan.AppliedTo(file) // previewPlan meets the same error
 		} else if before != nil {
 			changed := organisation.Differences(reparsed(file), reparsed(before))
-			before, known, _ = p.AppliedTo(before) // after an error, no conflict of a later plan counts as known
+			before, known, _ = plan.AppliedTo(before) // after an error, no conflict of a later plan counts as known
 			known = without(known, changed)
 		}
-		next, conflicts, err := svc.previewPlan(ctx, p, file)
-		switch {
-		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrConflict):
-			l.warnOfPlan(p, i18n.T("the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
+
+		next, conflicts, err := svc.previewPlan(ctx, plan, file)
+		if isRefusedFile(err) {
+			warning := i18n.T(
+				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v",
+				plan.Date(), i18n.ErrorText(err))
+			loaded.warnOfPlan(plan, warning)
 			continue
-		case err != nil:
-			return err
-		case len(without(conflicts, known)) > 0:
-			outcome := i18n.T("the file will not overwrite the values of that change, but what it removes is still removed")
-			if p.overrides(conflicts) {
-				outcome = i18n.T("from that date the file prevails")
-			}
-			l.warnOfPlan(p, i18n.T("the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(without(conflicts, known), ", "), outcome))
 		}
+		if err != nil {
+			return err
+		}
+
+		loaded.warnOfNewConflicts(plan, conflicts, known)
 		file = next
 	}
 	return nil
+}
+
+// isRefusedFile reports whether err says that a district file cannot be recorded, and not that the store has failed.
+func isRefusedFile(err error) bool {
+	return errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrDenied) || errors.Is(err, errs.ErrConflict)
+}
+
+// warnOfNewConflicts adds a warning if a plan has conflicts besides the known ones, and says which side will prevail.
+func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
+	fresh := without(conflicts, known)
+	if len(fresh) == 0 {
+		return
+	}
+
+	outcome := i18n.T("the file will not overwrite the values of that change, but what it removes is still removed")
+	if plan.overrides(conflicts) {
+		outcome = i18n.T("from that date the file prevails")
+	}
+	warning := i18n.T("the file scheduled for %s and a change before that date both alter %v; %v",
+		plan.Date(), i18n.Join(fresh, ", "), outcome)
+	l.warnOfPlan(plan, warning)
 }
 
 // AppliedTo returns what a scheduled file makes of a district's file, and where it conflicts with the changes that
 // were made since it was scheduled. In a conflict it overwrites no value, unless its author was warned of every
 // conflict. The result may have errors of its own.
 func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
-	if p.Base == nil {
+	if p.Base == nil { // the district did not exist, so the file describes all of it
 		return source.District(p.Name, p.File).File, nil, nil
 	}
+
 	current := source.FormatDistrict(before)
-	if after, conflicts, err = mergeFiles(organisation.Merge, p.Base, p.File, current); p.overrides(conflicts) {
+	after, conflicts, err = mergeFiles(organisation.Merge, p.Base, p.File, current)
+	if p.overrides(conflicts) {
 		return after, conflicts, err
 	}
 	return mergeFiles(organisation.MergeYielding, p.Base, p.File, current)
@@ -338,22 +434,28 @@ func reparsed(f *organisation.File) *organisation.File {
 }
 
 // previewPlan is [Plan.AppliedTo] that also checks the result.
-func (svc *Service) previewPlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
-	if after, conflicts, err = p.AppliedTo(before); err != nil {
+func (svc *Service) previewPlan(
+	ctx context.Context, plan *Plan, before *organisation.File,
+) (after *organisation.File, conflicts []i18n.Text, err error) {
+	after, conflicts, err = plan.AppliedTo(before)
+	if err != nil {
 		return nil, nil, err
 	}
 	text := source.FormatDistrict(after)
-	if state := svc.Node.Registers.Cached(p.District); state != nil {
-		for _, u := range state.Timeline.Latest().Units() {
-			if before.Unit(u.ID) == nil { // the register has yet to learn who succeeds it, so only the file can be checked
-				return after, conflicts, errmap.WrapFileError(source.District(p.Name, text).Faults().Err())
-			}
-		}
+
+	// If an earlier change removes a unit, the register has yet to learn who succeeds it. Then only the file
+	// itself can be checked.
+	state := svc.Node.Registers.Cached(plan.District)
+	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
+	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {
+		faults := source.District(plan.Name, text).Faults()
+		return after, conflicts, errmap.WrapFileError(faults.Err())
 	}
-	f, err := svc.checkPlanAs(ctx, p, text, 0)
+
+	checked, err := svc.checkPlanAs(ctx, plan, text, 0)
 	if err != nil {
 		return after, conflicts, err
 	}
-	_, err = svc.preview(ctx, f)
+	_, err = svc.preview(ctx, checked)
 	return after, conflicts, err
 }

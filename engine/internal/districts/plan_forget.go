@@ -19,22 +19,36 @@ import (
 // forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
 // the plans of any district that is going to continue the lineage. It reports whether a plan had any such values.
 // It skips districts outside the lineage that do not answer.
-func (svc *Service) forgetInPlans(ctx context.Context, district string, logs []string, officer, by string) (found bool, err error) {
+func (svc *Service) forgetInPlans(
+	ctx context.Context, district string, logs []string, officer, by string,
+) (found bool, err error) {
 	svc.names.Delete(district) // another engine may have changed the name
 	names, err := svc.DisplayNames(ctx, district)
 	if err != nil {
 		return false, err
 	}
-	plans, err := svc.UncheckedPlans(ctx, "")
-	if missing, other := directory.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
+
+	plans, readErr := svc.UncheckedPlans(ctx, "")
+	missing, err := directory.Missing(readErr)
+	if err != nil {
 		return false, errmap.Wrap(err)
 	}
-	for _, p := range plans {
-		isTheirs := slices.Contains(logs, p.District) || p.takesOver(district, officer, names.Officers[officer])
-		if !isTheirs || !p.forget(officer, names.Officers) {
+	isInLineage := func(district string) bool { return slices.Contains(logs, district) }
+	if slices.ContainsFunc(missing, isInLineage) {
+		return false, errmap.Wrap(readErr)
+	}
+
+	for _, plan := range plans {
+		concernsOfficer := isInLineage(plan.District) || plan.takesOver(district, officer, names.Officers[officer])
+		if !concernsOfficer {
 			continue
 		}
-		if err := svc.putErased(ctx, p, by); err != nil {
+		changed := plan.forget(officer, names.Officers)
+		if !changed {
+			continue
+		}
+
+		if err := svc.putErased(ctx, plan, by); err != nil {
 			return false, err
 		}
 		found = true
@@ -47,15 +61,16 @@ func (svc *Service) forgetInPlans(ctx context.Context, district string, logs []s
 //
 // The new salt is the hash of the old one, which is thereby erased. So an erasure that was interrupted after its
 // commitment writes the matching item when it is repeated.
-func (svc *Service) putErased(ctx context.Context, p Plan, by string) error {
-	salt := sha256.Sum256(p.Salt)
-	p.Salt = salt[:]
-	genuine, err := svc.genuinePlans(ctx, []Plan{p})
+func (svc *Service) putErased(ctx context.Context, plan Plan, by string) error {
+	salt := sha256.Sum256(plan.Salt)
+	plan.Salt = salt[:]
+
+	genuine, err := svc.genuinePlans(ctx, []Plan{plan})
 	if err != nil {
 		return err
 	}
 	if len(genuine) == 0 {
-		return errmap.Wrap(kv.Write(ctx, svc.Store, p.District, p.item()))
+		return errmap.Wrap(kv.Write(ctx, svc.Store, plan.District, plan.item()))
 	}
 	return svc.ReplacePlans(ctx, nil, genuine, by)
 }
@@ -66,8 +81,12 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 	if !bytes.Contains(p.File, []byte(district)) { // most plans need not be parsed
 		return false
 	}
-	f := source.District(p.Name, p.File).File
-	return slices.Contains(f.Continues, district) && i18n.Fold(f.People()[officer].Name) == i18n.Fold(person.Name)
+
+	file := source.District(p.Name, p.File).File
+	if !slices.Contains(file.Continues, district) {
+		return false
+	}
+	return i18n.Fold(file.People()[officer].Name) == i18n.Fold(person.Name)
 }
 
 // forget erases an officer's personal values from the plan, and reports whether it had any. The officer
@@ -75,13 +94,17 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 func (p *Plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
 	known := []map[string]organisation.Person{stored}
 	for _, text := range []*[]byte{&p.File, &p.Base} {
-		f := source.District(p.Name, *text).File
-		people := f.People()
-		if known = append(known, people); people[officer] != (organisation.Person{}) {
-			f.SetPerson(officer, organisation.Person{})
-			*text, found = source.FormatDistrict(f), true // this also drops comments, which may name the officer
+		file := source.District(p.Name, *text).File
+		people := file.People()
+		known = append(known, people)
+
+		if people[officer] != (organisation.Person{}) {
+			file.SetPerson(officer, organisation.Person{})
+			*text = source.FormatDistrict(file) // this also drops comments, which may name the officer
+			found = true
 		}
 	}
+
 	eraser := nameEraser(officer, known)
 	for i, change := range p.Changes {
 		p.Changes[i] = i18n.Text{VI: eraser.Replace(change.VI), EN: eraser.Replace(change.EN)}
@@ -97,10 +120,10 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 	replacements := map[string]string{}
 	for _, people := range known {
 		for id, person := range people {
-			replacement := person.Name
+			replacement := person.Name // replacing a name with itself protects it
 			if id == officer {
 				replacement = officer
-				replacements["«"+person.ListedAs+"»"] = "«»"
+				replacements["«"+person.ListedAs+"»"] = "«»" // as presenter.Renamed quotes it
 			}
 			if other, ok := replacements[person.Name]; ok && other != replacement {
 				replacement = "…"
@@ -109,8 +132,10 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 		}
 	}
 	delete(replacements, "")
+
+	// A replacer tries its pairs in order. In descending order, a name comes before its prefixes.
 	var pairs []string
-	for _, name := range slices.Backward(slices.Sorted(maps.Keys(replacements))) { // a name comes before its prefixes
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(replacements))) {
 		pairs = append(pairs, name, replacements[name])
 	}
 	return strings.NewReplacer(pairs...)

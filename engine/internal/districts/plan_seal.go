@@ -17,11 +17,12 @@ import (
 
 // decodePlan returns the plan that an item holds, without comparing it with a register.
 func decodePlan(item store.Item) (Plan, error) {
-	var p Plan
-	err := json.Unmarshal(item.Value, &p)
-	p.District, p.ID = item.District, item.Name
-	p.digest = register.PlanDigest(item.Value)
-	return p, err
+	var plan Plan
+	err := json.Unmarshal(item.Value, &plan)
+	plan.District = item.District
+	plan.ID = item.Name
+	plan.digest = register.PlanDigest(item.Value)
+	return plan, err
 }
 
 func (p *Plan) key() string { return register.PlanKey(p.District, p.ID) }
@@ -29,51 +30,76 @@ func (p *Plan) key() string { return register.PlanKey(p.District, p.ID) }
 // planRegister returns the register that commits to a plan, which is that of the plan's district. Until that district
 // exists, it is the register that the plan names. A forger could name an empty one, which accepts any plan, so that
 // one yields to any register that has the plan in its schedule.
-func (svc *Service) planRegister(ctx context.Context, p *Plan) (*register.State, error) {
-	own, err := svc.registerToChange(ctx, p.District)
-	if err != nil || own.Position > 0 {
-		return own, err
+func (svc *Service) planRegister(ctx context.Context, plan *Plan) (*register.State, error) {
+	own, err := svc.registerToChange(ctx, plan.District)
+	if err != nil {
+		return nil, err
 	}
-	named, err := svc.namedRegister(ctx, p, own)
-	if err != nil || named.Position > 0 {
-		return named, err
+	if own.Position > 0 {
+		return own, nil
 	}
-	scheduling, err := svc.schedulingRegister(ctx, p)
-	return cmp.Or(scheduling, named), err
+
+	named, err := svc.namedRegister(ctx, plan, own)
+	if err != nil {
+		return nil, err
+	}
+	if named.Position > 0 {
+		return named, nil
+	}
+
+	scheduling, err := svc.schedulingRegister(ctx, plan)
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(scheduling, named), nil
 }
 
 // schedulingRegister searches all registers for one in which a plan is still scheduled. It returns nil if there is
 // none, and fails if any district cannot be read.
-func (svc *Service) schedulingRegister(ctx context.Context, p *Plan) (*register.State, error) {
+func (svc *Service) schedulingRegister(ctx context.Context, plan *Plan) (*register.State, error) {
 	districts, err := svc.Store.Districts(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	for _, d := range districts {
-		state, err := svc.Node.Registers.Get(ctx, d.Name)
-		if err != nil || state.Position < d.Register {
-			state, err = svc.registerToChange(ctx, d.Name)
-		}
+
+	for _, district := range districts {
+		state, err := svc.registerAsListed(ctx, district)
 		if err != nil {
 			return nil, err
 		}
-		if state.Schedule()[p.key()].Digest != "" {
+		if state.Schedule()[plan.key()].Digest != "" {
 			return state, nil
 		}
 	}
 	return nil, nil
 }
 
+// registerAsListed returns a register at the position with which the store has listed its district, or later. It
+// reads the register afresh only if the cache cannot supply that.
+func (svc *Service) registerAsListed(ctx context.Context, listed store.District) (*register.State, error) {
+	if state, err := svc.Node.Registers.Get(ctx, listed.Name); err == nil {
+		if state.Position >= listed.Register {
+			return state, nil
+		}
+	}
+	return svc.registerToChange(ctx, listed.Name)
+}
+
 // namedRegister returns the register of the first district that a plan's file continues, or else that of its author.
 // If none of them exists, it returns own.
-func (svc *Service) namedRegister(ctx context.Context, p *Plan, own *register.State) (*register.State, error) {
-	for _, district := range append(source.District(p.Name, p.File).Continues, p.Author.District) {
-		if district == "" {
+func (svc *Service) namedRegister(ctx context.Context, plan *Plan, own *register.State) (*register.State, error) {
+	continued := source.District(plan.Name, plan.File).Continues
+	for _, district := range append(continued, plan.Author.District) {
+		if district == "" { // the operator has no district
 			continue
 		}
+
 		state, err := svc.registerToChange(ctx, district)
-		if err != nil || state.Position > 0 {
-			return state, err
+		if err != nil {
+			return nil, err
+		}
+		if state.Position > 0 {
+			return state, nil
 		}
 	}
 	return own, nil
@@ -82,19 +108,20 @@ func (svc *Service) namedRegister(ctx context.Context, p *Plan, own *register.St
 // planRegisters is planRegister for each of some plans. It reads the register of an existing district once.
 func (svc *Service) planRegisters(ctx context.Context, plans []Plan) ([]*register.State, error) {
 	states := make([]*register.State, len(plans))
-	read := map[string]*register.State{}
+	existing := map[string]*register.State{}
 	for i := range plans {
-		states[i] = read[plans[i].District]
-		if states[i] != nil {
+		if state, ok := existing[plans[i].District]; ok {
+			states[i] = state
 			continue
 		}
+
 		state, err := svc.planRegister(ctx, &plans[i])
 		if err != nil {
 			return nil, err
 		}
 		states[i] = state
 		if state.Position > 0 {
-			read[state.District] = state
+			existing[state.District] = state
 		}
 	}
 	return states, nil
@@ -107,43 +134,47 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 	if err != nil {
 		return nil, err
 	}
-	for i, p := range plans {
-		recorded := states[i].Schedule()[p.key()]
+
+	for i, plan := range plans {
+		commitment := states[i].Schedule()[plan.key()]
 		switch {
-		case recorded.Digest == p.digest:
-			p.By = recorded.By
-		case states[i].Position == 0:
-			p.By = register.CommandLine
+		case commitment.Digest == plan.digest:
+			plan.By = commitment.By
+		case states[i].Position == 0: // no register could have recorded the plan
+			plan.By = register.CommandLine
 		default:
 			continue
 		}
-		genuine = append(genuine, p)
+		genuine = append(genuine, plan)
 	}
 	return genuine, nil
 }
 
 // recordPlans records that the old plans are no longer scheduled, and commits to the new ones.
 func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by string) error {
-	all := slices.Concat(old, plans)
+	all := slices.Concat(old, plans) // a new plan comes later, and so overwrites an old one with the same key
 	states, err := svc.planRegisters(ctx, all)
 	if err != nil {
 		return err
 	}
+
 	schedules := map[string]register.Schedule{}
-	for i, p := range all {
-		if states[i].Position == 0 {
+	for i, plan := range all {
+		if states[i].Position == 0 { // withWaitingPlans commits to the plan when its district is created
 			continue
+		}
+
+		var commitment register.Plan // the zero value says that the plan is no longer scheduled
+		if isNew := i >= len(old); isNew {
+			commitment = register.Plan{Digest: register.PlanDigest(plan.item().Value), By: plan.By}
 		}
 		district := states[i].District
 		if schedules[district] == nil {
 			schedules[district] = register.Schedule{}
 		}
-		var commitment register.Plan
-		if i >= len(old) {
-			commitment = register.Plan{Digest: register.PlanDigest(p.item().Value), By: p.By}
-		}
-		schedules[district][p.key()] = commitment
+		schedules[district][plan.key()] = commitment
 	}
+
 	for _, district := range slices.Sorted(maps.Keys(schedules)) {
 		if err := svc.recordSchedule(ctx, district, schedules[district], by); err != nil {
 			return err
@@ -165,20 +196,28 @@ func (svc *Service) recordSchedule(ctx context.Context, district string, changes
 }
 
 // withWaitingPlans adds to the first records of a district the commitments to the plans that it already has.
-func (svc *Service) withWaitingPlans(ctx context.Context, empty *register.State, records []register.Record, by string, now time.Time) ([]register.Record, error) {
+func (svc *Service) withWaitingPlans(
+	ctx context.Context, empty *register.State, records []register.Record, by string, now time.Time,
+) ([]register.Record, error) {
 	plans, err := svc.Plans(ctx, empty.District)
-	if err != nil || len(plans) == 0 {
-		return records, err
+	if err != nil {
+		return nil, err
 	}
+	if len(plans) == 0 {
+		return records, nil
+	}
+
 	waiting := register.Schedule{}
-	for _, p := range plans {
-		waiting[p.key()] = register.Plan{Digest: p.digest, By: p.By}
+	for _, plan := range plans {
+		waiting[plan.key()] = register.Plan{Digest: plan.digest, By: plan.By}
 	}
+	evidence := []register.Record{register.Evidence(register.ScheduleKind, "", waiting)}
+
 	state, err := empty.With(records)
 	if err != nil {
 		return nil, err
 	}
-	more, err := state.RecordsForEvidence([]register.Record{register.Evidence(register.ScheduleKind, "", waiting)}, by, now)
+	more, err := state.RecordsForEvidence(evidence, by, now)
 	return append(records, more...), err
 }
 
@@ -194,10 +233,11 @@ func (svc *Service) dropDamagedPlans(ctx context.Context, district string, now t
 	if err != nil {
 		return nil, err
 	}
+
 	for _, id := range state.DamagedPlans(kv.Values(items)) {
-		p := Plan{District: district, ID: id}
-		if p.Date() <= state.LatestCalendar().DateOf(now) {
-			damaged = append(damaged, p)
+		plan := Plan{District: district, ID: id}
+		if plan.Date() <= state.LatestCalendar().DateOf(now) {
+			damaged = append(damaged, plan)
 		}
 	}
 	return damaged, svc.ReplacePlans(ctx, damaged, nil, register.CommandLine)

@@ -30,10 +30,13 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 	if err != nil {
 		return Post{}, err
 	}
-	p := Post{Officer: officer}
-	if district != home && district != own && !slices.Contains(org.Continues(), district) && !MayBeDelegate(org, officer) {
-		return p, nil
+
+	// Only a delegate has a post in another lineage, so its register is not read for anybody else.
+	isOwnLineage := district == home || district == own || slices.Contains(org.Continues(), district)
+	if !isOwnLineage && !MayBeDelegate(org, officer) {
+		return Post{Officer: officer}, nil
 	}
+
 	lineage, lineageOrg, err := svc.LineageOf(ctx, district)
 	if err != nil {
 		return Post{}, err
@@ -41,35 +44,45 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 	if lineage != home {
 		return DelegatedPost(officer, home, org, register.Overseers(lineageOrg)), nil
 	}
-	p.Organisation = org
-	for _, u := range org.Units() {
-		p.IsHead = p.IsHead || u.Head == officer
-		for _, o := range u.Officers {
-			if o.ID != officer {
+	return homePost(org, officer), nil
+}
+
+// homePost returns the post that an officer has in the organisation of their own lineage.
+func homePost(org *organisation.View, officer string) Post {
+	post := Post{Officer: officer, Organisation: org}
+	for _, unit := range org.Units() {
+		post.IsHead = post.IsHead || unit.Head == officer
+
+		for _, member := range unit.Officers {
+			if member.ID != officer {
 				continue
 			}
-			for _, role := range o.Roles {
+			for _, role := range member.Roles {
 				switch role {
 				case organisation.Auditor:
-					p.IsAuditor = true
+					post.IsAuditor = true
 				case organisation.Administrator:
-					p.IsAdministrator = true
+					post.IsAdministrator = true
+				case organisation.ListKeeper:
+					post.IsOfficer = true
+					post.KeepsLists = true
 				default:
-					p.IsOfficer = true
-					p.KeepsLists = p.KeepsLists || role == organisation.ListKeeper
+					post.IsOfficer = true
 				}
 			}
 		}
 	}
-	return p, nil
+	return post
 }
 
 // ListsOfficer reports whether any of some districts lists an officer, with or without a role.
 func (svc *Service) ListsOfficer(ctx context.Context, districts []string, officer string) (bool, error) {
+	hasOfficer := func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) }
+
 	orgs := &organisations{service: svc, ctx: ctx}
 	isListed := slices.ContainsFunc(districts, func(district string) bool {
 		org := orgs.find(district)
-		return org != nil && slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) })
+		return org != nil && slices.ContainsFunc(org.Units(), hasOfficer)
 	})
 	return isListed, errmap.Wrap(orgs.err)
 }

@@ -17,102 +17,153 @@ import (
 
 // preview returns what recording a file now would change. In a dry run it also finds the cases that
 // the file would touch. It writes nothing.
-func (svc *Service) preview(ctx context.Context, f *checkedFile) (Loaded, error) {
-	l := f.result()
-	for _, log := range append([]string{f.District}, f.Continues...) {
-		state, next, records, err := svc.tryFile(ctx, f, log)
+func (svc *Service) preview(ctx context.Context, file *checkedFile) (Loaded, error) {
+	loaded := file.result()
+	for _, log := range append([]string{file.District}, file.Continues...) {
+		trial, err := svc.tryFile(ctx, file, log)
 		if err != nil {
-			return l, err
+			return loaded, err
 		}
-		if log == f.District {
-			if err := checkIsCurrent(f.File, f.opts.Position, state); err != nil {
-				return l, err
+
+		// The description covers the file's own district, and the cases cover the whole lineage.
+		if log == file.District {
+			if err := checkIsCurrent(file.File, file.opts.Position, trial.before); err != nil {
+				return loaded, err
 			}
-			l.Records, l.Position = len(records), state.Position
-			if err := svc.describeChanges(ctx, &l, f, next, records); err != nil {
-				return l, err
+			loaded.Records = len(trial.records)
+			loaded.Position = trial.before.Position
+			if err := svc.describeChanges(ctx, &loaded, file, trial); err != nil {
+				return loaded, err
 			}
 		}
-		if !f.opts.DryRun || state.Position == 0 || len(records) == 0 {
+
+		mayTouchCases := trial.before.Position != 0 && len(trial.records) > 0
+		if !file.opts.DryRun || !mayTouchCases {
 			continue
 		}
-		adjusted, err := svc.Node.Previewer.Preview(ctx, state, next)
-		if l.Adjusted = append(l.Adjusted, adjusted...); err != nil {
-			return l, errmap.Wrap(err)
+		adjusted, err := svc.Node.Previewer.Preview(ctx, trial.before, trial.after)
+		loaded.Adjusted = append(loaded.Adjusted, adjusted...)
+		if err != nil {
+			return loaded, errmap.Wrap(err)
 		}
 	}
-	return l, nil
+	return loaded, nil
 }
 
-// tryFile returns a register before and after the records that a file would add to it now, and those records.
-// district is the file's district, or one that it continues. tryFile writes nothing.
-func (svc *Service) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
+// fileTrial has the records that a file would add to a register, and the register before and after them.
+type fileTrial struct {
+	before, after *register.State
+	records       []register.Record
+}
+
+// tryFile returns what a file would do to a register now. district is the file's district, or one that it continues.
+// tryFile writes nothing.
+func (svc *Service) tryFile(ctx context.Context, checked *checkedFile, district string) (fileTrial, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {
-		return nil, nil, nil, err
+		return fileTrial{}, err
 	}
-	before, err = svc.registerToChange(ctx, district)
+	before, err := svc.registerToChange(ctx, district)
 	if err != nil {
-		return nil, nil, nil, err
+		return fileTrial{}, err
 	}
-	file := f.File
-	if district != f.District {
-		file = f.ForContinued(district, before.Timeline.Latest())
+
+	// Date the records as AppendToRegister would.
+	now = calendar.Later(now, VirtualEpoch)
+	now = calendar.Later(now, before.At)
+
+	isContinued := district != checked.District
+	file := checked.File
+	if isContinued {
+		file = checked.ForContinued(district, before.Timeline.Latest())
 	}
-	now = calendar.Later(calendar.Later(now, VirtualEpoch), before.At)
-	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, now)
-	if err == nil && district == f.District {
-		records, err = before.WithTitle(records, f.Title, f.opts.By, now)
-	}
+	records, err := before.RecordsForFile(file, checked.calendar, checked.framework, checked.opts.By, now)
 	if err != nil {
-		return before, after, records, errmap.Wrap(err)
+		return fileTrial{}, errmap.Wrap(err)
 	}
-	after, err = before.With(records)
-	return before, after, records, errmap.Wrap(err)
+	if !isContinued { // a continued district keeps its own title
+		records, err = before.WithTitle(records, checked.Title, checked.opts.By, now)
+		if err != nil {
+			return fileTrial{}, errmap.Wrap(err)
+		}
+	}
+
+	after, err := before.With(records)
+	if err != nil {
+		return fileTrial{}, errmap.Wrap(err)
+	}
+	return fileTrial{before: before, after: after, records: records}, nil
 }
 
-// describeChanges sets l.Changes and l.Previewed. records are the records that the file would add, and next is the
-// register with them.
-func (svc *Service) describeChanges(ctx context.Context, l *Loaded, f *checkedFile, next *register.State, records []register.Record) error {
-	before, err := svc.DisplayNames(ctx, f.District)
+// describeChanges sets loaded.Changes and loaded.Previewed, from the trial of a file in its own district.
+func (svc *Service) describeChanges(ctx context.Context, loaded *Loaded, file *checkedFile, trial fileTrial) error {
+	oldNames, err := svc.DisplayNames(ctx, file.District)
 	if err != nil {
 		return err
 	}
-	after := &presenter.Names{District: f.Title, Officers: maps.Clone(before.Officers)}
-	if maps.Copy(after.Officers, f.People()); f.Title.IsZero() {
-		after.District = i18n.Verbatim(f.District)
+	newNames := &presenter.Names{District: file.Title, Officers: maps.Clone(oldNames.Officers)}
+	maps.Copy(newNames.Officers, file.People())
+	if file.Title.IsZero() {
+		newNames.District = i18n.Verbatim(file.District)
 	}
-	l.Previewed = &presenter.District{Register: next, Names: after}
-	stored, err := svc.Node.Registers.Records(ctx, f.District, 0)
-	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
-		return errmap.Wrap(err)
+	loaded.Previewed = &presenter.District{Register: trial.after, Names: newNames}
+
+	lines, err := svc.describeRecords(ctx, file, trial, newNames)
+	if err != nil {
+		return err
 	}
-	changes := register.Changes(append(stored[:min(int64(len(stored)), l.Position)], records...))
-	var runs []*procedure.Machine
-	if l.Position > 0 { // for the titles of what the file drops
-		if runs, err = svc.Procedures(ctx, svc.Node.Registers.Cached(f.District).Timeline.Latest()); err != nil {
-			return err
-		}
+	loaded.Changes = append(loaded.Changes, lines...)
+	if isNew := loaded.Position == 0; isNew {
+		return nil
 	}
-	for _, name := range slices.Sorted(maps.Keys(f.machines)) {
-		runs = append(runs, f.machines[name].Machine)
-	}
-	var described [2][]string
-	for i, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-		history, err := svc.config.Above.History(ctx, &presenter.District{Lang: lang, Register: next, Names: after}, changes, runs)
-		if err != nil {
-			return err
-		}
-		for _, ch := range history.Changes[len(changes)-len(records):] {
-			described[i] = append(described[i], ch.Lines...)
-		}
-	}
-	for i := range min(len(described[0]), len(described[1])) {
-		l.Changes = append(l.Changes, i18n.Text{VI: described[0][i], EN: described[1][i]})
-	}
-	if l.Position > 0 {
-		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), svc.Node.Registers.Cached(f.District).Timeline.Latest().People())
-		l.Changes = slices.Concat(l.Changes, presenter.Renamed(before, after, slices.Compact(slices.Sorted(slices.Values(known)))))
-	}
+
+	// The register has only commitments to names, so the changes of names are described separately.
+	org := svc.Node.Registers.Cached(file.District).Timeline.Latest()
+	officers := slices.Concat(slices.Collect(maps.Keys(oldNames.Officers)), org.People())
+	slices.Sort(officers)
+	loaded.Changes = slices.Concat(loaded.Changes, presenter.Renamed(oldNames, newNames, slices.Compact(officers)))
 	return nil
+}
+
+// describeRecords returns the lines that the history of a file's district would show for the records of a trial.
+func (svc *Service) describeRecords(
+	ctx context.Context, file *checkedFile, trial fileTrial, names *presenter.Names,
+) ([]i18n.Text, error) {
+	stored, err := svc.Node.Registers.Records(ctx, file.District, 0)
+	if err != nil && !errors.Is(err, directory.ErrNoDistrict) {
+		return nil, errmap.Wrap(err)
+	}
+	stored = stored[:min(int64(len(stored)), trial.before.Position)] // the register may have grown since the trial
+	changes := register.Changes(append(stored, trial.records...))
+
+	var runs []*procedure.Machine
+	if trial.before.Position > 0 { // for the titles of what the file drops
+		runs, err = svc.Procedures(ctx, svc.Node.Registers.Cached(file.District).Timeline.Latest())
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(file.machines)) {
+		runs = append(runs, file.machines[name].Machine)
+	}
+
+	// A history is written in one language, and the result needs both.
+	linesIn := map[i18n.Lang][]string{}
+	firstNew := len(changes) - len(trial.records)
+	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+		district := &presenter.District{Lang: lang, Register: trial.after, Names: names}
+		history, err := svc.config.Above.History(ctx, district, changes, runs)
+		if err != nil {
+			return nil, err
+		}
+		for _, change := range history.Changes[firstNew:] {
+			linesIn[lang] = append(linesIn[lang], change.Lines...)
+		}
+	}
+
+	var lines []i18n.Text
+	for i := range min(len(linesIn[i18n.VI]), len(linesIn[i18n.EN])) {
+		lines = append(lines, i18n.Text{VI: linesIn[i18n.VI][i], EN: linesIn[i18n.EN][i]})
+	}
+	return lines, nil
 }

@@ -5,8 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/errs"
@@ -33,39 +31,54 @@ func titleDigest(title i18n.Text) string {
 // change. A file without a base, with errors, or of a new district stays as it is.
 //
 // It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change.
-func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (warnings source.Faults, err error) {
+func (svc *Service) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (source.Faults, error) {
 	edited := source.District(file.Name, file.Text)
 	if edited.Base == "" || edited.Faults().Err() != nil {
 		return nil, nil
 	}
+
 	current, position, err := svc.CurrentFile(ctx, edited.District)
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil, nil
 	}
-	if opts.Position = position; err != nil || current.Base == edited.Base {
+	if err != nil {
 		return nil, err
 	}
+	opts.Position = position
+	if current.Base == edited.Base { // the district has not changed since the export
+		return nil, nil
+	}
+
 	base, err := svc.fileAtBase(ctx, edited.File, current)
 	if err != nil {
 		return nil, err
 	}
-	merged, conflicts, err := mergeFiles(organisation.Merge, source.FormatDistrict(base), file.Text, source.FormatDistrict(current))
-	if len(conflicts) > 0 {
-		return nil, errStaleExport(i18n.T("since this file was exported, another change has also altered %v", i18n.Join(conflicts, ", ")))
+
+	baseText := source.FormatDistrict(base)
+	currentText := source.FormatDistrict(current)
+	merged, conflicts, err := mergeFiles(organisation.Merge, baseText, file.Text, currentText)
+	if len(conflicts) > 0 { // these are reported even if the merge has failed
+		altered := i18n.Join(conflicts, ", ")
+		return nil, errStaleExport(i18n.T("since this file was exported, another change has also altered %v", altered))
 	}
 	if err != nil {
 		return nil, err
 	}
 	merged.Revision = edited.Revision
 	file.Text = source.FormatDistrict(merged)
+
+	// The edited file had no errors, so an error here comes from combining it with the later changes.
 	result := source.District(file.Name, file.Text)
 	for _, fault := range result.Faults() {
 		if !fault.Warning {
-			return nil, errStaleExport(i18n.T("the file does not fit the changes that were made since its export: %v", fault.Text()))
+			why := i18n.T("the file does not fit the changes that were made since its export: %v", fault.Text())
+			return nil, errStaleExport(why)
 		}
 	}
+
+	// Name the later changes that stay, because the author may have meant to undo them.
 	warning := i18n.T("the district has changed since this file was exported, so only its differences from that export apply")
-	if kept := organisation.Differences(edited.File, result.File); len(kept) > 0 { // the author may have meant to undo them
+	if kept := organisation.Differences(edited.File, result.File); len(kept) > 0 {
 		warning = i18n.T("%v; the later changes to %v stay", warning, i18n.Join(kept, ", "))
 	}
 	return source.Faults{edited.Warning("base", i18n.T("%v; %v", warning, staleExportHint))}, nil
@@ -77,67 +90,100 @@ func errStaleExport(why i18n.Text) error {
 	return &errs.Error{Kind: errs.ErrConflict, Message: why, Hint: staleExportHint}
 }
 
-// mergeFiles applies merge and [organisation.Conflicts] to three texts. Parsing all three makes equal values look alike.
+// mergeFiles applies merge and [organisation.Conflicts] to three texts. Parsing all three makes equal values look
+// alike. It returns the conflicts even if merge fails.
 func mergeFiles(
-	merge func(base, edited, current *organisation.File) (*organisation.File, error), base, edited, current []byte,
+	merge func(base, edited, current *organisation.File) (*organisation.File, error),
+	baseText, editedText, currentText []byte,
 ) (merged *organisation.File, conflicts []i18n.Text, err error) {
-	b := source.District("", base).File
-	e := source.District("", edited).File
-	c := source.District("", current).File
-	conflicts = organisation.Conflicts(b, e, c)
-	if merged, err = merge(b, e, c); err != nil {
+	base := source.District("", baseText).File
+	edited := source.District("", editedText).File
+	current := source.District("", currentText).File
+
+	conflicts = organisation.Conflicts(base, edited, current)
+	merged, err = merge(base, edited, current)
+	if err != nil {
 		return nil, conflicts, errs.Invalid(err)
 	}
 	return merged, conflicts, nil
 }
 
 // fileAtBase rebuilds the file from which edited was made.
-//
-// Former names are not kept, so nobody can tell whether the author has edited a name that was changed or erased in
-// the meantime. Such a name counts as not edited.
-func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisation.File) (base *organisation.File, err error) {
-	point, title, _ := strings.Cut(edited.Base, ".")
-	at, ok := record.ParseBase(point)
-	records, err := svc.Node.Registers.Records(ctx, edited.District, 0)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	if !ok || at.Seq < 1 || at.Seq > int64(len(records)) || record.NewBase(at.Seq, records[at.Seq-1].Hash) != at {
-		return nil, errStaleExport(i18n.T("the file was exported from another database, or from changes that a restore has lost"))
-	}
-	then, err := svc.Node.Registers.Empty(edited.District).With(records[:at.Seq])
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-	now := svc.Node.Registers.Cached(edited.District)
-	names, err := svc.DisplayNames(ctx, edited.District)
+func (svc *Service) fileAtBase(ctx context.Context, edited, current *organisation.File) (*organisation.File, error) {
+	lastChange, baseTitleDigest, _ := strings.Cut(edited.Base, ".") // as fileBase has joined them
+	then, err := svc.registerAtBase(ctx, edited.District, lastChange)
 	if err != nil {
 		return nil, err
 	}
-	people := map[string]organisation.Person{}
-	inFile := edited.People()
-	for _, id := range slices.Sorted(maps.Keys(then.Names())) {
-		person, isListed := inFile[id]
-		switch commitment := then.Names()[id]; {
-		case commitment == "":
-		case commitment == now.Names()[id] || !isListed:
-			people[id] = names.Officers[id]
-		default:
-			people[id] = person
-		}
+
+	people, err := svc.peopleAtBase(ctx, edited, then)
+	if err != nil {
+		return nil, err
 	}
 	kept, err := overridesOf(then)
 	if err != nil {
 		return nil, err
 	}
-	base, err = svc.fileOf(ctx, then, people, kept)
-	switch title {
+	base, err := svc.fileOf(ctx, then, people, kept)
+	if err != nil {
+		return nil, err
+	}
+
+	switch baseTitleDigest {
 	case titleDigest(current.Title):
 		base.Title = current.Title
 	case titleDigest(edited.Title):
 		base.Title = edited.Title
-	default: // both have changed it
-		base.Title = i18n.Verbatim(title)
+	default: // both have changed the title, so any third text will do
+		base.Title = i18n.Verbatim(baseTitleDigest)
 	}
-	return base, err
+	return base, nil
+}
+
+// registerAtBase returns a district's register as it was after the record that base names by position and hash. It
+// returns ErrConflict if the register has no such record.
+func (svc *Service) registerAtBase(ctx context.Context, district, base string) (*register.State, error) {
+	records, err := svc.Node.Registers.Records(ctx, district, 0)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	at, isValid := record.ParseBase(base)
+	isInRange := isValid && 1 <= at.Seq && at.Seq <= int64(len(records))
+	if !isInRange || record.NewBase(at.Seq, records[at.Seq-1].Hash) != at {
+		return nil, errStaleExport(i18n.T("the file was exported from another database, or from changes that a restore has lost"))
+	}
+
+	state, err := svc.Node.Registers.Empty(district).With(records[:at.Seq])
+	return state, errmap.Wrap(err)
+}
+
+// peopleAtBase returns the names that the export behind edited had. then is the register at the time of the export.
+//
+// Former names are not kept, so nobody can tell whether the author has edited a name that was changed or erased in
+// the meantime. Such a name counts as not edited.
+func (svc *Service) peopleAtBase(
+	ctx context.Context, edited *organisation.File, then *register.State,
+) (map[string]organisation.Person, error) {
+	latest := svc.Node.Registers.Cached(edited.District)
+	stored, err := svc.DisplayNames(ctx, edited.District)
+	if err != nil {
+		return nil, err
+	}
+
+	people := map[string]organisation.Person{}
+	inFile := edited.People()
+	for id, commitment := range then.Names() {
+		if wasErased := commitment == ""; wasErased {
+			continue
+		}
+
+		hasChanged := commitment != latest.Names()[id]
+		if person, isListed := inFile[id]; isListed && hasChanged {
+			people[id] = person
+		} else {
+			people[id] = stored.Officers[id]
+		}
+	}
+	return people, nil
 }

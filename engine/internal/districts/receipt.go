@@ -15,46 +15,80 @@ import (
 // if there is none. It is the version that was in force then, even if it has been superseded or abolished since.
 // If that version was withdrawn as faulty, or the district ran none, it is the next one. If that one applies only
 // from a later date, any other that the district has run is preferred, an earlier one first.
-func (svc *Service) VersionAt(ctx context.Context, state *register.State, name string, receipt time.Time) (*procedure.Machine, error) {
-	barred := foldWithdrawals(state.Withdrawals())
-	versions := state.Timeline.Versions(name)
-	isFaulty := func(version int) bool { // a district that drops a procedure finds no fault with it
-		last := len(versions) - 1
-		for versions[last] != version {
-			last--
-		}
-		isUndone := last+1 < len(versions) && 0 < versions[last+1] && versions[last+1] < version
-		return version == 0 || isUndone || barred.Has(name, version)
+func (svc *Service) VersionAt(
+	ctx context.Context, state *register.State, name string, receipt time.Time,
+) (*procedure.Machine, error) {
+	withdrawn := foldWithdrawals(state.Withdrawals())
+	history := state.Timeline.Versions(name) // 0 stands for a time in which the district ran none
+	isUnusable := func(version int) bool {
+		return version == 0 || wasRolledBack(history, version) || withdrawn.Has(name, version)
 	}
-	at := max(0, len(state.Timeline.VersionsBefore(name, receipt))-1)
-	for at < len(versions) && isFaulty(versions[at]) {
-		at++
+
+	// Start at the version that was in force at the receipt, or at the first if the receipt is older.
+	start := max(0, len(state.Timeline.VersionsBefore(name, receipt))-1)
+	for start < len(history) && isUnusable(history[start]) {
+		start++
 	}
-	if at == len(versions) {
+	if start == len(history) {
 		return nil, nil
 	}
-	candidates := slices.Clone(versions)
-	slices.Reverse(candidates[:at+1])
-	var chosen *procedure.Machine
-	for _, version := range slices.DeleteFunc(candidates, isFaulty) {
-		p, err := svc.Procedure(ctx, name, version)
-		if err != nil || p.Legal.From <= state.LatestCalendar().DateOf(receipt) {
-			return p.Machine, err
+
+	// Try that version, then the earlier ones from the latest back, and then the later ones.
+	candidates := slices.Clone(history)
+	slices.Reverse(candidates[:start+1])
+	candidates = slices.DeleteFunc(candidates, isUnusable)
+
+	var fallback *procedure.Machine // the first candidate, in case none applies on the date of the receipt
+	for _, version := range candidates {
+		published, err := svc.Procedure(ctx, name, version)
+		if err != nil {
+			return nil, err
 		}
-		chosen = cmp.Or(chosen, p.Machine)
+		if published.Legal.From <= state.LatestCalendar().DateOf(receipt) {
+			return published.Machine, nil
+		}
+		fallback = cmp.Or(fallback, published.Machine)
 	}
-	return chosen, nil
+	return fallback, nil
+}
+
+// wasRolledBack reports whether a district last left a version for an earlier one, which marks it as faulty. A district
+// that drops a procedure finds no fault with it. history has the versions that the district has run, including version.
+func wasRolledBack(history []int, version int) bool {
+	last := len(history) - 1
+	for history[last] != version {
+		last--
+	}
+	if last == len(history)-1 {
+		return false
+	}
+
+	next := history[last+1]
+	return 0 < next && next < version
 }
 
 // VersionToMigrateTo returns the version that an open case must take in order to count from a receipt, or nil if it
 // keeps its own. It does not return to a version from which it was migrated, and it stays confidential.
-func (svc *Service) VersionToMigrateTo(ctx context.Context, state *register.State, c *casefile.Case, receipt time.Time) (*procedure.Machine, error) {
-	m, err := svc.VersionAt(ctx, state, c.Procedure, receipt)
-	if err != nil || m == nil || m.Version == c.Version || slices.Contains(c.Former, m.RulesHash) {
+func (svc *Service) VersionToMigrateTo(
+	ctx context.Context, state *register.State, c *casefile.Case, receipt time.Time,
+) (*procedure.Machine, error) {
+	target, err := svc.VersionAt(ctx, state, c.Procedure, receipt)
+	if err != nil {
 		return nil, err
 	}
-	if own, err := svc.Procedure(ctx, c.Procedure, c.Version); err != nil || own.Confidential && !m.Confidential {
+	if target == nil || target.Version == c.Version {
+		return nil, nil
+	}
+	if hasLeftIt := slices.Contains(c.Former, target.RulesHash); hasLeftIt {
+		return nil, nil
+	}
+
+	own, err := svc.Procedure(ctx, c.Procedure, c.Version)
+	if err != nil {
 		return nil, err
 	}
-	return m, nil
+	if own.Confidential && !target.Confidential {
+		return nil, nil
+	}
+	return target, nil
 }

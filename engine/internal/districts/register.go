@@ -17,8 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Register returns the current register of a district for a query. It uses the cache of [directory.WithRegisterCache] if
-// ctx has one, so a change must not rest on the result. An unknown district is an ErrNotFound.
+// Register returns the current register of a district for a query. It uses the cache of
+// [directory.WithRegisterCache] if ctx has one, so a change must not rest on the result. An unknown district is an
+// ErrNotFound.
 func (svc *Service) Register(ctx context.Context, district string) (*register.State, error) {
 	state, err := svc.Node.Registers.Recent(ctx, district)
 	if err != nil {
@@ -30,8 +31,8 @@ func (svc *Service) Register(ctx context.Context, district string) (*register.St
 // AppendToRegister appends records to a district's register, and creates the district if it is new. changes builds
 // the records from the current register and the time that they must have, and may return none.
 //
-// If somebody else changes the register first, changes is called again. After [concurrent.Retries] such repetitions, the
-// error is ErrConflict. A virtual clock is advanced past the change.
+// If somebody else changes the register first, changes is called again. After [concurrent.Retries] such repetitions,
+// the error is ErrConflict. A virtual clock is advanced past the change.
 func (svc *Service) AppendToRegister(
 	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
@@ -39,7 +40,7 @@ func (svc *Service) AppendToRegister(
 	if err != nil {
 		return registerUpdate{District: district}, err
 	}
-	if now.IsZero() {
+	if now.IsZero() { // a virtual clock has not started
 		now = VirtualEpoch
 	}
 	return svc.AppendAt(ctx, district, now, changes)
@@ -47,69 +48,87 @@ func (svc *Service) AppendToRegister(
 
 // AppendAt is [Service.AppendToRegister] at a given time, or as soon after it as the store allows.
 func (svc *Service) AppendAt(
-	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
+	ctx context.Context, district string, now time.Time,
+	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	out := registerUpdate{District: district}
+	update := registerUpdate{District: district}
 	for range 1 + concurrent.Retries {
 		state, err := svc.registerToChange(ctx, district)
 		if err != nil {
-			return out, err
+			return update, err
 		}
-		now = calendar.Later(now, state.At)
+
+		now = calendar.Later(now, state.At) // no record may be older than the one before it
 		records, err := changes(state, now)
-		if err != nil || len(records) == 0 {
-			out.Position = state.Position
-			return out, errmap.Wrap(err)
+		if err != nil {
+			update.Position = state.Position
+			return update, errmap.Wrap(err)
 		}
+		if len(records) == 0 {
+			update.Position = state.Position
+			return update, nil
+		}
+
 		next, err := svc.Node.Registers.Append(ctx, state, records)
-		var past *store.PastError
-		switch {
-		case errors.As(err, &past):
+		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
 			now = past.NotBefore
-		case errors.Is(err, store.ErrConflict):
-		case err != nil:
-			return out, errmap.Wrap(err)
-		default:
-			out.Records, out.Position = len(records), next.Position
-			return out, errors.Join(svc.advancePast(ctx, next.ChangedAt), svc.config.Hooks.Appended(ctx, state, next, records[0].By))
+			continue
 		}
+		if errors.Is(err, store.ErrConflict) { // somebody else has appended first
+			continue
+		}
+		if err != nil {
+			return update, errmap.Wrap(err)
+		}
+
+		// The records are stored, so the plugins are told even if the clock cannot be advanced.
+		update.Records = len(records)
+		update.Position = next.Position
+		clockErr := svc.advancePast(ctx, next.ChangedAt)
+		hookErr := svc.config.Hooks.Appended(ctx, state, next, records[0].By)
+		return update, errors.Join(clockErr, hookErr)
 	}
-	return out, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
+
+	return update, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
 		WithHint("try again")
 }
 
 // AppendEvidence appends records that document an event, such as an issued token, but do not change the
 // organisation. build makes them from the district's current register, and may be called more than once. by is
 // their author.
-func (svc *Service) AppendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
-	_, err := svc.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
-		records, err := build(s)
+func (svc *Service) AppendEvidence(
+	ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error),
+) error {
+	_, err := svc.AppendToRegister(ctx, district, func(state *register.State, now time.Time) ([]register.Record, error) {
+		records, err := build(state)
 		if err != nil {
 			return nil, err
 		}
-		return s.RecordsForEvidence(records, by, now)
+		return state.RecordsForEvidence(records, by, now)
 	})
 	return err
 }
 
 // Trees returns the hash trees over a district's log and register as they are now, and whether the store is
 // an audit copy. An unknown district is an ErrNotFound.
-func (svc *Service) Trees(ctx context.Context, district string) (t *logtree.Trees, isAuditCopy bool, err error) {
-	var found []store.District
-	if store.CheckItems(district, nil) == nil { // otherwise no store could hold the name
-		if found, err = svc.Store.Districts(ctx, district); err != nil {
-			return nil, false, errmap.Wrap(err)
-		}
+func (svc *Service) Trees(ctx context.Context, district string) (trees *logtree.Trees, isAuditCopy bool, err error) {
+	if store.CheckItems(district, nil) != nil { // no store could hold the name
+		return nil, false, errmap.NoDistrict(district)
+	}
+	found, err := svc.Store.Districts(ctx, district)
+	if err != nil {
+		return nil, false, errmap.Wrap(err)
 	}
 	if len(found) == 0 {
 		return nil, false, errmap.NoDistrict(district)
 	}
+
 	info, err := storecopy.CopyInfo(ctx, svc.Store)
 	if err != nil {
-		return t, info.ForAudit, errmap.Wrap(err)
+		return nil, info.ForAudit, errmap.Wrap(err)
 	}
-	t, err = logtree.ReadTrees(ctx, svc.Store, found[0])
-	return t, info.ForAudit, errmap.Wrap(err)
+	trees, err = logtree.ReadTrees(ctx, svc.Store, found[0])
+	return trees, info.ForAudit, errmap.Wrap(err)
 }
 
 // RegisterChanges returns every change in a district's register, in order.
@@ -139,17 +158,19 @@ type registerUpdate struct {
 func (svc *Service) registerToChange(ctx context.Context, district string) (*register.State, error) {
 	state, err := svc.Node.Registers.Refresh(ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
-		state, err = svc.Node.Registers.Empty(district), nil
-		state.Virtual = svc.IsVirtual
+		empty := svc.Node.Registers.Empty(district)
+		empty.Virtual = svc.IsVirtual
+		return empty, nil
 	}
 	return state, errmap.Wrap(err)
 }
 
-// RetryConflicts calls change until it returns anything but ErrConflict, at most [concurrent.Retries] times, and returns
-// its last error. change must read its input afresh in each call.
+// RetryConflicts calls change until it returns anything but ErrConflict, at most [concurrent.Retries] times, and
+// returns its last error. change must read its input afresh in each call.
 func RetryConflicts(change func() error) (err error) {
 	for range concurrent.Retries {
-		if err = change(); !errors.Is(err, errs.ErrConflict) {
+		err = change()
+		if !errors.Is(err, errs.ErrConflict) {
 			break
 		}
 	}

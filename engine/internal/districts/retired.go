@@ -16,6 +16,7 @@ import (
 // checkRetiredIDs returns ErrInvalid if a file gives the id of an officer who has left the lineage to somebody else.
 // Journals know officers only by id, so the newcomer would have to answer for the leaver's work.
 func (o *organisations) checkRetiredIDs(file *organisation.File) error {
+	// The arrivals are the people of the file whom no district of the lineage lists now.
 	var lineage []*register.State
 	arrivals := file.People()
 	for _, district := range append(o.allContinued(file), file.District) {
@@ -24,8 +25,8 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 			continue
 		}
 		lineage = append(lineage, o.service.Node.Registers.Cached(district))
-		for _, u := range org.Units() {
-			for _, officer := range u.Officers {
+		for _, unit := range org.Units() {
+			for _, officer := range unit.Officers {
 				delete(arrivals, officer.ID)
 			}
 		}
@@ -33,10 +34,14 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	if o.err != nil {
 		return errmap.Wrap(o.err)
 	}
+
 	for _, id := range slices.Sorted(maps.Keys(arrivals)) {
 		if !wasNamed(lineage, id) {
 			continue
 		}
+
+		// The id was in use before. Only the same officer may have it again, and only their stored name or
+		// login can show that.
 		leavers, err := o.lastNames(lineage, id)
 		if err != nil {
 			return err
@@ -45,7 +50,9 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 			return errs.New(errs.ErrInvalid, "the id «%s» belonged to an officer who has left and whose name was erased", id).
 				WithHint("use a new id, such as «%s»", freeID(lineage, file, id))
 		}
-		if !slices.ContainsFunc(leavers, func(p organisation.Person) bool { return isSamePerson(p, arrivals[id]) }) {
+
+		isArrival := func(leaver organisation.Person) bool { return isSamePerson(leaver, arrivals[id]) }
+		if !slices.ContainsFunc(leavers, isArrival) {
 			return errs.New(errs.ErrInvalid, "the id «%s» belongs to an officer who has left", id).
 				WithHint("give a newcomer a new id, such as «%s»; an officer who returns needs the name or the login that they had", freeID(lineage, file, id))
 		}
@@ -57,13 +64,17 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 // the register does not commit.
 func (o *organisations) lastNames(lineage []*register.State, id string) ([]organisation.Person, error) {
 	var people []organisation.Person
-	for _, s := range lineage {
-		value, err := kv.Name.Bytes(o.ctx, o.service.Store, s.District, id)
+	for _, state := range lineage {
+		value, err := kv.Name.Bytes(o.ctx, o.service.Store, state.District, id)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
+
 		var name register.Name
-		if json.Unmarshal(value, &name) == nil && name.Commitment() == s.Names()[id] {
+		if err := json.Unmarshal(value, &name); err != nil {
+			continue // the name is missing or damaged
+		}
+		if name.Commitment() == state.Names()[id] {
 			people = append(people, name.Person)
 		}
 	}
@@ -71,7 +82,9 @@ func (o *organisations) lastNames(lineage []*register.State, id string) ([]organ
 }
 
 func isSamePerson(a, b organisation.Person) bool {
-	return a == b || a.Name != "" && a.Name == b.Name || a.Login != "" && a.Login == b.Login
+	sameName := a.Name != "" && a.Name == b.Name
+	sameLogin := a.Login != "" && a.Login == b.Login
+	return a == b || sameName || sameLogin
 }
 
 func wasNamed(lineage []*register.State, id string) bool {

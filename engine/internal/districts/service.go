@@ -28,10 +28,12 @@ import (
 
 // Config is what a service needs besides its node. Calendars may be nil, and all other fields are required.
 type Config struct {
-	// Procedures, Calendars and Indicators find what a district needs and the store lacks. They are the
-	// functions of the same names in the engine's configuration.
+	// Procedures finds the file of a procedure that a district needs and the store lacks. Like Calendars and
+	// Indicators, it is the function of the same name in the engine's configuration.
 	Procedures source.Lookup
-	Calendars  func(name string) (*calendar.Calendar, error)
+	// Calendars finds the base calendar that a district file names, unless the district has its own.
+	Calendars func(name string) (*calendar.Calendar, error)
+	// Indicators returns the framework that a district gets when its file is loaded; see [Service.Indicators].
 	Indicators func() (*finding.Framework, error)
 	// Random supplies the salts of the commitments to officers' names.
 	Random io.Reader
@@ -49,7 +51,9 @@ type Above struct {
 	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) ([]*casefile.Case, error)
 	// History describes the changes of a register in the language of d. runs are the procedures whose
 	// titles it may need.
-	History func(ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
+	History func(
+		ctx context.Context, d *presenter.District, changes []register.Change, runs []*procedure.Machine,
+	) (view.RegisterHistory, error)
 	// Officer returns the id of the officer of a district whose id or name somebody has typed.
 	Officer func(ctx context.Context, district, typed string) (string, error)
 }
@@ -87,18 +91,24 @@ type shared struct {
 // New returns the service of a node, and adds to the node the job that applies plans. It must be called before the
 // node runs.
 func New(n *node.Node, config Config) *Service {
-	r := &Service{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
+	svc := &Service{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
 		config: config,
 		names:  cache.New[string, *cachedNames](&n.Caches),
 		titles: cache.New[struct{}, cachedTitles](&n.Caches),
 		lists:  listCache{byDistrict: cache.New[string, cachedLists](&n.Caches)},
 	}}
-	n.Scheduler.AddJob(scheduler.Job{Name: "plans", Do: r.ApplyDuePlans, BeforeCases: true, MaxInterval: planPollInterval})
-	return r
+
+	n.Scheduler.AddJob(scheduler.Job{
+		Name:        "plans",
+		Do:          svc.ApplyDuePlans,
+		BeforeCases: true,
+		MaxInterval: planPollInterval,
+	})
+	return svc
 }
 
 // Over returns a service for one query, which reads through an overlay of the store. isPast says that the overlay
-// shows an earlier time. The result shares the caches of r, and writes only to the overlay.
+// shows an earlier time. The result shares the caches of svc, and writes only to the overlay.
 func (svc *Service) Over(overlay *projection.Overlay, isPast bool) *Service {
 	derived := &Service{Store: overlay, Node: svc.Node.Over(overlay, isPast), IsVirtual: true, shared: svc.shared}
 	if isPast {
@@ -122,12 +132,15 @@ func (svc *Service) Items(ctx context.Context, table kv.Table, district string) 
 		}
 		return all, nil
 	}
+
 	if district != "" || svc.IsVirtual {
 		return read(ctx, []string{district})
 	}
 	if items, err := directory.Ask(ctx, svc.Node.Directory, "", read); err == nil {
 		return items, nil
 	}
+
+	// One district that is down fails the read of all, so collect what the others have.
 	names, err := svc.Node.Directory.Names(ctx)
 	if err != nil {
 		return nil, err

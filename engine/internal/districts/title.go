@@ -27,10 +27,15 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	if cached, ok := svc.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
 		return cached.byDistrict, nil
 	}
+
 	metadata, err := svc.present().ReachableMetadata(ctx)
-	if err != nil && (len(metadata) == 0 || ctx.Err() != nil) { // one damaged register must not keep everybody out
-		return nil, err
+	if err != nil {
+		// A partial result is used, because one damaged register must not keep everybody out.
+		if len(metadata) == 0 || ctx.Err() != nil {
+			return nil, err
+		}
 	}
+
 	titles := make(map[string]i18n.Text, len(metadata))
 	for _, meta := range metadata {
 		titles[meta.District] = cmp.Or(meta.Title, i18n.Verbatim(meta.District))
@@ -47,6 +52,7 @@ func (svc *Service) TitleLookup(ctx context.Context, count int) func(district st
 	if count > directory.FewDistricts {
 		titles, _ = svc.Titles(ctx) // if this fails, each title is read by itself
 	}
+
 	return func(district string) i18n.Text {
 		if title, ok := titles[district]; ok {
 			return title
@@ -71,6 +77,7 @@ func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Te
 	if err != nil {
 		return i18n.Text{}, errmap.Wrap(err)
 	}
+
 	metadata, err := present.ListMetadata(ctx, found)
 	if len(metadata) == 0 {
 		return i18n.Text{}, err

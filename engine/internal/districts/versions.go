@@ -31,13 +31,15 @@ import (
 
 // OpenByVersion counts the open cases of a procedure in a lineage by version, except confidential cases. The
 // times are as in [Above].OpenCases.
-func (svc *Service) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
-	list, err := svc.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
-	open := map[int]int{}
-	for _, c := range list {
-		open[c.Version]++
+func (svc *Service) OpenByVersion(
+	ctx context.Context, district, procedure string, at, openedBefore time.Time,
+) (map[int]int, error) {
+	cases, err := svc.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
+	counts := map[int]int{}
+	for _, c := range cases {
+		counts[c.Version]++
 	}
-	return open, err
+	return counts, err
 }
 
 // UsualVersion returns the version of a procedure that most districts run, among those that are not
@@ -50,7 +52,9 @@ func (svc *Service) UsualVersion(ctx context.Context, procedure string, withdraw
 
 // MayAdoptAlone reports whether somebody who does not administer all districts may take a district from
 // one version of a procedure to another. They may only catch up with [Service.UsualVersion].
-func (svc *Service) MayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn Withdrawals) (bool, error) {
+func (svc *Service) MayAdoptAlone(
+	ctx context.Context, procedure string, from, to int, withdrawn Withdrawals,
+) (bool, error) {
 	orgs := &organisations{service: svc, ctx: ctx, withdrawn: withdrawn}
 	may := orgs.mayTakeAlone(procedure, from, to)
 	return may, errmap.Wrap(orgs.err)
@@ -58,11 +62,12 @@ func (svc *Service) MayAdoptAlone(ctx context.Context, procedure string, from, t
 
 // timelines returns the registers that decide the versions of a file's district: its own register or, if it is new,
 // those of the districts that it continues.
-func (o *organisations) timelines(f *organisation.File) (list []*organisation.Timeline) {
-	logs := []string{f.District}
-	if o.find(f.District) == nil {
-		logs = f.Continues
+func (o *organisations) timelines(file *organisation.File) (list []*organisation.Timeline) {
+	logs := []string{file.District}
+	if o.find(file.District) == nil {
+		logs = file.Continues
 	}
+
 	for _, log := range logs {
 		if o.find(log) != nil {
 			list = append(list, o.service.Node.Registers.Cached(log).Timeline)
@@ -73,21 +78,29 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 
 // inForce returns the versions that a file's district runs, and its adoptions. When districts merge, it prefers an
 // adopted version to any other, and then the highest version. Among calendars it takes the latest edition.
-func (o *organisations) inForce(f *organisation.File) (versions map[string]int, adoptions map[string]organisation.Adoption) {
+func (o *organisations) inForce(
+	file *organisation.File,
+) (versions map[string]int, adoptions map[string]organisation.Adoption) {
 	versions = map[string]int{}
 	adoptions = map[string]organisation.Adoption{}
-	timelines := o.timelines(f)
-	for _, t := range timelines {
-		for key, a := range t.Adoptions() {
-			if other, known := adoptions[key]; !known || t.Latest().Version(key) > versions[key] || a.Calendar != nil && a.Calendar.Edition > other.Calendar.Edition {
-				versions[key], adoptions[key] = t.Latest().Version(key), a
+	timelines := o.timelines(file)
+
+	for _, timeline := range timelines {
+		for key, adoption := range timeline.Adoptions() {
+			version := timeline.Latest().Version(key)
+			other, seen := adoptions[key]
+			isLaterEdition := seen && adoption.Calendar != nil && adoption.Calendar.Edition > other.Calendar.Edition
+			if !seen || version > versions[key] || isLaterEdition {
+				versions[key] = version
+				adoptions[key] = adoption
 			}
 		}
 	}
-	for _, t := range timelines {
-		for _, name := range t.Latest().Procedures() {
+
+	for _, timeline := range timelines {
+		for _, name := range timeline.Latest().Procedures() {
 			if _, isAdopted := adoptions[name]; !isAdopted {
-				versions[name] = max(versions[name], t.Latest().Version(name))
+				versions[name] = max(versions[name], timeline.Latest().Version(name))
 			}
 		}
 	}
@@ -96,59 +109,114 @@ func (o *organisations) inForce(f *organisation.File) (versions map[string]int, 
 
 // chooseVersions gives each procedure of a file its version, adds those that were adopted, and removes
 // those that were withdrawn. It warns where the file says otherwise. isAlone is as in [LoadOptions].
-func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) (warnings source.Faults) {
-	f := file.File
-	running, adoptions := o.inForce(f)
-	f.Inherited = maps.Clone(adoptions)
-	warn := func(name string, msg i18n.Msg, args ...any) {
-		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.T(msg, args...)))
+func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lookup, isAlone bool) source.Faults {
+	running, adoptions := o.inForce(file.File)
+	file.Inherited = maps.Clone(adoptions)
+	chooser := &versionChooser{orgs: o, file: file, local: local, isAlone: isAlone, running: running}
+
+	var chosen []organisation.Procedure
+	for _, listed := range file.Procedures {
+		_, isAdopted := adoptions[listed.Name]
+		delete(adoptions, listed.Name) // this leaves the adoptions that the file does not list
+
+		version, isGone := chooser.choose(listed, isAdopted)
+		if !isGone {
+			listed.Version = version
+			chosen = append(chosen, listed)
+		}
 	}
-	var list []organisation.Procedure
-	for _, p := range f.Procedures {
-		_, isAdopted := adoptions[p.Name]
-		delete(adoptions, p.Name)
-		named := p.Version
-		if !isAdopted && named != running[p.Name] && o.withdrawals().Has(p.Name, named) {
-			warn(p.Name, "version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
-			named = 0
-		}
-		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named) {
-			warn(p.Name, "version %d of «%s» is not used, because only an administrator of all districts can choose versions; remove «version: %d» from the file", named, p.Name, named)
-			named = 0
-		}
-		if isAdopted || named == 0 {
-			p.Version = running[p.Name]
-		}
-		isNew, isGone := p.Version == 0, isAdopted && p.Version == 0
-		if isNew && !isAdopted {
-			p.Version, isGone = o.usualVersion(p.Name, local)
-		}
-		switch {
-		case isGone:
-			warn(p.Name, "«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", p.Name)
-			continue
-		case named != 0 && named != p.Version:
-			warn(p.Name, "version %d of «%s» was adopted and stays in force; remove «version: %d» from the file", p.Version, p.Name, named)
-		case named == 0 && !isNew:
-			if later := o.unpublishedVersion(p.Name, local); later > p.Version {
-				warn(p.Name, "«%s» has a version %d, but new cases get version %d until it is adopted", p.Name, later, p.Version)
-			}
-		}
-		list = append(list, p)
-	}
-	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), func(name string) bool { return running[name] == 0 })
-	if len(unlisted) > 0 && len(f.Procedures) > 0 {
-		names := strings.Join(unlisted[:min(len(unlisted), match.MaxSuggestions)], ", ")
-		if len(unlisted) > match.MaxSuggestions {
-			names += ", …"
-		}
-		warn("", "not in the file, but adopted and in force until withdrawn: %s", names)
+
+	// A file cannot drop an adopted procedure by leaving it out. The adoption of a calendar, or one that
+	// withdraws a procedure, has no version to keep.
+	isNotRun := func(name string) bool { return running[name] == 0 }
+	unlisted := slices.DeleteFunc(slices.Sorted(maps.Keys(adoptions)), isNotRun)
+	if len(unlisted) > 0 && len(file.Procedures) > 0 {
+		chooser.warnOfUnlisted(unlisted)
 	}
 	for _, name := range unlisted {
-		list = append(list, organisation.Procedure{Name: name, Version: running[name]})
+		chosen = append(chosen, organisation.Procedure{Name: name, Version: running[name]})
 	}
-	f.Procedures = list
-	return warnings
+
+	file.Procedures = chosen
+	return chooser.warnings
+}
+
+// versionChooser chooses the versions of the procedures in one district file, and collects the warnings.
+type versionChooser struct {
+	orgs     *organisations
+	file     source.DistrictFile
+	local    source.Lookup  // finds the files beside the district file, or is nil
+	isAlone  bool           // as in [LoadOptions]
+	running  map[string]int // the versions in force, by procedure
+	warnings source.Faults
+}
+
+// choose returns the version of a procedure that the file lists. isGone reports that the procedure was withdrawn, so
+// that it must be removed from the file.
+func (c *versionChooser) choose(listed organisation.Procedure, isAdopted bool) (version int, isGone bool) {
+	name := listed.Name
+	named := listed.Version
+	if !isAdopted && !c.mayName(name, named) {
+		named = 0
+	}
+
+	version = named
+	if isAdopted || named == 0 {
+		version = c.running[name]
+	}
+	isNew := version == 0
+	switch {
+	case isNew && isAdopted: // an adoption has withdrawn the procedure from this district
+		isGone = true
+	case isNew:
+		version, isGone = c.orgs.usualVersion(name, c.local)
+	}
+
+	switch {
+	case isGone:
+		c.warn(name, "«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", name)
+	case named != 0 && named != version:
+		c.warn(name, "version %d of «%s» was adopted and stays in force; remove «version: %d» from the file",
+			version, name, named)
+	case named == 0 && !isNew:
+		if later := c.orgs.unpublishedVersion(name, c.local); later > version {
+			c.warn(name, "«%s» has a version %d, but new cases get version %d until it is adopted", name, later, version)
+		}
+	}
+	return version, isGone
+}
+
+// mayName reports whether the file may give a version to a procedure that was not adopted, and warns if it may not.
+// Version 0 names none.
+func (c *versionChooser) mayName(name string, version int) bool {
+	running := c.running[name]
+	if version != running && c.orgs.withdrawals().Has(name, version) {
+		c.warn(name, "version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file",
+			version, name, version)
+		return false
+	}
+
+	if version != 0 && c.isAlone && !c.orgs.mayTakeAlone(name, running, version) {
+		c.warn(name, "version %d of «%s» is not used, because only an administrator of all districts can choose versions; remove «version: %d» from the file",
+			version, name, version)
+		return false
+	}
+	return true
+}
+
+// warnOfUnlisted names the first few of the adopted procedures that the file does not list.
+func (c *versionChooser) warnOfUnlisted(unlisted []string) {
+	names := strings.Join(unlisted[:min(len(unlisted), match.MaxSuggestions)], ", ")
+	if len(unlisted) > match.MaxSuggestions {
+		names += ", …"
+	}
+	c.warn("", "not in the file, but adopted and in force until withdrawn: %s", names)
+}
+
+// warn adds a warning about the named procedure of the file, or about its whole list of procedures for "".
+func (c *versionChooser) warn(name string, msg i18n.Msg, args ...any) {
+	path := strings.TrimSuffix("procedures."+name, ".")
+	c.warnings = append(c.warnings, c.file.Warning(path, i18n.T(msg, args...)))
 }
 
 // publishedVersions returns the stored versions of a procedure in ascending order.
@@ -165,7 +233,8 @@ func (o *organisations) publishedVersions(name string) []int {
 // version is higher than all published ones. Otherwise it returns 0.
 func (o *organisations) unpublishedVersion(name string, local source.Lookup) int {
 	version := cmp.Or(DeclaredVersion(name, local), DeclaredVersion(name, o.service.config.Procedures))
-	if version <= slices.Max(append(o.publishedVersions(name), 0)) {
+	highestPublished := slices.Max(append(o.publishedVersions(name), 0))
+	if version <= highestPublished {
 		return 0
 	}
 	return version
@@ -190,84 +259,127 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 		versions = append(versions, later)
 	}
 	exists := len(versions) > 0
-	if versions = o.withdrawals().Without(name, versions); len(versions) < 2 {
-		return slices.Max(append(versions, 0)), exists && len(versions) == 0
+
+	// The other districts are read only if there is a choice.
+	versions = o.withdrawals().Without(name, versions)
+	switch len(versions) {
+	case 0:
+		return 0, exists
+	case 1:
+		return versions[0], false
 	}
+
+	// Among versions that are equally common, the highest wins.
+	users := o.countUsers(name)
+	byUsers := func(a, b int) int { return cmp.Or(cmp.Compare(users[a], users[b]), cmp.Compare(a, b)) }
+	return slices.MaxFunc(versions, byUsers), false
+}
+
+// countUsers counts the lineages that run each version of a procedure. If none runs the procedure, it counts those
+// that ran each version last.
+func (o *organisations) countUsers(name string) map[int]int {
 	if o.lineages == nil {
 		var err error
 		o.lineages, err = o.service.AllMetadata(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
-	uses, usedLast := map[int]int{}, map[int]int{}
-	for _, district := range o.lineages {
-		run := district.Run(name)
-		uses[run.Version]++
-		usedLast[run.Last]++
+
+	running := map[int]int{}
+	ranLast := map[int]int{}
+	for _, lineage := range o.lineages {
+		run := lineage.Run(name)
+		running[run.Version]++
+		ranLast[run.Last]++
 	}
-	if uses[0] == len(o.lineages) {
-		uses = usedLast
+
+	if noneRunsIt := running[0] == len(o.lineages); noneRunsIt {
+		return ranLast
 	}
-	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) }), false
+	return running
 }
 
 // awaitedProcedures returns the published procedures that explain those roles of a file which no known procedure
 // has. A district must fill the roles of a procedure before it can adopt the procedure.
-func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedure.Machine) (awaited []*procedure.Machine, err error) {
-	var roles []string
-	for _, b := range f.Roles {
-		roles = append(roles, b.Role)
+func (o *organisations) awaitedProcedures(
+	file *organisation.File, known []*procedure.Machine,
+) (awaited []*procedure.Machine, err error) {
+	unexplained := rolesInFile(file)
+	for _, machine := range known {
+		unexplained = withoutRolesOf(machine, unexplained)
 	}
-	for _, u := range f.Units {
-		for _, officer := range u.Officers {
-			roles = append(roles, officer.Roles...)
-		}
-	}
-	explains := func(m *procedure.Machine) bool {
-		before := len(roles)
-		roles = slices.DeleteFunc(roles, func(name string) bool {
-			return slices.ContainsFunc(m.Roles, func(r procedure.Named) bool {
-				_, body := procedure.SplitRole(r.Name)
-				return name == r.Name || name == body
-			})
-		})
-		return len(roles) < before
-	}
-	for _, m := range known {
-		explains(m)
-	}
-	if roles = slices.DeleteFunc(slices.DeleteFunc(roles, organisation.IsBuiltInRole), procedure.IsRank); len(roles) == 0 {
+	unexplained = slices.DeleteFunc(unexplained, organisation.IsBuiltInRole)
+	unexplained = slices.DeleteFunc(unexplained, procedure.IsRank)
+	if len(unexplained) == 0 {
 		return nil, nil
 	}
+
 	published, err := o.service.Node.Machines.List(o.ctx)
 	if err != nil {
-		return awaited, err
+		return nil, err
 	}
-	for _, p := range published {
-		if len(roles) == 0 { // all are explained
-			break
-		}
-		m, err := o.service.Node.Machines.Get(o.ctx, p.RulesHash)
+	for _, version := range published {
+		machine, err := o.service.Node.Machines.Get(o.ctx, version.RulesHash)
 		if err != nil {
 			return awaited, err
 		}
-		if explains(m) {
-			awaited = append(awaited, m)
+
+		before := len(unexplained)
+		unexplained = withoutRolesOf(machine, unexplained)
+		if len(unexplained) < before {
+			awaited = append(awaited, machine)
+		}
+		if len(unexplained) == 0 {
+			break
 		}
 	}
 	return awaited, nil
 }
 
+// rolesInFile returns the roles that a file binds for all procedures, or gives to officers. It may have duplicates.
+func rolesInFile(file *organisation.File) (roles []string) {
+	for _, binding := range file.Roles {
+		roles = append(roles, binding.Role)
+	}
+	for _, unit := range file.Units {
+		for _, officer := range unit.Officers {
+			roles = append(roles, officer.Roles...)
+		}
+	}
+	return roles
+}
+
+// withoutRolesOf removes from roles those that a procedure has, and reuses the slice.
+func withoutRolesOf(machine *procedure.Machine, roles []string) []string {
+	return slices.DeleteFunc(roles, func(name string) bool {
+		return slices.ContainsFunc(machine.Roles, func(role procedure.Named) bool {
+			_, body := procedure.SplitRole(role.Name)
+			return name == role.Name || name == body
+		})
+	})
+}
+
 // withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version.
 // before is the organisation before the file was recorded, or nil.
-func (svc *Service) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
-	for _, p := range file.Procedures {
-		if before == nil || before.Version(p.Name) <= p.Version {
+func (svc *Service) withdrawalWarnings(
+	ctx context.Context, file source.DistrictFile, before *organisation.View,
+) (warnings source.Faults, err error) {
+	if before == nil {
+		return nil, nil
+	}
+
+	for _, listed := range file.Procedures {
+		previous := before.Version(listed.Name)
+		if previous <= listed.Version {
 			continue
 		}
-		left := before.Version(p.Name)
-		open, readErr := svc.OpenByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
-		if err = errors.Join(err, readErr); open[left] > 0 {
-			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.T("open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d", p.Name, left, open[left], p.Version)))
+
+		open, readErr := svc.OpenByVersion(ctx, file.District, listed.Name, time.Time{}, time.Time{})
+		err = errors.Join(err, readErr)
+		if open[previous] > 0 {
+			warning := i18n.T(
+				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d",
+				listed.Name, previous, open[previous], listed.Version)
+			warnings = append(warnings, file.Warning("procedures."+listed.Name, warning))
 		}
 	}
 	return warnings, err
@@ -275,30 +387,37 @@ func (svc *Service) withdrawalWarnings(ctx context.Context, file source.District
 
 // olderVersions returns the published versions that a file does not run, of the procedures that its lineage runs
 // now or will run. Open cases may be pinned to these versions, and need their roles.
-func (o *organisations) olderVersions(file *organisation.File) (list []*procedure.Machine, err error) {
-	versions := map[string]int{} // 0 for a procedure that the file drops
+func (o *organisations) olderVersions(file *organisation.File) (older []*procedure.Machine, err error) {
+	versionInFile := map[string]int{} // 0 for a procedure that the file drops
 	for _, log := range append(o.allContinued(file), file.District) {
 		if org := o.find(log); org != nil {
-			for _, p := range org.Procedures() {
-				versions[p] = 0
+			for _, name := range org.Procedures() {
+				versionInFile[name] = 0
 			}
 		}
 	}
-	if len(versions) == 0 {
+	if len(versionInFile) == 0 {
 		return nil, o.err // the lineage has no cases yet
 	}
-	for _, p := range file.Procedures {
-		versions[p.Name] = p.Version
+	for _, listed := range file.Procedures {
+		versionInFile[listed.Name] = listed.Version
 	}
+
 	all, err := o.service.Node.Machines.List(o.ctx)
-	for _, p := range all {
-		if version, isOwn := versions[p.Name]; isOwn && version != p.Version {
-			m, err := o.service.Node.Machines.Get(o.ctx, p.RulesHash)
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, m)
-		}
+	if err != nil {
+		return nil, errors.Join(err, o.err)
 	}
-	return list, errors.Join(err, o.err)
+
+	for _, published := range all {
+		version, isOwn := versionInFile[published.Name]
+		if !isOwn || version == published.Version {
+			continue
+		}
+		machine, err := o.service.Node.Machines.Get(o.ctx, published.RulesHash)
+		if err != nil {
+			return nil, err
+		}
+		older = append(older, machine)
+	}
+	return older, o.err
 }

@@ -40,10 +40,15 @@ func (svc *Service) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	if _, err := directory.Missing(err); err != nil {
 		return nil, err
 	}
+
 	metadata, err := present.ListMetadata(ctx, logs)
-	if err != nil && (len(metadata) == 0 || ctx.Err() != nil) { // one damaged register must not stop the others
-		return nil, err
+	if err != nil {
+		// A partial result is used, because one damaged register must not stop the others.
+		if len(metadata) == 0 || ctx.Err() != nil {
+			return nil, err
+		}
 	}
+
 	var recorded []register.Withdrawal
 	for _, meta := range metadata {
 		recorded = append(recorded, meta.Withdrawals...)
@@ -66,10 +71,12 @@ func foldWithdrawals(recorded []register.Withdrawal) Withdrawals {
 	return all
 }
 
+// withdrawalItems returns the index that [Service.IndexWithdrawals] writes.
 func (svc *Service) withdrawalItems(ctx context.Context) ([]store.Item, error) {
-	return directory.Ask(ctx, svc.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
+	read := func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Withdrawal.Items(ctx, svc.Store, kv.WholeStore)
-	})
+	}
+	return directory.Ask(ctx, svc.Node.Directory, kv.WholeStore, read)
 }
 
 // IndexWithdrawals adds withdrawals to [kv.Withdrawal]. It must precede their records.
@@ -82,14 +89,18 @@ func (svc *Service) IndexWithdrawals(ctx context.Context, withdrawals []register
 }
 
 // RecordWithdrawals adds to a district's register those withdrawals that it does not state yet. by is their author.
-func (svc *Service) RecordWithdrawals(ctx context.Context, district, by string, withdrawals []register.Withdrawal) error {
-	return svc.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, _ error) {
+func (svc *Service) RecordWithdrawals(
+	ctx context.Context, district, by string, withdrawals []register.Withdrawal,
+) error {
+	return svc.AppendEvidence(ctx, district, by, func(state *register.State) ([]register.Record, error) {
+		var records []register.Record
 		for _, w := range withdrawals {
-			isStated := slices.ContainsFunc(s.Withdrawals(), func(stated register.Withdrawal) bool {
+			isStated := slices.ContainsFunc(state.Withdrawals(), func(stated register.Withdrawal) bool {
 				return stated.Procedure == w.Procedure && stated.Version == w.Version && stated.IsLifted == w.IsLifted
 			})
 			if !isStated {
-				records = append(records, register.Evidence(register.WithdrawalKind, WithdrawalName(w.Procedure, w.Version), w))
+				key := WithdrawalName(w.Procedure, w.Version)
+				records = append(records, register.Evidence(register.WithdrawalKind, key, w))
 			}
 		}
 		return records, nil
@@ -101,6 +112,7 @@ func (o *organisations) withdrawals() Withdrawals {
 	if o.withdrawn != nil {
 		return o.withdrawn
 	}
+
 	o.withdrawn = Withdrawals{}
 	items, err := o.service.withdrawalItems(o.ctx)
 	if len(items) > 0 { // otherwise there is no need to read the other districts
