@@ -44,6 +44,7 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 	if len(marks) > 0 && !replace {
 		return m.find(ctx, marks)
 	}
+
 	own, err := m.putMark(ctx, random)
 	if err != nil {
 		return err
@@ -55,20 +56,25 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 	if err := kv.Write(ctx, m.Items, kv.WholeStore, items...); err != nil {
 		return errmap.Wrap(err)
 	}
+
 	// If two engines began at once, at least one of them now sees both marks. If its files lack the other mark, it
 	// withdraws its own.
-	if marks, err = m.readMarks(ctx); err != nil {
+	marks, err = m.readMarks(ctx)
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	if err = m.find(ctx, marks); err != nil {
-		return errors.Join(err, errmap.Wrap(kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)))
+	if err := m.find(ctx, marks); err != nil {
+		withdrawErr := kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)
+		return errors.Join(err, errmap.Wrap(withdrawErr))
 	}
 	return nil
 }
 
 // Probe returns ErrUnavailable if the files cannot be read, and ErrInvalid if they lack a mark. It writes nothing.
 func (m *Marked) Probe(ctx context.Context) error {
-	if _, err := m.has(ctx, hex.EncodeToString(make([]byte, sha256.Size))); err != nil {
+	// Asking for any file shows whether the storage answers, even if there is no mark to look for.
+	anyName := hex.EncodeToString(make([]byte, sha256.Size))
+	if _, err := m.has(ctx, anyName); err != nil {
 		return err
 	}
 	return m.check(ctx)
@@ -103,7 +109,10 @@ func (m *Marked) CheckForCopy(ctx context.Context) error {
 // Wrap converts an error of the attachment storage into an ErrUnavailable. It returns nil and an [errs.Error]
 // unchanged.
 func Wrap(err error) error {
-	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
+	if err == nil {
+		return nil
+	}
+	if _, isWrapped := errors.AsType[*errs.Error](err); isWrapped {
 		return err
 	}
 	return errs.New(errs.ErrUnavailable, "the attachment storage cannot be read or written").
@@ -112,16 +121,18 @@ func Wrap(err error) error {
 
 // check returns an error unless the files have all marks. It reads the names of the marks each time, because
 // another engine may have replaced them. The names may be on a machine that is down, which must not stop every
-// district, so check then uses the names that it read last.
+// district, so check then uses the names that it read last. If it has never read any, it has no mark to look for.
 func (m *Marked) check(ctx context.Context) error {
-	reading, known := ctx, m.known.Load()
-	if known != nil {
-		var cancel context.CancelFunc
-		reading, cancel = context.WithTimeout(ctx, marksTimeout)
-		defer cancel()
+	known := m.known.Load()
+	if known == nil {
+		marks, _ := m.readMarks(ctx)
+		return m.find(ctx, marks)
 	}
-	marks, err := m.readMarks(reading)
-	if err != nil && known != nil {
+
+	readCtx, cancel := context.WithTimeout(ctx, marksTimeout)
+	defer cancel()
+	marks, err := m.readMarks(readCtx)
+	if err != nil {
 		marks = *known
 	}
 	return m.find(ctx, marks)
@@ -136,6 +147,7 @@ func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	if err != nil {
 		return marks, err
 	}
+
 	if len(marks) > 0 {
 		m.known.Store(&marks)
 	}
@@ -165,10 +177,13 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 		return false, nil
 	}
 	if err != nil {
-		return err == nil, Wrap(err)
+		return false, Wrap(err)
 	}
-	err = attachment.Close()
-	return err == nil, Wrap(err)
+
+	if err := attachment.Close(); err != nil {
+		return false, Wrap(err)
+	}
+	return true, nil
 }
 
 // putMark stores a file with a random name, and returns the name. It attaches the file, so that the cleanup of unused
@@ -179,6 +194,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 		return "", fmt.Errorf("cannot generate a name: %w", err)
 	}
 	name := hex.EncodeToString(id)
+
 	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		//i18n:keep stored
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
@@ -188,6 +204,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	if err != nil {
 		return name, Wrap(err)
 	}
+
 	err = m.Attach(ctx, name)
 	return name, Wrap(err)
 }

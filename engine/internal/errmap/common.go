@@ -40,6 +40,7 @@ func MissingError(districts []string) *errs.Error {
 	if len(districts) > len(names) {
 		names = append(names, i18n.Verbatim("…"))
 	}
+
 	return &errs.Error{
 		Kind:    errs.ErrUnavailable,
 		Message: i18n.T("the data of %v cannot be read right now", i18n.Join(names, ", ")),

@@ -25,11 +25,13 @@ func Wrap(err error) error {
 	if err == nil {
 		return nil
 	}
+
 	_, isError := errors.AsType[*errs.Error](err)
 	_, isRefusal := errors.AsType[*errs.RefusedError](err)
 	skew, isSkew := errors.AsType[*clock.SkewError](err)
 	untrusted, isUntrusted := errors.AsType[*clock.UntrustedClockError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
+
 	switch {
 	case isError || isRefusal:
 		return err
@@ -63,6 +65,7 @@ func Wrap(err error) error {
 		return errs.New(errs.ErrInvalid, "the database rejected the data").
 			WithCause(err)
 	}
+
 	if missing, _ := directory.Missing(err); missing != nil {
 		return MissingError(missing).WithCause(err)
 	}
@@ -81,7 +84,9 @@ func NotFound(err error, specific *errs.Error) error {
 // WrapFileError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
 // other error to [Wrap].
 func WrapFileError(err error) error {
-	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
+	// The faults of a file are written for its author, and so are translatable.
+	_, isTranslatable := errors.AsType[i18n.Error](err)
+	if !isTranslatable || errors.Is(err, store.ErrUnavailable) {
 		return Wrap(err)
 	}
 	return errs.Invalid(err)
@@ -89,10 +94,13 @@ func WrapFileError(err error) error {
 
 // errUntrustedClock returns the error for a change while the clock is untrusted.
 func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
+	times := view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}
 	return &errs.Error{
-		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}.Doubt(),
-		Hint: i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
-		Err:  errors.New("a program confirms them with ConfirmClock of package admin"),
+		Kind:    errs.ErrUnavailable,
+		Noun:    errs.NounTime,
+		Message: times.Doubt(),
+		Hint:    i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
+		Err:     errors.New("a program confirms them with ConfirmClock of package admin"),
 	}
 }
 
@@ -106,7 +114,8 @@ func errLeft(err error) *errs.Error {
 // it when the name is a filter or an argument, and not the thing that was asked for. An unknown district stays an
 // ErrNotFound.
 func AsInvalid(err error) error {
-	if unknown, ok := errors.AsType[*errs.Error](err); ok && unknown.Kind == errs.ErrNotFound && unknown.Noun != errs.NounDistrict {
+	unknown, ok := errors.AsType[*errs.Error](err)
+	if ok && unknown.Kind == errs.ErrNotFound && unknown.Noun != errs.NounDistrict {
 		unknown.Kind = errs.ErrInvalid
 	}
 	return err

@@ -26,7 +26,9 @@ type Hooks struct {
 	Appended func(ctx context.Context, before, after *register.State, by string) error
 	// Renaming is called before the items in names replace the names of some officers. It may be called
 	// again for the same change. It returns further items, which are stored together with the names.
-	Renaming func(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) ([]store.Item, error)
+	Renaming func(
+		ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+	) ([]store.Item, error)
 	// Wake is called after the items that Renaming returned have been stored in a district, and after an approval.
 	Wake func(district string)
 	// Forgetting is called before by erases an officer's personal data. An error prevents the erasure.
@@ -63,15 +65,15 @@ type List []Hooks
 
 // Scans reports whether any plugin has a Scan function.
 func (l List) Scans() bool {
-	return slices.ContainsFunc(l, func(s Hooks) bool { return s.Scan != nil })
+	return slices.ContainsFunc(l, func(hooks Hooks) bool { return hooks.Scan != nil })
 }
 
 // Scan calls [Hooks].Scan. It continues after an error, because plugins do not depend on each other, and
 // returns the first.
 func (l List) Scan(ctx context.Context) (err error) {
-	for _, s := range l {
-		if s.Scan != nil {
-			err = cmp.Or(err, s.Scan(ctx))
+	for _, hooks := range l {
+		if hooks.Scan != nil {
+			err = cmp.Or(err, hooks.Scan(ctx))
 		}
 	}
 	return err
@@ -79,11 +81,11 @@ func (l List) Scan(ctx context.Context) (err error) {
 
 // Appended calls [Hooks].Appended.
 func (l List) Appended(ctx context.Context, before, after *register.State, by string) error {
-	for _, s := range l {
-		if s.Appended == nil {
+	for _, hooks := range l {
+		if hooks.Appended == nil {
 			continue
 		}
-		if err := s.Appended(ctx, before, after, by); err != nil {
+		if err := hooks.Appended(ctx, before, after, by); err != nil {
 			return err
 		}
 	}
@@ -91,12 +93,14 @@ func (l List) Appended(ctx context.Context, before, after *register.State, by st
 }
 
 // Renaming calls [Hooks].Renaming, and returns the items of all plugins.
-func (l List) Renaming(ctx context.Context, state *register.State, names []store.Item, by string, now time.Time) (all []store.Item, err error) {
-	for _, s := range l {
-		if s.Renaming == nil {
+func (l List) Renaming(
+	ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+) (all []store.Item, err error) {
+	for _, hooks := range l {
+		if hooks.Renaming == nil {
 			continue
 		}
-		items, err := s.Renaming(ctx, state, names, by, now)
+		items, err := hooks.Renaming(ctx, state, names, by, now)
 		all = append(all, items...)
 		if err != nil {
 			return all, err
@@ -107,20 +111,20 @@ func (l List) Renaming(ctx context.Context, state *register.State, names []store
 
 // Wake calls [Hooks].Wake.
 func (l List) Wake(district string) {
-	for _, s := range l {
-		if s.Wake != nil {
-			s.Wake(district)
+	for _, hooks := range l {
+		if hooks.Wake != nil {
+			hooks.Wake(district)
 		}
 	}
 }
 
 // Forgetting calls [Hooks].Forgetting.
 func (l List) Forgetting(ctx context.Context, district, officer, by string) error {
-	for _, s := range l {
-		if s.Forgetting == nil {
+	for _, hooks := range l {
+		if hooks.Forgetting == nil {
 			continue
 		}
-		if err := s.Forgetting(ctx, district, officer, by); err != nil {
+		if err := hooks.Forgetting(ctx, district, officer, by); err != nil {
 			return err
 		}
 	}
@@ -129,11 +133,11 @@ func (l List) Forgetting(ctx context.Context, district, officer, by string) erro
 
 // Reset calls [Hooks].Reset.
 func (l List) Reset(ctx context.Context, district, officer, invitation, by string) error {
-	for _, s := range l {
-		if s.Reset == nil {
+	for _, hooks := range l {
+		if hooks.Reset == nil {
 			continue
 		}
-		if err := s.Reset(ctx, district, officer, invitation, by); err != nil {
+		if err := hooks.Reset(ctx, district, officer, invitation, by); err != nil {
 			return err
 		}
 	}
@@ -142,22 +146,28 @@ func (l List) Reset(ctx context.Context, district, officer, invitation, by strin
 
 // Told calls [Hooks].Told, and returns the first answer that is not nil.
 func (l List) Told(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error) {
-	for _, s := range l {
-		if s.Told == nil {
+	for _, hooks := range l {
+		if hooks.Told == nil {
 			continue
 		}
-		if told, err := s.Told(ctx, c); err != nil || told != nil {
+
+		told, err := hooks.Told(ctx, c)
+		if err != nil {
 			return told, err
+		}
+		if told != nil {
+			return told, nil
 		}
 	}
 	return nil, nil
 }
 
-// Alerts calls [Hooks].Alerts, and returns the alerts of all plugins. It continues after an error, and returns the first.
+// Alerts calls [Hooks].Alerts, and returns the alerts of all plugins. It continues after an error, and returns the
+// first.
 func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err error) {
-	for _, s := range l {
-		if s.Alerts != nil {
-			found, failure := s.Alerts(ctx, now)
+	for _, hooks := range l {
+		if hooks.Alerts != nil {
+			found, failure := hooks.Alerts(ctx, now)
 			all = append(all, found...)
 			err = cmp.Or(err, failure)
 		}
@@ -167,11 +177,11 @@ func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err 
 
 // Resends returns the sum of [Hooks].Resends.
 func (l List) Resends(ctx context.Context, district string) (sum int, err error) {
-	for _, s := range l {
-		if s.Resends == nil {
+	for _, hooks := range l {
+		if hooks.Resends == nil {
 			continue
 		}
-		n, err := s.Resends(ctx, district)
+		n, err := hooks.Resends(ctx, district)
 		sum += n
 		if err != nil {
 			return sum, err
