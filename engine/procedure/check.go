@@ -38,50 +38,56 @@ var (
 
 // checkHeader checks the top-level keys and the declarations of roles, documents and fields.
 func (c *compiler) checkHeader() {
-	d := c.def
-	switch d.Language {
-	case 1:
+	def := c.def
+
+	switch def.Language {
+	case 1: // the only version of the file format
 	case 0:
 		c.fault("C04", "language", "language", "1")
 	default:
-		c.fault("C01 language", "language", strconv.Itoa(d.Language))
+		c.fault("C01 language", "language", strconv.Itoa(def.Language))
 	}
+
 	switch {
-	case c.isDerived:
-	case strings.Contains(d.Name, opinionSeparator):
+	case c.isDerived: // the name was generated, from names that were checked in the parent
+	case strings.Contains(def.Name, opinionSeparator):
 		c.fault("C10 derived", "procedure")
 	default:
-		c.checkSlug("procedure", d.Name, "-")
+		c.checkSlug("procedure", def.Name, "-")
 	}
-	if d.Version < 1 {
+
+	if def.Version < 1 {
 		c.fault("C04", "version", "version", wantCount)
 	}
-	if d.Level != "" {
-		checkOneOf(c, "level", d.Level, []string{"commune", "ministry", "province"})
+	if def.Level != "" {
+		checkOneOf(c, "level", def.Level, []string{"commune", "ministry", "province"})
 	}
-	c.checkTitle("title", d.Title)
-	if len(d.Legal.Basis) == 0 {
+	c.checkTitle("title", def.Title)
+
+	if len(def.Legal.Basis) == 0 {
 		c.fault("C04", "legal.basis", "legal.basis", wantBasis)
 	}
-	if len(d.Roles) == 0 {
+	if len(def.Roles) == 0 {
 		c.fault("C04", "roles", "roles", wantRoles)
 	}
-	if d.Open == nil {
+	if def.Open == nil {
 		c.fault("C04", "open", "open", wantMove)
 	}
-	if n := len(d.States); n == 0 || n > maxStates {
+	if len(def.States) == 0 || len(def.States) > maxStates {
 		c.fault("C04", "states", "states", wantStates)
 	}
-	for _, r := range d.Roles {
-		c.checkTitle("roles."+r.Name, r.Title)
+
+	for _, role := range def.Roles {
+		c.checkTitle("roles."+role.Name, role.Title)
 	}
-	for _, p := range d.Documents {
-		c.checkTitle("documents."+p.Name, p.Title)
-		c.checkResultOf("documents."+p.Name+".result_of", p.ResultOf)
+	for _, doc := range def.Documents {
+		c.checkTitle("documents."+doc.Name, doc.Title)
+		c.checkResultOf("documents."+doc.Name+".result_of", doc.ResultOf)
 	}
-	for _, f := range d.Data {
-		c.checkFieldDef("data."+f.Name, f)
+	for _, field := range def.Data {
+		c.checkFieldDef("data."+field.Name, field)
 	}
+
 	c.checkLoopPolicy()
 	c.checkDiffers()
 }
@@ -99,38 +105,46 @@ func (c *compiler) checkResultOf(path string, names []string) {
 	}
 }
 
-func (c *compiler) checkFieldDef(path string, f Field) {
-	c.checkTitle(path+".title", f.Title)
-	if !checkOneOf(c, path+".type", f.Type, fieldTypes) {
+// checkFieldDef checks the declaration of a field. Only an Enum has values, and it must have some.
+func (c *compiler) checkFieldDef(path string, field Field) {
+	c.checkTitle(path+".title", field.Title)
+	if !checkOneOf(c, path+".type", field.Type, fieldTypes) {
 		return
 	}
-	if f.Search && f.Personal {
+	if field.Search && field.Personal {
 		c.fault("C04", path+".search", "search", wantPublic)
 	}
-	if (f.Type == Enum) != (len(f.Values) > 0) {
+
+	isEnum := field.Type == Enum
+	hasValues := len(field.Values) > 0
+	if isEnum != hasValues {
 		c.fault("C04", path+".values", "values", wantSlug)
 	}
-	for i, v := range f.Values {
-		if !isSlug(v, "_") {
-			c.fault("C04", indexPath(path+".values", i), v, wantSlug)
+
+	for i, value := range field.Values {
+		if !isSlug(value, "_") {
+			c.fault("C04", indexPath(path+".values", i), value, wantSlug)
 		}
 	}
-	c.checkSet(path+".values", f.Values, nil)
+	c.checkSet(path+".values", field.Values, nil)
 }
 
 // checkLoopPolicy checks that a loop policy is complete and has returns to count (C30).
 func (c *compiler) checkLoopPolicy() {
-	p := c.def.LoopPolicy
-	if p == nil {
+	policy := c.def.LoopPolicy
+	if policy == nil {
 		return
 	}
-	readable := !c.isUnreadable("loop_policy.at_most") && !c.isUnreadable("loop_policy.refuse")
-	if readable && (p.AtMost < 1 || p.Refuse.IsZero()) {
+
+	isReadable := !c.isUnreadable("loop_policy.at_most") && !c.isUnreadable("loop_policy.refuse")
+	isIncomplete := policy.AtMost < 1 || policy.Refuse.IsZero()
+	if isReadable && isIncomplete {
 		c.fault("C30", "loop_policy")
 		return
 	}
-	for _, m := range c.def.moves() {
-		if m.sendsBack() {
+
+	for _, move := range c.def.moves() {
+		if move.sendsBack() {
 			return
 		}
 	}
@@ -169,9 +183,13 @@ func (c *compiler) checkSlug(path, name, sep string) {
 // isSlug reports whether name consists of words of lower-case letters and digits, joined by
 // single separators, and begins with a letter.
 func isSlug(name, sep string) bool {
-	if name == "" || len(name) > maxName || name[0] < 'a' || name[0] > 'z' {
+	if name == "" || len(name) > maxName {
 		return false
 	}
+	if name[0] < 'a' || name[0] > 'z' {
+		return false
+	}
+
 	for _, word := range strings.Split(name, sep) {
 		if word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
 			return false
@@ -180,87 +198,118 @@ func isSlug(name, sep string) bool {
 	return true
 }
 
-// checkNames checks that every name is a slug, is not reserved and is unique in its namespace
-// (C10). There are five namespaces: states with clocks, documents with fields, events, roles,
-// and children.
+// checkNames checks that every name is a slug, is not reserved and is unique in its namespace (C10).
+// States share a namespace with clocks, and documents with fields. Roles and children each have their own.
+// An event must be unique only in its state, or among the moves of everywhere.
 func (c *compiler) checkNames() {
-	d := c.def
-	newNamespace := func() func(path, name string, reserved ...string) {
-		var used []string
-		return func(path, name string, reserved ...string) {
-			if !strings.HasPrefix(path, "roles.") || !isRankOfBody(name) {
-				c.checkSlug(path, name, "_")
-			}
-			if slices.Contains(reserved, name) {
-				c.fault("C10 reserved", path)
-			} else if slices.Contains(used, name) {
-				c.fault("C10", path)
-			}
-			used = append(used, name)
-		}
+	def := c.def
+
+	statesAndClocks := &namespace{compiler: c}
+	for _, state := range def.States {
+		statesAndClocks.declare("states."+state.Name, state.Name)
 	}
-	stateOrClock := newNamespace()
-	need := newNamespace()
-	role := newNamespace()
-	child := newNamespace()
-	for _, s := range d.States {
-		stateOrClock("states."+s.Name, s.Name)
+	for _, clock := range def.Clocks {
+		statesAndClocks.declare("clocks."+clock.Name, clock.Name, VisitClock)
 	}
-	for _, k := range d.Clocks {
-		stateOrClock("clocks."+k.Name, k.Name, VisitClock)
+
+	needs := &namespace{compiler: c}
+	for _, doc := range def.Documents {
+		needs.declare("documents."+doc.Name, doc.Name, NeedReason, NeedLacks)
 	}
-	for _, p := range d.Documents {
-		need("documents."+p.Name, p.Name, NeedReason, NeedLacks)
+	for _, field := range def.Data {
+		needs.declare("data."+field.Name, field.Name, NeedReason, NeedLacks)
 	}
-	for _, f := range d.Data {
-		need("data."+f.Name, f.Name, NeedReason, NeedLacks)
+
+	roles := &namespace{compiler: c}
+	for _, role := range def.Roles {
+		roles.declare("roles."+role.Name, role.Name, ByHolder, ByApplicant, ByParent, ByProgram)
 	}
-	for _, r := range d.Roles {
-		role("roles."+r.Name, r.Name, ByHolder, ByApplicant, ByParent, ByProgram)
-	}
+
+	// Children are unique in the whole procedure, because a guard names one without its state.
+	children := &namespace{compiler: c}
 	childCount := 0
-	for _, s := range d.States {
-		event := newNamespace()
-		for _, m := range s.Moves {
-			event("states."+s.Name+".moves."+m.Event, m.Event, reservedEvents...)
-		}
-		for i, o := range s.Opens {
+	for _, state := range def.States {
+		c.checkEventNames("states."+state.Name+".moves.", state.Moves)
+		for i, child := range state.Opens {
 			childCount++
-			isFirstInState := !slices.ContainsFunc(s.Opens[:i], func(other ChildDef) bool { return other.Name == o.Name })
-			first := d.child(o.Name)
-			if isFirstInState && first != &s.Opens[i] && first.Procedure == "" && o.Procedure == "" {
-				continue // several states may ask for the same opinion
+			if !def.repeatsOpinion(state.Opens, i) {
+				children.declare("states."+state.Name+".opens."+child.Name, child.Name)
 			}
-			child("states."+s.Name+".opens."+o.Name, o.Name)
 		}
 	}
-	event := newNamespace()
-	for _, m := range d.Everywhere {
-		event("everywhere."+m.Event, m.Event, reservedEvents...)
-	}
+	c.checkEventNames("everywhere.", def.Everywhere)
+
 	if childCount > maxChildren {
 		c.fault("C04", "states", "opens", wantChildren)
 	}
 	c.checkEventTitles()
 }
 
+// checkEventNames checks the events of one list of moves, whose paths begin with prefix.
+func (c *compiler) checkEventNames(prefix string, moves []MoveDef) {
+	events := &namespace{compiler: c}
+	for _, move := range moves {
+		events.declare(prefix+move.Event, move.Event, reservedEvents...)
+	}
+}
+
+// repeatsOpinion reports whether child i among the children of a state is an opinion that an earlier state asks
+// for too. That is the only case in which two children may have the same name.
+func (d *Definition) repeatsOpinion(opens []ChildDef, i int) bool {
+	child := &opens[i]
+	hasSameName := func(other ChildDef) bool { return other.Name == child.Name }
+	if slices.ContainsFunc(opens[:i], hasSameName) {
+		return false
+	}
+
+	first := d.child(child.Name)
+	areOpinions := first.Procedure == "" && child.Procedure == ""
+	return first != child && areOpinions
+}
+
+// namespace collects names that must differ from each other.
+type namespace struct {
+	compiler *compiler
+	used     []string
+}
+
+// declare adds the name at path. It reports a name that is malformed (C04), or reserved or used already (C10).
+func (n *namespace) declare(path, name string, reserved ...string) {
+	// A role may be written rank@body, which is not a slug.
+	isRankRole := strings.HasPrefix(path, "roles.") && isRankOfBody(name)
+	if !isRankRole {
+		n.compiler.checkSlug(path, name, "_")
+	}
+
+	switch {
+	case slices.Contains(reserved, name):
+		n.compiler.fault("C10 reserved", path)
+	case slices.Contains(n.used, name):
+		n.compiler.fault("C10", path)
+	}
+	n.used = append(n.used, name)
+}
+
 // checkEventTitles checks that each event has exactly one title in the whole file (C05).
 func (c *compiler) checkEventTitles() {
 	titled := map[string]bool{}
-	for path, m := range c.def.moves() {
-		if !m.Title.IsZero() && titled[m.Event] {
+	for path, move := range c.def.moves() {
+		hasTitle := !move.Title.IsZero()
+		if hasTitle && titled[move.Event] {
 			c.fault("C05 titles", path+".title")
 		}
-		if !m.Title.IsZero() || c.isUnreadable(path+".title") {
-			titled[m.Event] = true
+		if hasTitle || c.isUnreadable(path+".title") {
+			titled[move.Event] = true
 		}
 	}
-	for path, m := range c.def.moves() {
-		if !titled[m.Event] {
+
+	for path, move := range c.def.moves() {
+		if !titled[move.Event] {
 			c.fault("C05 untitled", path+".title")
-			titled[m.Event] = true // report only its first move
+			titled[move.Event] = true // report only its first move
 		}
 	}
+
 	if c.def.Open != nil {
 		c.checkTitle("open.title", c.def.Open.Title)
 	}

@@ -9,65 +9,92 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// clockSpan marks, by state index, where a clock may be on.
+// clockSpan marks, by state index, where a clock may be on. A clock is on from its start until it stops.
 type clockSpan struct {
 	on      []bool // running or paused
 	running []bool // on and not paused
 }
+
+// everStarts reports whether the clock may be on in some state.
+func (s clockSpan) everStarts() bool { return slices.Contains(s.on, true) }
 
 // checkClockSpans computes the span of each clock. It reports clocks that never start (C24),
 // states without a limit in which a clock runs (C37), triggers on a clock that is never on in
 // their state (C16), and working states left without a clock (C41).
 func (c *compiler) checkClockSpans(g *graph) []clockSpan {
 	spans := make([]clockSpan, len(c.m.Clocks))
-	for i, k := range c.m.Clocks {
-		spans[i] = g.spanOf(k)
-		if !slices.Contains(spans[i].on, true) && slices.Contains(g.reached, true) {
-			c.fault("C24 never", "clocks."+k.Name)
+	for i, clock := range c.m.Clocks {
+		spans[i] = g.spanOf(clock)
+
+		// If no state can be reached at all, the fault lies with the opening and not with the clock.
+		if !spans[i].everStarts() && slices.Contains(g.reached, true) {
+			c.fault("C24 never", "clocks."+clock.Name)
 		}
 	}
+
 	for s, state := range g.states {
-		for i, k := range c.m.Clocks {
-			if spans[i].running[s] && len(state.Within.Limits) == 0 && !state.Works() { // else C07
-				c.fault("C37", "states."+state.Name+".within", k.Name, state.Name)
+		// A working state without a limit is reported as C07.
+		isUnlimitedWait := len(state.Within.Limits) == 0 && !state.Works()
+		for i, clock := range c.m.Clocks {
+			if spans[i].running[s] && isUnlimitedWait {
+				c.fault("C37", "states."+state.Name+".within", clock.Name, state.Name)
 			}
 		}
-		for _, m := range state.Moves {
-			if m.triggeredBy(TriggerExpiryOf) && g.reached[s] {
-				i := slices.IndexFunc(c.m.Clocks, func(k *Clock) bool { return k.Name == m.After.Clock })
-				if !spans[i].on[s] && slices.Contains(spans[i].on, true) { // else C24
-					c.fault("C16 clock", m.path)
-				}
-			}
+
+		if g.reached[s] {
+			c.checkExpiryTriggers(state, s, spans)
 		}
 	}
+
 	c.checkUntimed(g, spans)
 	return spans
 }
 
+// checkExpiryTriggers reports the moves of a state, whose index is s, that wait for the expiry of a clock which is
+// never on there (C16). A clock that never starts anywhere is left to C24.
+func (c *compiler) checkExpiryTriggers(state *State, s int, spans []clockSpan) {
+	for _, move := range state.Moves {
+		if !move.triggeredBy(TriggerExpiryOf) {
+			continue
+		}
+
+		i := slices.IndexFunc(c.m.Clocks, func(clock *Clock) bool { return clock.Name == move.After.Clock })
+		if !spans[i].on[s] && spans[i].everStarts() {
+			c.fault("C16 clock", move.path)
+		}
+	}
+}
+
 // spanOf computes where a clock may be on. A state may be entered with the clock on or off, so
 // the search visits it up to twice.
-func (g *graph) spanOf(k *Clock) clockSpan {
-	span := clockSpan{make([]bool, len(g.states)), make([]bool, len(g.states))}
+func (g *graph) spanOf(clock *Clock) clockSpan {
+	span := clockSpan{
+		on:      make([]bool, len(g.states)),
+		running: make([]bool, len(g.states)),
+	}
 	off := make([]bool, len(g.states))
-	var enter func(s int, on bool)
-	enter = func(s int, on bool) {
-		on = k.isOnAfter(g.states[s], on)
+
+	var enter func(s int, wasOn bool)
+	enter = func(s int, wasOn bool) {
+		isOn := clock.isOnAfter(g.states[s], wasOn)
 		seen := off
-		if on {
+		if isOn {
 			seen = span.on
 		}
 		if seen[s] {
 			return
 		}
+
 		seen[s] = true
-		span.running[s] = span.on[s] && !slices.Contains(k.PausedIn, g.states[s].Name)
+		span.running[s] = span.on[s] && !slices.Contains(clock.PausedIn, g.states[s].Name)
 		for _, e := range g.out[s] {
-			enter(e.to, on)
+			enter(e.to, isOn)
 		}
 	}
+
+	startsAtOpening := len(clock.Starts) == 0
 	for _, e := range g.openings {
-		enter(e.to, len(k.Starts) == 0)
+		enter(e.to, startsAtOpening)
 	}
 	return span
 }
@@ -88,20 +115,17 @@ func (k *Clock) isOnAfter(s *State, on bool) bool {
 // checkUntimed warns about a clock that stops in a working state where no other clock runs
 // (C41).
 func (c *compiler) checkUntimed(g *graph, spans []clockSpan) {
-	for i, k := range c.m.Clocks {
+	for i, clock := range c.m.Clocks {
 		for s, state := range g.states {
-			if !slices.Contains(k.Stops, state.Name) || !state.Works() {
+			if !slices.Contains(clock.Stops, state.Name) || !state.Works() {
 				continue
 			}
-			ends := false
-			for from := range g.states {
-				for _, e := range g.out[from] {
-					ends = ends || e.to == s && spans[i].on[from]
-				}
-			}
-			timed := slices.ContainsFunc(spans, func(r clockSpan) bool { return r.running[s] })
-			if ends && !timed {
-				c.warn("C41", "clocks."+k.Name+".stops", k.Name, state.Name)
+
+			// A clock ends in one of its stops only if a case can arrive there with the clock on.
+			endsHere := g.isEnteredFrom(spans[i].on, s)
+			anotherRuns := slices.ContainsFunc(spans, func(span clockSpan) bool { return span.running[s] })
+			if endsHere && !anotherRuns {
+				c.warn("C41", "clocks."+clock.Name+".stops", clock.Name, state.Name)
 			}
 		}
 	}
@@ -132,20 +156,25 @@ func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 //
 // It is no error, because published procedures do it. The clock binds all the same.
 func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
-	for i, k := range c.m.Clocks {
-		for index, l := range k.Within.Limits {
-			if l.Limit.Until != "" || l.Limit.Check() != nil {
+	for i, clock := range c.m.Clocks {
+		for index, guarded := range clock.Within.Limits {
+			// An until limit has no length to compare with, and an invalid limit is reported as C04.
+			limit := guarded.Limit
+			if limit.Until != "" || limit.Check() != nil {
 				continue
 			}
-			w := pathSearch{def: c.def, g: g, clock: k, span: spans[i], index: index, limit: l.Limit}
-			for _, s := range w.starts() {
-				w.visit(s, 0)
+
+			search := pathSearch{def: c.def, g: g, clock: clock, span: spans[i], index: index, limit: limit}
+			for _, s := range search.starts() {
+				search.visit(s, 0)
 			}
-			switch path := "clocks." + k.Name + ".within"; {
-			case w.steps > maxSteps:
-				c.warn("C35", path, k.Name)
-			case w.longest > w.lengthOf(w.limit):
-				c.warn("C35", path, w.bestText(), w.lengthText(), k.Name, w.limit.Text().String())
+
+			path := "clocks." + clock.Name + ".within"
+			switch {
+			case search.steps > maxSteps: // with one argument, the message says that the search gave up
+				c.warn("C35", path, clock.Name)
+			case search.longest > search.lengthOf(limit):
+				c.warn("C35", path, search.bestText(), search.lengthText(), clock.Name, limit.Text().String())
 			}
 		}
 	}
@@ -167,205 +196,264 @@ type pathSearch struct {
 }
 
 // starts returns the states whose entry starts the clock.
-func (w *pathSearch) starts() []int {
-	var s []int
-	for i := range w.g.states {
-		if w.g.reached[i] && w.span.on[i] && w.clock.startsIn(w.g, i) {
-			s = append(s, i)
+func (ps *pathSearch) starts() []int {
+	var starts []int
+	for s := range ps.g.states {
+		if ps.g.reached[s] && ps.span.on[s] && ps.clock.startsIn(ps.g, s) {
+			starts = append(starts, s)
 		}
 	}
-	return s
+	return starts
 }
 
-func (w *pathSearch) visit(s int, length int64) {
-	if w.steps++; w.steps > maxSteps {
+// visit extends the current path, which has the given length, by state s, and tries every way to continue it.
+// It does nothing once the search has taken maxSteps.
+func (ps *pathSearch) visit(s int, length int64) {
+	ps.steps++
+	if ps.steps > maxSteps {
 		return
 	}
-	w.path = append(w.path, s)
-	if length += w.lengthOf(w.stateLimit(s)); length > w.longest {
-		w.longest, w.best = length, slices.Clone(w.path)
+
+	ps.path = append(ps.path, s)
+	length += ps.lengthOf(ps.stateLimit(s))
+	if length > ps.longest {
+		ps.longest = length
+		ps.best = slices.Clone(ps.path)
 	}
-	for _, e := range w.g.out[s] {
-		on := w.clock.isOnAfter(w.g.states[e.to], true)
-		extends := slices.ContainsFunc(e.move.Extends, func(x Extension) bool { return x.Clock == w.clock.Name })
-		if on && !e.branch.SendsBack && !e.move.everywhere && !extends && !slices.Contains(w.path, e.to) && w.canTake(e) {
-			w.visit(e.to, length)
+
+	for _, e := range ps.g.out[s] {
+		staysOn := ps.clock.isOnAfter(ps.g.states[e.to], true)
+		if staysOn && ps.isDesigned(e) && ps.canTake(e) {
+			ps.visit(e.to, length)
 		}
 	}
-	w.path = w.path[:len(w.path)-1]
+	ps.path = ps.path[:len(ps.path)-1]
 }
 
-// canTake reports whether a branch can be chosen in a case that has this limit of the clock.
-func (w *pathSearch) canTake(e edge) bool {
+// isDesigned reports whether the current path is still a designed path, as checkDesignedPaths defines it, after e.
+func (ps *pathSearch) isDesigned(e edge) bool {
+	if e.branch.SendsBack || e.move.everywhere {
+		return false
+	}
+	extendsClock := slices.ContainsFunc(e.move.Extends, func(x Extension) bool { return x.Clock == ps.clock.Name })
+	return !extendsClock && !slices.Contains(ps.path, e.to)
+}
+
+// canTake reports whether a branch can be chosen in a case that has this limit of the clock. In such a case the
+// guard of the limit is true, and those of the clock's earlier limits are false. Guards are compared by their source.
+func (ps *pathSearch) canTake(e edge) bool {
+	trueGuard := ps.clock.Within.Limits[ps.index].When.source()
 	for i := range e.move.Branches {
-		b := &e.move.Branches[i]
-		if b.path == e.branch.path {
+		earlier := &e.move.Branches[i]
+		if earlier.path == e.branch.path {
 			break
 		}
-		if b.When != nil && b.When.source() == w.clock.Within.Limits[w.index].When.source() {
+		if earlier.When != nil && earlier.When.source() == trueGuard {
 			return false // that branch is taken first
 		}
 	}
-	return !w.isFalse(e.move.When) && !w.isFalse(e.branch.When)
+
+	return !ps.isFalse(e.move.When) && !ps.isFalse(e.branch.When)
 }
 
-// isFalse reports whether g is the guard of an earlier limit of the clock.
-func (w *pathSearch) isFalse(g *Guard) bool {
-	return g != nil && slices.ContainsFunc(w.clock.Within.Limits[:w.index], func(k GuardedLimit) bool { return k.When.source() == g.source() })
+// isFalse reports whether guard is that of an earlier limit of the clock. The first limit whose guard is true
+// applies, so such a guard is false under this limit.
+func (ps *pathSearch) isFalse(guard *Guard) bool {
+	if guard == nil {
+		return false
+	}
+	earlier := ps.clock.Within.Limits[:ps.index]
+	return slices.ContainsFunc(earlier, func(l GuardedLimit) bool { return l.When.source() == guard.source() })
 }
 
 // lengthOf returns the length of l. Under a clock that counts weekends too, 8 working hours are
 // one of its days, so that fractions of a day add up as they were published.
-func (w *pathSearch) lengthOf(l Limit) int64 {
-	if l.Unit == calendar.WorkingMinute && !w.limit.Unit.IsWorkingTime() {
-		return l.Length() / 7 * 5
+func (ps *pathSearch) lengthOf(l Limit) int64 {
+	if l.Unit == calendar.WorkingMinute && !ps.limit.Unit.IsWorkingTime() {
+		return l.Length() / 7 * 5 // undo the weekends that unitLengths adds
 	}
 	return l.Length()
 }
 
 // stateLimit returns the largest limit of a state. It is zero while the clock is paused, for a
 // stated wait, and for a state that shares a limit which is counted elsewhere.
-func (w *pathSearch) stateLimit(s int) (most Limit) {
-	state := w.g.states[s]
-	if slices.Contains(w.clock.PausedIn, state.Name) || w.def.State(state.Name).Within.As != "" {
-		return most
+func (ps *pathSearch) stateLimit(s int) Limit {
+	state := ps.g.states[s]
+	if slices.Contains(ps.clock.PausedIn, state.Name) || ps.def.State(state.Name).Within.As != "" {
+		return Limit{}
 	}
-	for _, l := range w.compatibleLimits(state.Within.Limits) {
-		if w.lengthOf(l) > w.lengthOf(most) {
-			most = l
+
+	var largest Limit
+	for _, limit := range ps.compatibleLimits(state.Within.Limits) {
+		if ps.lengthOf(limit) > ps.lengthOf(largest) {
+			largest = limit
 		}
 	}
-	return most
+	return largest
 }
 
 // compatibleLimits returns the limits of a state that can apply together with the clock's
 // limit. A limit with the same guard is the only one. Otherwise all can apply, except those
 // whose guard belongs to an earlier limit of the clock and so is false.
-func (w *pathSearch) compatibleLimits(limits []GuardedLimit) []Limit {
-	clockGuard := w.clock.Within.Limits[w.index].When.source()
-	var all []Limit
-	for _, l := range limits {
-		guard := l.When.source()
+func (ps *pathSearch) compatibleLimits(limits []GuardedLimit) []Limit {
+	clockGuard := ps.clock.Within.Limits[ps.index].When.source()
+
+	var compatible []Limit
+	for _, guarded := range limits {
+		guard := guarded.When.source()
 		if guard == clockGuard && guard != "" {
-			return []Limit{l.Limit}
+			return []Limit{guarded.Limit}
 		}
-		if !w.isFalse(l.When) {
-			all = append(all, l.Limit)
+		if !ps.isFalse(guarded.When) {
+			compatible = append(compatible, guarded.Limit)
 		}
 	}
-	return all
+	return compatible
 }
 
 // bestText formats the longest path, noting the until limits on it, which are not counted.
-func (w *pathSearch) bestText() string {
+func (ps *pathSearch) bestText() string {
+	isUntil := func(l GuardedLimit) bool { return l.Limit.Until != "" }
+
 	var steps []i18n.Text
-	for _, s := range w.best {
-		state := w.g.states[s]
-		t := i18n.Verbatim(state.Name)
-		if l := find(state.Within.Limits, func(l GuardedLimit) bool { return l.Limit.Until != "" }); l != nil {
-			t = i18n.T("%s (excluding the wait until %s)", state.Name, l.Limit.Until)
+	for _, s := range ps.best {
+		state := ps.g.states[s]
+		step := i18n.Verbatim(state.Name)
+		if wait := find(state.Within.Limits, isUntil); wait != nil {
+			step = i18n.T("%s (excluding the wait until %s)", state.Name, wait.Limit.Until)
 		}
-		steps = append(steps, t)
+		steps = append(steps, step)
 	}
 	return i18n.Join(steps, " → ").String()
 }
 
 // lengthText formats the length of the longest path in the clock's unit, rounded up. It is an
 // estimate if the path mixes working days, plain days and months.
-func (w *pathSearch) lengthText() string {
-	unit := w.limit.Unit
+func (ps *pathSearch) lengthText() string {
+	unit := ps.limit.Unit
 	if unit == calendar.SameDay {
 		unit = calendar.WorkingDay
 	}
-	one := unitLengths[unit]
-	t := calendar.Limit{N: (w.longest + one - 1) / one, Unit: unit}.Text()
-	estimated := slices.ContainsFunc(w.best, func(s int) bool {
-		u := w.stateLimit(s).Unit
-		return u != 0 && u != calendar.WorkingMinute && (u.IsWorkingTime() != unit.IsWorkingTime() || (u == calendar.Month) != (unit == calendar.Month))
-	})
-	switch {
-	case estimated:
-		t = i18n.T("about %s", t)
-	case w.longest%one != 0 && (unit == calendar.WorkingDay || unit == calendar.Day):
-		hundredths := (w.longest*100 + one - 1) / one
-		n := i18n.Number(strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100), "0"), "."))
-		t = i18n.T("%s days", n)
-		if unit == calendar.WorkingDay {
-			t = i18n.T("%s working days", n)
-		}
+	unitLength := unitLengths[unit]
+	text := calendar.Limit{N: (ps.longest + unitLength - 1) / unitLength, Unit: unit}.Text()
+
+	isEstimate := slices.ContainsFunc(ps.best, func(s int) bool { return !convertsExactly(ps.stateLimit(s).Unit, unit) })
+	if isEstimate {
+		return i18n.T("about %s", text).String()
 	}
-	return t.String()
+
+	countsDays := unit == calendar.WorkingDay || unit == calendar.Day
+	if !countsDays || ps.longest%unitLength == 0 {
+		return text.String()
+	}
+
+	// A fraction of a day is shown with up to two decimals.
+	hundredths := (ps.longest*100 + unitLength - 1) / unitLength
+	digits := fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100)
+	days := i18n.Number(strings.TrimSuffix(strings.TrimRight(digits, "0"), "."))
+	if unit == calendar.WorkingDay {
+		return i18n.T("%s working days", days).String()
+	}
+	return i18n.T("%s days", days).String()
+}
+
+// convertsExactly reports whether the limit of a state, in unit from, can be stated in the clock's unit without
+// an estimate. A state that is not counted has the unit 0, and lengthOf fits working minutes to the clock.
+func convertsExactly(from, to calendar.Unit) bool {
+	if from == 0 || from == calendar.WorkingMinute {
+		return true
+	}
+	mixesWorkingTime := from.IsWorkingTime() != to.IsWorkingTime()
+	mixesMonths := (from == calendar.Month) != (to == calendar.Month)
+	return !mixesWorkingTime && !mixesMonths
 }
 
 // checkAllowance checks each limit of a clock or state (C04), and that all but the last have a
 // guard (C15).
-func (c *compiler) checkAllowance(path string, a AllowanceDef) {
-	if a.As != "" {
-		return // checked where it is written
+func (c *compiler) checkAllowance(path string, allowance AllowanceDef) {
+	if allowance.As != "" {
+		return // the shared limits are checked where they are written
 	}
-	n := len(a.Limits)
-	if n > 0 && !a.Reason.IsZero() {
-		c.fault("C04", path, a.Reason.String(), wantLimit)
+
+	count := len(allowance.Limits)
+	if count > 0 && !allowance.Reason.IsZero() {
+		c.fault("C04", path, allowance.Reason.String(), wantLimit)
 	}
-	for i, l := range a.Limits {
-		at := itemPath(path, i, n)
-		c.checkLimit(at, l.Limit)
-		if (l.When == "") != (i == n-1) {
+
+	for i, item := range allowance.Limits {
+		at := itemPath(path, i, count)
+		c.checkLimit(at, item.Limit)
+
+		isUnguarded := item.When == ""
+		isLast := i == count-1
+		if isUnguarded != isLast {
 			c.fault("C15", at)
 		}
 	}
 }
 
-// checkLimit checks one limit. An until must name a date or instant field that is not
-// personal.
-func (c *compiler) checkLimit(path string, l Limit) {
-	if l.Until != "" {
-		f := c.resolveField(path, l.Until)
-		switch {
-		case f == nil:
-		case f.Type != Date && f.Type != Instant:
-			c.fault("C04", path, l.Until, wantDateField)
-		case f.Personal:
-			c.fault("C20", path, l.Until)
+// checkLimit checks one limit, which must not be a share of the total. An until must name a date or instant
+// field that is not personal.
+func (c *compiler) checkLimit(path string, limit Limit) {
+	if limit.Until == "" {
+		if limit.Check() != nil || limit.IsShare() {
+			c.fault("C04", path, limit.String(), wantLimit)
 		}
 		return
 	}
-	if l.Check() != nil || l.IsShare() {
-		c.fault("C04", path, l.String(), wantLimit)
+
+	field := c.resolveField(path, limit.Until)
+	switch {
+	case field == nil: // resolveField has reported it
+	case field.Type != Date && field.Type != Instant:
+		c.fault("C04", path, limit.Until, wantDateField)
+	case field.Personal:
+		c.fault("C20", path, limit.Until)
 	}
 }
 
-// checkShare checks a state's share of the total.
-func (c *compiler) checkShare(path string, l Limit) {
-	isPart := l.Unit == calendar.WorkingMinute && l.CutOff == 0 && 0 < l.N && l.N <= l.Of && !l.IsRest
-	if len(c.def.Clocks) != 1 || c.def.Clocks[0].Within.hasUntil() || !isPart && l != (Limit{IsRest: true}) {
-		c.fault("C04", path, l.String(), wantShare)
+// checkShare checks a state's share of the total (C04). A share is either some of the working minutes that all
+// steps add up to, or the rest. The total is the procedure's only clock, which must have a fixed length.
+func (c *compiler) checkShare(path string, share Limit) {
+	hasTotal := len(c.def.Clocks) == 1 && !c.def.Clocks[0].Within.hasUntil()
+
+	isInMinutes := share.Unit == calendar.WorkingMinute && share.CutOff == 0
+	isPart := isInMinutes && 0 < share.N && share.N <= share.Of && !share.IsRest
+	isRest := share == Limit{IsRest: true}
+	isWellFormed := isPart || isRest
+
+	if !hasTotal || !isWellFormed {
+		c.fault("C04", path, share.String(), wantShare)
 	}
 }
 
 // isAmount reports whether l can be added to or subtracted from another limit: it is valid,
 // has no cut-off, and is neither "same day" nor an until.
 func isAmount(l Limit) bool {
-	return l.Until == "" && !l.IsShare() && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
+	isValidCount := l.Until == "" && !l.IsShare() && l.Check() == nil
+	return isValidCount && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
 // checkWarnings checks that warn_at suits its allowance (C04).
-func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef) {
-	if len(warnings) > 0 && !a.Reason.IsZero() {
+func (c *compiler) checkWarnings(path string, warnings []Warning, allowance AllowanceDef) {
+	if len(warnings) > 0 && !allowance.Reason.IsZero() {
 		c.fault("C04", path, "warn_at", wantWarnable)
 		return
 	}
 	if len(warnings) > maxWarnings {
 		c.fault("C04", path, "warn_at", wantWarnings)
 	}
-	for i, w := range warnings {
+
+	for i, warning := range warnings {
 		at := itemPath(path, i, len(warnings))
 		switch {
-		case w.Percent != 0:
-			if w.Percent < 1 || w.Percent > 100 || w.Limit != (calendar.Limit{}) || !allowsPercent(a.Limits) {
+		case warning.Percent != 0:
+			isInRange := 1 <= warning.Percent && warning.Percent <= 100
+			hasLimitToo := warning.Limit != calendar.Limit{}
+			if !isInRange || hasLimitToo || !allowsPercent(allowance.Limits) {
 				c.fault("C04", at, "warn_at", wantPercent)
 			}
-		case !isAmount(Limit{Limit: w.Limit}):
+		case !isAmount(Limit{Limit: warning.Limit}):
 			c.fault("C04", at, "warn_at", wantAmount)
 		}
 	}
@@ -384,57 +472,69 @@ func allowsPercent(limits []LimitDef) bool {
 // checkClocks checks each clock on its own: its limits, the states it names, that it does not
 // start where it stops or pauses (C24), and that it pauses only in waiting states (C25).
 func (c *compiler) checkClocks() {
-	for _, k := range c.def.Clocks {
-		path := "clocks." + k.Name
-		c.checkTitle(path+".title", k.Title)
-		if len(k.Basis) == 0 {
+	for _, clock := range c.def.Clocks {
+		path := "clocks." + clock.Name
+		c.checkTitle(path+".title", clock.Title)
+		if len(clock.Basis) == 0 {
 			c.fault("C04", path+".basis", "basis", wantBasis)
 		}
-		if len(k.Within.Limits) == 0 {
+		if len(clock.Within.Limits) == 0 {
 			c.fault("C04", path+".within", "within", wantLimit)
 		} else {
-			c.checkAllowance(path+".within", k.Within)
+			c.checkAllowance(path+".within", clock.Within)
 		}
-		c.checkSet(path+".starts", k.Starts, c.checkStateName)
-		c.checkSet(path+".stops", k.Stops, c.checkStateName)
-		c.checkSet(path+".paused_in", k.PausedIn, func(at, name string) {
+
+		c.checkSet(path+".starts", clock.Starts, c.checkStateName)
+		c.checkSet(path+".stops", clock.Stops, c.checkStateName)
+		c.checkSet(path+".paused_in", clock.PausedIn, func(at, name string) {
 			c.checkStateName(at, name)
-			if s := c.def.State(name); k.Within.hasUntil() || s != nil && s.WaitsFor == "" {
+
+			// A clock that runs until a date cannot pause at all, because a pause would not move the date.
+			state := c.def.State(name)
+			doesNotWait := state != nil && state.WaitsFor == ""
+			if clock.Within.hasUntil() || doesNotWait {
 				c.fault("C25", at, name)
 			}
 		})
-		c.checkWarnings(path+".warn_at", k.WarnAt, k.Within)
-		starts := k.Starts
-		if len(starts) == 0 && c.def.Open != nil {
+		c.checkWarnings(path+".warn_at", clock.WarnAt, clock.Within)
+
+		starts := clock.Starts
+		if len(starts) == 0 && c.def.Open != nil { // the clock starts at the opening
 			starts = c.def.Open.destinations()
 		}
-		for _, s := range starts {
-			if slices.Contains(k.Stops, s) || slices.Contains(k.PausedIn, s) {
-				c.fault("C24", path)
-				break
-			}
+		stopsOrPauses := func(state string) bool {
+			return slices.Contains(clock.Stops, state) || slices.Contains(clock.PausedIn, state)
+		}
+		if slices.ContainsFunc(starts, stopsOrPauses) {
+			c.fault("C24", path)
 		}
 	}
 }
 
 // checkExtensions checks that each extension is of the same kind as the limit it extends
 // (C26).
-func (c *compiler) checkExtensions(s *StateDef, m *Move) {
-	for _, e := range m.Extends {
-		within := s.Within
-		if e.Clock != VisitClock {
-			k := c.def.clock(e.Clock)
-			if k == nil {
-				continue // C03
+func (c *compiler) checkExtensions(state *StateDef, move *Move) {
+	for _, extension := range move.Extends {
+		extended := state.Within
+		if extension.Clock != VisitClock {
+			clock := c.def.clock(extension.Clock)
+			if clock == nil {
+				continue // reported as C03
 			}
-			within = k.Within
+			extended = clock.Within
 		}
-		otherKind := func(l LimitDef) bool { return l.Limit.Unit.Kind() != e.Limit.Unit.Kind() || l.Limit.IsShare() }
-		switch path := m.path + ".extends." + e.Clock; {
-		case within.isUnreadable(): // C04
-		case within.hasUntil():
+
+		isOtherKind := func(l LimitDef) bool {
+			return l.Limit.Unit.Kind() != extension.Limit.Unit.Kind() || l.Limit.IsShare()
+		}
+		isStatedWait := len(extended.Limits) == 0
+
+		path := move.path + ".extends." + extension.Clock
+		switch {
+		case extended.isUnreadable(): // reported at the limit itself
+		case extended.hasUntil():
 			c.fault("C26 until", path)
-		case e.Limit.Until != "" || len(within.Limits) == 0 || slices.ContainsFunc(within.Limits, otherKind):
+		case extension.Limit.Until != "" || isStatedWait || slices.ContainsFunc(extended.Limits, isOtherKind):
 			c.fault("C26", path)
 		}
 	}

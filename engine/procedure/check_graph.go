@@ -15,11 +15,13 @@ func (c *compiler) checkGraph() {
 	c.checkNotBy(g)
 	c.checkJoins(g)
 	c.checkSupplements(g)
+
 	spans := c.checkClockSpans(g)
 	c.checkKnown(g)
-	c.checkLateFacts(g, spans)
+	c.checkLateFacts(g, spans) // after checkKnown, because it skips the guards that have a fault already
 	c.checkTimedWaits(g)
 	c.checkDesignedPaths(g, spans)
+
 	c.checkUsed()
 	c.checkDependencies()
 	c.checkLaw()
@@ -38,13 +40,14 @@ func (c *compiler) checkReachable(g *graph) {
 // possible lead from there to an outcome other than withdrawn or cancelled.
 func (c *compiler) checkEnds(g *graph) {
 	ends := make([]bool, len(g.states))
-	for i, s := range g.states {
-		ends[i] = s.Final() && s.Outcome != Withdrawn && s.Outcome != Cancelled
+	for s, state := range g.states {
+		ends[s] = state.Final() && state.Outcome != Withdrawn && state.Outcome != Cancelled
 	}
+
 	canEnd := g.reachBack(ends, c.isAlwaysPossible)
-	for i, s := range g.states {
-		if g.reached[i] && !s.Final() && !canEnd[i] {
-			c.fault("C09", "states."+s.Name)
+	for s, state := range g.states {
+		if g.reached[s] && !state.Final() && !canEnd[s] {
+			c.fault("C09", "states."+state.Name)
 		}
 	}
 }
@@ -52,32 +55,43 @@ func (c *compiler) checkEnds(g *graph) {
 // isAlwaysPossible reports whether e can still be taken when every bound is used up. Every
 // branch of a choose counts as possible.
 func (c *compiler) isAlwaysPossible(e edge) bool {
-	m := e.move
-	if m.AtMost > 0 || m.When != nil || slices.Equal(m.By, []string{ByParent}) {
+	move := e.move
+	if move.AtMost > 0 || move.When != nil {
 		return false
 	}
-	if m.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied) {
+
+	// These moves depend on something that may never happen.
+	isOnlyByParent := slices.Equal(move.By, []string{ByParent})
+	if isOnlyByParent || move.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied) {
 		return false
 	}
+
+	// A loop policy bounds the returns.
 	return !e.branch.SendsBack || c.m.LoopPolicy == nil
 }
 
 // checkSupplements checks that a state that waits for a supplement has exactly one move
 // onward, and that only states entered by a supplement request use after: supplied (C45). That
-// move becomes the holder's duty once the papers arrive.
+// move becomes the holder's duty once the documents arrive.
 func (c *compiler) checkSupplements(g *graph) {
 	requested := make([]bool, len(g.states))
-	for i := range g.states {
-		for _, e := range g.out[i] {
+	for s := range g.states {
+		for _, e := range g.out[s] {
 			if slices.Contains(e.move.Issues, SupplementRequest) || slices.Contains(e.branch.Issues, SupplementRequest) {
-				requested[e.to] = g.reached[i]
+				requested[e.to] = g.reached[s]
 			}
 		}
 	}
-	for i, s := range g.states {
-		triggered := slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
-		if (triggered || requested[i] && s.WaitsFor == WaitsForApplicant) && (!requested[i] || c.m.SupplementMove(s) == nil) {
-			c.fault("C45", "states."+s.Name+".moves", s.Name)
+
+	for s, state := range g.states {
+		hasTrigger := slices.ContainsFunc(state.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
+		waitsForDocuments := requested[s] && state.WaitsFor == WaitsForApplicant
+		if !hasTrigger && !waitsForDocuments {
+			continue
+		}
+
+		if !requested[s] || c.m.SupplementMove(state) == nil {
+			c.fault("C45", "states."+state.Name+".moves", state.Name)
 		}
 	}
 }
@@ -85,30 +99,37 @@ func (c *compiler) checkSupplements(g *graph) {
 // checkCycles reports cycles of automatic moves (C17), and cycles without a return, a bound or
 // a wait (C28).
 func (c *compiler) checkCycles(g *graph) {
-	for _, x := range g.cycles(func(e edge) bool { return e.move.Automatic() }) {
-		c.fault("C17", x.closing.move.path, g.format(x.states))
+	isAutomatic := func(e edge) bool { return e.move.Automatic() }
+	for _, loop := range g.cycles(isAutomatic) {
+		c.fault("C17", loop.closing.move.path, g.format(loop.states))
 	}
-	progress := func(e edge) bool {
+
+	looksLikeProgress := func(e edge) bool {
 		return !e.branch.SendsBack && e.move.AtMost == 0 && g.states[e.from].WaitsFor == ""
 	}
-	for _, x := range g.cycles(progress) {
-		c.fault("C28", x.closing.move.path, g.format(x.states))
+	for _, loop := range g.cycles(looksLikeProgress) {
+		c.fault("C28", loop.closing.move.path, g.format(loop.states))
 	}
 }
 
 // checkReturns reports moves that are marked sends_back but cannot be returns (C29): the case
 // cannot come back from their target, or they are the only path to it.
 func (c *compiler) checkReturns(g *graph) {
-	for i := range g.states {
-		for _, e := range g.out[i] {
-			if !e.branch.SendsBack || !g.reached[i] {
+	for s := range g.states {
+		for _, e := range g.out[s] {
+			if !e.branch.SendsBack || !g.reached[s] {
 				continue
 			}
-			back := g.reach([]int{e.to}, nil)[e.from]
-			other := func(o edge) bool { return o.move != e.move || o.to != e.to }
-			if !back {
+
+			canComeBack := g.reach([]int{e.to}, nil)[e.from]
+			if !canComeBack {
 				c.fault("C29", e.branch.path)
-			} else if !g.reach(g.starts(), other)[e.to] {
+				continue
+			}
+
+			isOtherEdge := func(other edge) bool { return other.move != e.move || other.to != e.to }
+			hasOtherPath := g.reach(g.starts(), isOtherEdge)[e.to]
+			if !hasOtherPath {
 				c.fault("C29 only", e.branch.path)
 			}
 		}
@@ -118,47 +139,53 @@ func (c *compiler) checkReturns(g *graph) {
 // checkNotBy reports events in not_by that cannot have happened earlier (C23). For a move of
 // everywhere, it is enough that the event can precede one of its states.
 func (c *compiler) checkNotBy(g *graph) {
-	possible := map[string]bool{}
-	for i, s := range g.states {
-		for _, m := range s.Moves {
-			for _, e := range m.NotBy {
-				if g.canPrecede(i, e) {
-					possible[m.path+" "+e] = true
+	// The copies of a move of everywhere have the same path, so they share an entry.
+	type exclusion struct{ movePath, event string }
+	possible := map[exclusion]bool{}
+	for s, state := range g.states {
+		for _, move := range state.Moves {
+			for _, event := range move.NotBy {
+				if g.canPrecede(s, event) {
+					possible[exclusion{move.path, event}] = true
 				}
 			}
 		}
 	}
-	for _, s := range g.states {
-		for _, m := range s.Moves {
-			for _, e := range m.NotBy {
-				if !possible[m.path+" "+e] {
-					c.fault("C23", m.path+".not_by", e)
+
+	for _, state := range g.states {
+		for _, move := range state.Moves {
+			for _, event := range move.NotBy {
+				if !possible[exclusion{move.path, event}] {
+					c.fault("C23", move.path+".not_by", event)
 				}
 			}
 		}
 	}
 }
 
-// canPrecede reports whether a person can have made the event before the case is in state s.
-func (g *graph) canPrecede(s int, event string) bool {
+// canPrecede reports whether a person can have made the event before the case is in the state target.
+func (g *graph) canPrecede(target int, event string) bool {
 	if event == OpenEvent {
-		return g.reached[s]
+		return g.reached[target]
 	}
-	for t, from := range g.states {
-		m := from.Move(event)
-		if m == nil || m.Automatic() || !g.reached[t] {
+
+	for s, state := range g.states {
+		move := state.Move(event)
+		if move == nil || move.Automatic() || !g.reached[s] {
 			continue
 		}
-		var after []int
-		for _, e := range g.out[t] {
-			if e.move == m {
-				after = append(after, e.to)
+
+		var statesAfter []int
+		for _, e := range g.out[s] {
+			if e.move == move {
+				statesAfter = append(statesAfter, e.to)
 			}
 		}
-		if slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.Stays() }) {
-			after = append(after, t)
+		if move.canStay() { // the graph has no edge for a stay
+			statesAfter = append(statesAfter, s)
 		}
-		if g.reach(after, nil)[s] {
+
+		if g.reach(statesAfter, nil)[target] {
 			return true
 		}
 	}
@@ -167,27 +194,36 @@ func (g *graph) canPrecede(s int, event string) bool {
 
 // checkJoins reports moves that wait for children when none was opened (C16), and children
 // that no later move waits for (C31).
-func (c *compiler) checkJoins(g *graph) {
-	joins := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
-	opened := make([]bool, len(g.states))
-	for i, s := range g.states {
-		if len(s.Opens) == 0 {
+func (c *compiler) checkJoins(flow *graph) {
+	waitsForChildren := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
+
+	mayHaveChildren := make([]bool, len(flow.states))
+	for opener, state := range flow.states {
+		if len(state.Opens) == 0 {
 			continue
 		}
-		later := g.reach([]int{i}, nil)
-		joined := false
-		for t, on := range later {
-			opened[t] = opened[t] || on && g.reached[i]
-			joined = joined || on && slices.ContainsFunc(g.states[t].Moves, joins)
+
+		isAwaited := false
+		for later, isReachable := range flow.reach([]int{opener}, nil) {
+			if !isReachable {
+				continue
+			}
+			if flow.reached[opener] { // a state that no case enters opens nothing
+				mayHaveChildren[later] = true
+			}
+			if slices.ContainsFunc(flow.states[later].Moves, waitsForChildren) {
+				isAwaited = true
+			}
 		}
-		if !joined {
-			c.fault("C31", "states."+s.Name+".opens")
+		if !isAwaited {
+			c.fault("C31", "states."+state.Name+".opens")
 		}
 	}
-	for i, s := range g.states {
-		for _, m := range s.Moves {
-			if joins(m) && !opened[i] && g.reached[i] {
-				c.fault("C16 children", m.path)
+
+	for s, state := range flow.states {
+		for _, move := range state.Moves {
+			if waitsForChildren(move) && !mayHaveChildren[s] && flow.reached[s] {
+				c.fault("C16 children", move.path)
 			}
 		}
 	}
@@ -196,93 +232,122 @@ func (c *compiler) checkJoins(g *graph) {
 // checkUsed warns about unused roles, documents and fields (C36). A clock is unused only if it
 // never starts, which is C24.
 func (c *compiler) checkUsed() {
-	var roles, facts []string
-	guard := func(g *Guard) {
-		if g != nil {
-			facts = append(facts, g.fields...)
-		}
-	}
-	limits := func(list []GuardedLimit) {
-		for _, l := range list {
-			guard(l.When)
-			facts = append(facts, l.Limit.Until)
-		}
-	}
-	needs := func(list []Need) {
-		for _, n := range list {
-			facts = append(facts, n.Name)
-		}
-	}
-	move := func(m *Move) {
-		roles = append(roles, m.By...)
-		guard(m.When)
-		needs(m.Needs)
-		if m.After != nil {
-			facts = append(facts, m.After.Limit.Until)
-		}
-		if m.Suspends != nil {
-			facts = append(facts, m.Suspends.Limit.Until)
-		}
-		for _, b := range m.Branches {
-			guard(b.When)
-			needs(b.Needs)
-		}
-	}
-	for _, k := range c.m.Clocks {
-		limits(k.Within.Limits)
+	var used usedNames
+	for _, clock := range c.m.Clocks {
+		used.addAllowance(clock.Within)
 	}
 	if c.m.Open != nil {
-		move(c.m.Open)
+		used.addMove(c.m.Open)
 	}
-	for _, s := range c.m.States {
-		roles = append(append(roles, s.Owner), s.ForwardTo...)
-		limits(s.Within.Limits)
-		for _, o := range s.Opens {
-			roles = append(roles, o.At)
-			guard(o.When)
-			for _, p := range o.With {
-				facts = append(facts, p.From)
-			}
-			for _, p := range o.Returns {
-				facts = append(facts, p.To)
-			}
-		}
-		for _, m := range s.Moves {
-			move(m)
+	for _, state := range c.m.States {
+		used.addState(state)
+	}
+
+	warnIfUnused := func(prefix, name string, mentioned []string) {
+		if !slices.Contains(mentioned, name) {
+			c.warn("C36", prefix+name)
 		}
 	}
-	unused := func(kind, name string, used []string) {
-		if !slices.Contains(used, name) {
-			c.warn("C36", kind+name)
+	for _, role := range c.m.Roles {
+		warnIfUnused("roles.", role.Name, used.roles)
+	}
+	for _, doc := range c.m.Documents {
+		warnIfUnused("documents.", doc.Name, used.facts)
+	}
+	for _, field := range c.m.Fields {
+		warnIfUnused("data.", field.Name, used.facts)
+	}
+}
+
+// usedNames collects the names that the rules of a procedure mention. The lists may hold repeats and "".
+type usedNames struct {
+	roles []string
+	facts []string // documents and fields
+}
+
+func (u *usedNames) addState(state *State) {
+	u.roles = append(u.roles, state.Owner)
+	u.roles = append(u.roles, state.ForwardTo...)
+	u.addAllowance(state.Within)
+
+	for _, child := range state.Opens {
+		u.roles = append(u.roles, child.At)
+		u.addGuard(child.When)
+
+		// One name of each pair is the child's own, and does not count here.
+		for _, pair := range child.With {
+			u.facts = append(u.facts, pair.From)
+		}
+		for _, pair := range child.Returns {
+			u.facts = append(u.facts, pair.To)
 		}
 	}
-	for _, r := range c.m.Roles {
-		unused("roles.", r.Name, roles)
+
+	for _, move := range state.Moves {
+		u.addMove(move)
 	}
-	for _, d := range c.m.Documents {
-		unused("documents.", d.Name, facts)
+}
+
+func (u *usedNames) addMove(move *Move) {
+	u.roles = append(u.roles, move.By...)
+	u.addGuard(move.When)
+	u.addNeeds(move.Needs)
+
+	if move.After != nil {
+		u.facts = append(u.facts, move.After.Limit.Until)
 	}
-	for _, f := range c.m.Fields {
-		unused("data.", f.Name, facts)
+	if move.Suspends != nil {
+		u.facts = append(u.facts, move.Suspends.Limit.Until)
+	}
+
+	for _, branch := range move.Branches {
+		u.addGuard(branch.When)
+		u.addNeeds(branch.Needs)
+	}
+}
+
+func (u *usedNames) addAllowance(allowance Allowance) {
+	for _, guarded := range allowance.Limits {
+		u.addGuard(guarded.When)
+		u.facts = append(u.facts, guarded.Limit.Until)
+	}
+}
+
+func (u *usedNames) addGuard(guard *Guard) {
+	if guard != nil {
+		u.facts = append(u.facts, guard.fields...)
+	}
+}
+
+func (u *usedNames) addNeeds(needs []Need) {
+	for _, need := range needs {
+		u.facts = append(u.facts, need.Name)
 	}
 }
 
 // checkTimedWaits warns about a state that only an automatic move carries forward, but that
 // does not say what it waits for (C47). Its owner would answer for the wait in every case.
 func (c *compiler) checkTimedWaits(g *graph) {
-	for i, s := range g.states {
-		automatic, byHand := false, false
-		for _, e := range g.out[i] {
-			switch to := g.states[e.to]; {
-			case e.move.everywhere || e.branch.SendsBack || to.Final() && to.Outcome != Done && e.move.After == nil:
-			case e.move.After != nil:
-				automatic = true
-			case !e.move.canIssue(SupplementRequest):
-				byHand = byHand || slices.ContainsFunc(e.move.By, func(by string) bool { return by != ByApplicant && by != ByParent })
+	isOffice := func(by string) bool { return by != ByApplicant && by != ByParent }
+
+	for s, state := range g.states {
+		advancesAutomatically := false
+		officeCanAdvance := false
+		for _, e := range g.out[s] {
+			to := g.states[e.to]
+			endsWithoutResult := to.Final() && to.Outcome != Done
+			switch {
+			case e.move.everywhere || e.branch.SendsBack: // not the way forward from this state
+			case e.move.Automatic():
+				advancesAutomatically = true
+			case endsWithoutResult || e.move.canIssue(SupplementRequest): // the office acts, but makes no progress
+			case slices.ContainsFunc(e.move.By, isOffice):
+				officeCanAdvance = true
 			}
 		}
-		if s.Works() && automatic && !byHand {
-			c.warn("C47", "states."+s.Name, s.Name)
+
+		if state.Works() && advancesAutomatically && !officeCanAdvance {
+			c.warn("C47", "states."+state.Name, state.Name)
 		}
 	}
 }

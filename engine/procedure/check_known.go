@@ -16,30 +16,37 @@ func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 // This is a forward must-analysis. A name is known in a state if every path from the opening
 // passes a move that requires it or a guard that tests it with has(). Values that a child
 // returns never count as known.
-func (c *compiler) checkKnown(g *graph) {
-	known := g.knownNames()
-	for s, state := range g.states {
-		if !g.reached[s] {
+func (c *compiler) checkKnown(flow *graph) {
+	knownByState := flow.knownNames()
+	for s, state := range flow.states {
+		if !flow.reached[s] {
 			continue
 		}
-		r := knownCheck{c, g, s}
-		at := "states." + state.Name
-		r.checkAllowance(at+".within", state.Within, known[s])
-		for _, o := range state.Opens {
-			r.checkGuard(at+".opens."+o.Name+".when", o.When, known[s])
-			r.checkChild(at+".opens."+o.Name, o, known[s].with(ensuredBy(o.When)...))
+		check := knownCheck{c: c, g: flow, state: s}
+		known := knownByState[s]
+		path := "states." + state.Name
+
+		// Limits and children are evaluated when a case enters the state.
+		check.checkAllowance(path+".within", state.Within, known)
+		for _, child := range state.Opens {
+			childPath := path + ".opens." + child.Name
+			check.checkGuard(childPath+".when", child.When, known)
+			check.checkChild(childPath, child, known.with(ensuredBy(child.When)...))
 		}
-		for _, k := range c.m.Clocks {
-			if k.startsIn(g, s) {
-				r.checkAllowance("clocks."+k.Name+".within", k.Within, known[s])
+		for _, clock := range c.m.Clocks {
+			if clock.startsIn(flow, s) {
+				check.checkAllowance("clocks."+clock.Name+".within", clock.Within, known)
 			}
 		}
-		for _, m := range state.Moves {
-			r.checkMove(m, known[s])
+
+		for _, move := range state.Moves {
+			check.checkMove(move, known)
 		}
 	}
+
 	if c.m.Open != nil {
-		knownCheck{c, g, noState}.checkMove(c.m.Open, nil)
+		check := knownCheck{c: c, g: flow, state: noState}
+		check.checkMove(c.m.Open, nil)
 	}
 }
 
@@ -48,60 +55,107 @@ func (c *compiler) checkKnown(g *graph) {
 // an error if the fact can never be there at the first start.
 func (c *compiler) checkLateFacts(g *graph, spans []clockSpan) {
 	known := g.knownNames()
-	check := func(path string, a Allowance, starts func(s int) bool, during func(s int, m *Move) bool) {
-		for _, f := range c.m.Fields {
-			i := slices.IndexFunc(a.Limits, func(l GuardedLimit) bool { return l.When.Reads(f.Name) })
-			if i < 0 {
-				continue
+
+	for i, clock := range c.m.Clocks {
+		c.checkLateFactsOf(g, known, runningLimit{
+			path:      "clocks." + clock.Name + ".within",
+			allowance: clock.Within,
+			startsIn:  func(s int) bool { return clock.startsIn(g, s) },
+			isDuring:  func(s int, _ *Move) bool { return spans[i].on[s] },
+		})
+	}
+
+	// The limit of a state outlasts only the moves that stay there.
+	for i, state := range g.states {
+		c.checkLateFactsOf(g, known, runningLimit{
+			path:      "states." + state.Name + ".within",
+			allowance: state.Within,
+			startsIn:  func(s int) bool { return s == i },
+			isDuring:  func(s int, move *Move) bool { return s == i && move.canStay() },
+		})
+	}
+}
+
+// runningLimit is the allowance of a clock or a state, with the part of the graph in which it runs.
+type runningLimit struct {
+	path      string
+	allowance Allowance
+	startsIn  func(s int) bool             // whether entering state s may start the limit
+	isDuring  func(s int, move *Move) bool // whether a move of state s may be made while the limit runs
+}
+
+// checkLateFactsOf does the work of checkLateFacts for one limit. known is the result of graph.knownNames.
+func (c *compiler) checkLateFactsOf(flow *graph, known []nameSet, limit runningLimit) {
+	limits := limit.allowance.Limits
+	for _, field := range c.m.Fields {
+		firstReader := slices.IndexFunc(limits, func(l GuardedLimit) bool { return l.When.Reads(field.Name) })
+		if firstReader < 0 {
+			continue
+		}
+
+		mayBeUnknown := false
+		lateEvent := "" // the first event that can supply the field while the limit runs
+		for s, state := range flow.states {
+			if flow.reached[s] && limit.startsIn(s) && !slices.Contains(known[s], field.Name) {
+				mayBeUnknown = true
 			}
-			at := itemPath(path, i, len(a.Limits)) + ".when"
-			unsure, event := false, ""
-			for s, state := range g.states {
-				unsure = unsure || g.reached[s] && starts(s) && !slices.Contains(known[s], f.Name)
-				for _, m := range state.Moves {
-					if event == "" && during(s, m) && m.accepts(f.Name) {
-						event = m.Event
-					}
+			for _, move := range state.Moves {
+				if lateEvent == "" && limit.isDuring(s, move) && move.accepts(field.Name) {
+					lateEvent = move.Event
 				}
 			}
-			if unsure && event != "" && !slices.ContainsFunc(c.faults, func(x Fault) bool { return x.Path == at }) {
-				c.add(Fault{Code: "C46", Path: at, Args: []string{f.Name, event}, Warning: g.mayKnowBefore(f.Name, starts)})
-			}
 		}
-	}
-	for i, k := range c.m.Clocks {
-		check("clocks."+k.Name+".within", k.Within, func(s int) bool { return k.startsIn(g, s) }, func(s int, _ *Move) bool { return spans[i].on[s] })
-	}
-	for i, state := range g.states {
-		here := func(s int) bool { return s == i }
-		check("states."+state.Name+".within", state.Within, here, func(s int, m *Move) bool { return s == i && m.canStay() })
+		if !mayBeUnknown || lateEvent == "" {
+			continue
+		}
+
+		// One fault for a guard is enough. If the guard reads the field without has(), that is C21.
+		path := itemPath(limit.path, firstReader, len(limits)) + ".when"
+		if slices.ContainsFunc(c.faults, func(f Fault) bool { return f.Path == path }) {
+			continue
+		}
+		c.add(Fault{
+			Code:    "C46",
+			Path:    path,
+			Args:    []string{field.Name, lateEvent},
+			Warning: flow.mayKnowBefore(field.Name, limit.startsIn),
+		})
 	}
 }
 
 // mayKnowBefore reports whether a field can have a value when a case first enters one of the
 // states for which starts is true.
 func (g *graph) mayKnowBefore(field string, starts func(s int) bool) bool {
+	acceptsField := func(move *Move) bool { return move.accepts(field) }
+	returnsField := func(child Child) bool {
+		return slices.ContainsFunc(child.Returns, func(p Pair) bool { return p.To == field })
+	}
+
+	// supplies searches depth first from an edge, and stops at the states where the limit starts.
 	seen := make([]bool, len(g.states))
-	var gives func(e edge) bool
-	gives = func(e edge) bool {
-		if e.move.accepts(field) {
+	var supplies func(e edge) bool
+	supplies = func(e edge) bool {
+		if acceptsField(e.move) {
 			return true
 		}
 		if starts(e.to) || seen[e.to] {
 			return false
 		}
 		seen[e.to] = true
-		s := g.states[e.to]
-		returned := func(c Child) bool { return slices.ContainsFunc(c.Returns, func(p Pair) bool { return p.To == field }) }
-		return slices.ContainsFunc(s.Opens, returned) || slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.accepts(field) }) ||
-			slices.ContainsFunc(g.out[e.to], gives)
+
+		state := g.states[e.to]
+		if slices.ContainsFunc(state.Opens, returnsField) || slices.ContainsFunc(state.Moves, acceptsField) {
+			return true
+		}
+		return slices.ContainsFunc(g.out[e.to], supplies)
 	}
-	return slices.ContainsFunc(g.openings, gives)
+
+	return slices.ContainsFunc(g.openings, supplies)
 }
 
 // canStay reports whether the move can leave the case in its state.
 func (m *Move) canStay() bool {
-	return slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.To == "" && b.Refuse.IsZero() })
+	return slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.Stays() })
 }
 
 // accepts reports whether the move or one of its branches takes a value for name.
@@ -125,24 +179,35 @@ func (k *Clock) startsIn(g *graph, s int) bool {
 func (g *graph) knownNames() []nameSet {
 	known := make([]nameSet, len(g.states))
 	seen := make([]bool, len(g.states))
-	meet := func(to int, n nameSet) bool {
-		if !seen[to] {
-			seen[to], known[to] = true, n
+
+	// arrive records that a path enters state s with only these names, and reports whether that changes known[s].
+	arrive := func(s int, names nameSet) bool {
+		if !seen[s] {
+			seen[s] = true
+			known[s] = names
 			return true
 		}
-		both := slices.DeleteFunc(slices.Clone(known[to]), func(x string) bool { return !slices.Contains(n, x) })
-		changed := len(both) < len(known[to])
-		known[to] = both
-		return changed
+
+		isMissing := func(name string) bool { return !slices.Contains(names, name) }
+		common := slices.DeleteFunc(slices.Clone(known[s]), isMissing)
+		shrank := len(common) < len(known[s])
+		known[s] = common
+		return shrank
 	}
+
 	for _, e := range g.openings {
-		meet(e.to, e.provides())
+		arrive(e.to, e.provides())
 	}
+
+	// Repeat until a fixed point. After its first path, the set of a state can only shrink.
 	for changed := true; changed; {
 		changed = false
 		for s := range g.states {
+			if !seen[s] {
+				continue
+			}
 			for _, e := range g.out[s] {
-				if seen[s] && meet(e.to, known[s].with(e.provides()...)) {
+				if arrive(e.to, known[s].with(e.provides()...)) {
 					changed = true
 				}
 			}
@@ -156,88 +221,103 @@ func (e edge) provides() nameSet {
 	return slices.Concat(requiredNames(e.move.Needs, e.branch.Needs), ensuredBy(e.move.When), ensuredBy(e.branch.When))
 }
 
+// requiredNames returns the names of the needs that are not optional.
 func requiredNames(needs ...[]Need) nameSet {
-	var n nameSet
+	var names nameSet
 	for _, need := range slices.Concat(needs...) {
 		if !need.Optional {
-			n = append(n, need.Name)
+			names = append(names, need.Name)
 		}
 	}
-	return n
+	return names
 }
 
 // knownCheck reports the names that one state reads but may not know.
 type knownCheck struct {
 	c     *compiler
 	g     *graph
-	state int
+	state int // noState for the opening
 }
 
-func (r knownCheck) checkMove(m *Move, known nameSet) {
-	if m.After != nil && m.After.Limit.Until != "" {
-		r.require(m.path+".after", known, m.After.Limit.Until)
+// checkMove checks what a move reads. known holds the names that are known before the move.
+func (kc knownCheck) checkMove(move *Move, known nameSet) {
+	if move.After != nil && move.After.Limit.Until != "" {
+		kc.require(move.path+".after", known, move.After.Limit.Until)
 	}
-	known = known.with(requiredNames(m.Needs)...)
-	r.checkGuard(m.path+".when", m.When, known)
-	known = known.with(ensuredBy(m.When)...)
-	if m.Suspends != nil && m.Suspends.Limit.Until != "" {
-		r.require(m.path+".suspends", known, m.Suspends.Limit.Until)
+
+	// The guard sees the values that the command must carry.
+	known = known.with(requiredNames(move.Needs)...)
+	kc.checkGuard(move.path+".when", move.When, known)
+
+	// The rest is evaluated only if the guard is true, and may rely on its has() tests.
+	known = known.with(ensuredBy(move.When)...)
+	if move.Suspends != nil && move.Suspends.Limit.Until != "" {
+		kc.require(move.path+".suspends", known, move.Suspends.Limit.Until)
 	}
-	for i := range m.Branches {
-		r.checkGuard(m.Branches[i].path+".when", m.Branches[i].When, known)
+	for _, branch := range move.Branches {
+		kc.checkGuard(branch.path+".when", branch.When, known)
 	}
 }
 
-func (r knownCheck) checkAllowance(path string, a Allowance, known nameSet) {
-	for i, l := range a.Limits {
-		at := itemPath(path, i, len(a.Limits))
-		r.checkGuard(at+".when", l.When, known)
-		if l.Limit.Until != "" {
-			r.require(at, known.with(ensuredBy(l.When)...), l.Limit.Until)
+func (kc knownCheck) checkAllowance(path string, allowance Allowance, known nameSet) {
+	for i, guarded := range allowance.Limits {
+		at := itemPath(path, i, len(allowance.Limits))
+		kc.checkGuard(at+".when", guarded.When, known)
+		if guarded.Limit.Until != "" {
+			kc.require(at, known.with(ensuredBy(guarded.When)...), guarded.Limit.Until)
 		}
 	}
 }
 
 // checkChild checks the values that a child's opening requires from its parent.
-func (r knownCheck) checkChild(path string, o Child, known nameSet) {
-	if o.IsOpinion() {
-		return // it requires none
+func (kc knownCheck) checkChild(path string, child Child, known nameSet) {
+	if child.IsOpinion() {
+		return // every need of its opening is optional
 	}
-	d := r.c.children(o.Procedure)
-	if d == nil || d.Open == nil {
-		return // C34
+	childDef := kc.c.children(child.Procedure)
+	if childDef == nil || childDef.Open == nil {
+		return // reported as C34
 	}
-	for _, p := range o.With {
-		if slices.Contains(requiredNames(d.Open.Needs), p.To) && p.From != PassesTrue {
-			r.require(path+".with."+p.To, known, p.From)
+
+	required := requiredNames(childDef.Open.Needs)
+	for _, pair := range child.With {
+		if slices.Contains(required, pair.To) && pair.From != PassesTrue {
+			kc.require(path+".with."+pair.To, known, pair.From)
 		}
 	}
 }
 
-func (r knownCheck) checkGuard(path string, g *Guard, known nameSet) {
-	if g == nil || g.expr == nil {
+func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
+	if guard == nil || guard.expr == nil {
 		return
 	}
-	visitReads(g.expr, known, func(name string, known nameSet) { r.require(path, known, name) })
+	visitReads(guard.expr, known, func(name string, knownThere nameSet) { kc.require(path, knownThere, name) })
 }
 
 // require reports name unless it is known, citing a shortest path on which it is missing.
-func (r knownCheck) require(path string, known nameSet, name string) {
+func (kc knownCheck) require(path string, known nameSet, name string) {
 	if slices.Contains(known, name) {
 		return
 	}
+
+	// A clock or a move of everywhere is checked in several states, and one example is enough.
+	isSameFault := func(f Fault) bool { return f.Code == "C21" && f.Path == path && f.Args[0] == name }
+	if slices.ContainsFunc(kc.c.faults, isSameFault) {
+		return
+	}
+
 	example := []string{OpenEvent}
-	if r.state != noState {
-		lacks := func(e edge) bool { return !slices.Contains(e.provides(), name) }
-		example = append(example, r.g.format(r.g.shortestPath(r.state, lacks)))
+	if kc.state != noState {
+		omitsName := func(e edge) bool { return !slices.Contains(e.provides(), name) }
+		example = append(example, kc.g.format(kc.g.shortestPath(kc.state, omitsName)))
 	}
-	same := func(f Fault) bool { return f.Code == "C21" && f.Path == path && f.Args[0] == name }
-	if slices.ContainsFunc(r.c.faults, same) {
-		return // one example is enough
-	}
+
+	// The usual message advises has(). In the guard of a limit, that would hide the fault and leave the
+	// due time wrong.
 	code := "C21"
-	if strings.Contains(path, ".within.") && strings.HasSuffix(path, ".when") {
-		code = "C21 limit" // has() would hide the fault, not mend it
+	isGuardOfLimit := strings.Contains(path, ".within.") && strings.HasSuffix(path, ".when")
+	if isGuardOfLimit {
+		code = "C21 limit"
 	}
-	r.c.fault(code, path, name, strings.Join(example, " → "))
+	kc.c.fault(code, path, name, strings.Join(example, " → "))
 }

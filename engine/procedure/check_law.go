@@ -23,7 +23,8 @@ var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 // HasVietnamese reports whether the procedure's title, or a title or duty of one of its states, is in
 // Vietnamese. If not, no rule or word of Viet Nam applies to it.
 func (d *Definition) HasVietnamese() bool {
-	return d.Title.HasVietnamese() || slices.ContainsFunc(d.States, func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() })
+	isVietnamese := func(s StateDef) bool { return s.Title.HasVietnamese() || s.Duty.HasVietnamese() }
+	return d.Title.HasVietnamese() || slices.ContainsFunc(d.States, isVietnamese)
 }
 
 // checkLaw checks the general rules (L01 to L03). They are Vietnamese law, so a procedure is held
@@ -40,10 +41,11 @@ func (c *compiler) checkLaw() {
 // checkRule reports the breaches of rule, unless legal.differs explains them. An explanation
 // without a breach is unused (C36).
 func (c *compiler) checkRule(rule LegalRule, breaches []Fault) {
+	isExplained := findNamed(c.def.Legal.Differs, string(rule)) != nil
 	switch {
-	case findNamed(c.def.Legal.Differs, string(rule)) == nil:
-		for _, f := range breaches {
-			c.add(f)
+	case !isExplained:
+		for _, breach := range breaches {
+			c.add(breach)
 		}
 	case len(breaches) == 0:
 		c.warn("C36", "legal.differs."+string(rule))
@@ -65,25 +67,34 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 // lateApology returns a warning if the procedure can apologise but no clock warns a day or
 // more before it is due. Limits of a day or less cannot warn that early and are ignored.
 func (m *Machine) lateApology() []Fault {
-	var silent []string
-	for _, k := range m.Clocks {
-		long, late := false, false
-		for _, l := range k.Within.Limits {
-			if limit := l.Limit.Limit; minDays(limit) > 1 {
-				long = true
-				late = late || !slices.ContainsFunc(k.WarnAt, func(w Warning) bool { return warnsDayAhead(w, limit) })
+	var lateClocks []string
+	for _, clock := range m.Clocks {
+		hasLongLimit := false
+		warnsTooLate := false
+		for _, guarded := range clock.Within.Limits {
+			limit := guarded.Limit.Limit
+			if minDays(limit) <= 1 {
+				continue
+			}
+			hasLongLimit = true
+			if !slices.ContainsFunc(clock.WarnAt, func(w Warning) bool { return warnsDayAhead(w, limit) }) {
+				warnsTooLate = true
 			}
 		}
-		if late {
-			silent = append(silent, k.Name)
-		} else if long {
-			return nil
+
+		switch {
+		case warnsTooLate:
+			lateClocks = append(lateClocks, clock.Name)
+		case hasLongLimit:
+			return nil // one clock that warns in time is enough
 		}
 	}
-	if len(silent) == 0 || len(m.movesIssuing(Apology)) == 0 {
+
+	if len(lateClocks) == 0 || len(m.movesIssuing(Apology)) == 0 {
 		return nil
 	}
-	return []Fault{{Code: "L02", Path: "clocks." + silent[0], Args: silent[:1], Warning: true}}
+	first := lateClocks[0]
+	return []Fault{{Code: "L02", Path: "clocks." + first, Args: []string{first}, Warning: true}}
 }
 
 // minDays returns the least number of days in l, or 0 if l is not counted in days or months.
@@ -97,12 +108,15 @@ func minDays(l calendar.Limit) int64 {
 	return 0
 }
 
-// warnsDayAhead reports whether w comes at least a day before l is due.
-func warnsDayAhead(w Warning, l calendar.Limit) bool {
-	if w.Percent != 0 {
-		return l.N*int64(100-w.Percent) >= 100
+// warnsDayAhead reports whether warning comes at least a day before limit is due.
+func warnsDayAhead(warning Warning, limit calendar.Limit) bool {
+	if warning.Percent != 0 {
+		percentLeft := int64(100 - warning.Percent)
+		return limit.N*percentLeft >= 100 // at least one whole unit of the limit is left
 	}
-	return !w.After && minDays(w.Limit) >= 1 && minDays(w.Limit) < minDays(l)
+
+	daysAhead := minDays(warning.Limit)
+	return !warning.After && daysAhead >= 1 && daysAhead < minDays(limit)
 }
 
 // checkDiffers checks that legal.differs names only known rules and explains each.

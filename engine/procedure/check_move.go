@@ -7,84 +7,119 @@ import (
 // checkMoves checks each move as the file has it: its names, its branches (C13), and the keys
 // that an automatic move, the opening or a suspension may not have (C14, C27).
 func (c *compiler) checkMoves() {
-	d := c.def
-	if d.Open != nil {
-		c.checkMove("open", d.Open)
-		c.checkOpening(d.Open)
+	def := c.def
+	if def.Open != nil {
+		c.checkMove("open", def.Open)
+		c.checkOpening(def.Open)
 	}
-	for i := range d.Everywhere {
-		m := &d.Everywhere[i]
-		c.checkMove("everywhere."+m.Event, m)
-		c.checkSet("everywhere."+m.Event+".except", m.Except, c.checkStateName)
+
+	for i := range def.Everywhere {
+		move := &def.Everywhere[i]
+		path := "everywhere." + move.Event
+		c.checkMove(path, move)
+		c.checkSet(path+".except", move.Except, c.checkStateName)
 	}
-	for _, s := range d.States {
-		for i := range s.Moves {
-			m := &s.Moves[i]
-			path := "states." + s.Name + ".moves." + m.Event
-			c.checkMove(path, m)
-			if len(m.Except) > 0 {
+
+	for _, state := range def.States {
+		for i := range state.Moves {
+			move := &state.Moves[i]
+			path := "states." + state.Name + ".moves." + move.Event
+			c.checkMove(path, move)
+			if len(move.Except) > 0 { // the key exists only in everywhere
 				c.fault("C01", path+".except", "except")
 			}
-			clashes := func(e MoveDef) bool { return e.Event == m.Event && !slices.Contains(e.Except, s.Name) }
-			if slices.ContainsFunc(d.Everywhere, clashes) {
+
+			clashes := func(shared MoveDef) bool {
+				return shared.Event == move.Event && !slices.Contains(shared.Except, state.Name)
+			}
+			if slices.ContainsFunc(def.Everywhere, clashes) {
 				c.fault("C12", path)
 			}
 		}
 	}
 }
 
-func (c *compiler) checkMove(path string, m *MoveDef) {
-	if m.To != "" {
-		c.checkStateName(path+".to", m.To)
+// checkMove runs the checks of a move that do not depend on its state.
+func (c *compiler) checkMove(path string, move *MoveDef) {
+	if move.To != "" {
+		c.checkStateName(path+".to", move.To)
 	}
-	c.checkSet(path+".by", m.By, func(at, r string) {
-		if r != ByHolder && r != ByApplicant && r != ByParent && r != ByProgram {
-			c.checkRoleName(at, r)
+	c.checkSet(path+".by", move.By, func(at, by string) {
+		isKeyword := by == ByHolder || by == ByApplicant || by == ByParent || by == ByProgram
+		if !isKeyword {
+			c.checkRoleName(at, by)
 		}
 	})
-	c.checkSet(path+".not_by", m.NotBy, c.checkEventName)
-	c.checkNeedsAndIssues(path, m.Needs, m.Issues)
-	if m.AtMost < 0 {
+	c.checkSet(path+".not_by", move.NotBy, c.checkEventName)
+	c.checkNeedsAndIssues(path, move.Needs, move.Issues)
+	if move.AtMost < 0 {
 		c.fault("C04", path+".at_most", "at_most", wantCount)
 	}
-	c.checkChoose(path, m)
-	c.checkTrigger(path, m)
-	for i, e := range m.Extends {
-		at := path + ".extends." + e.Clock
-		if e.Clock != VisitClock {
-			c.checkClockName(at, e.Clock)
+
+	c.checkChoose(path, move)
+	c.checkTrigger(path, move)
+	c.checkExtendsKey(path, move.Extends)
+	c.checkSuspension(path, move)
+}
+
+// checkExtendsKey checks that each extension names a clock, only once, and adds an amount of time. Whether it suits
+// the limit that it extends can depend on the state, so checkExtensions checks that, and also reports an until.
+func (c *compiler) checkExtendsKey(path string, extensions []Extension) {
+	for i, extension := range extensions {
+		at := path + ".extends." + extension.Clock
+		if extension.Clock != VisitClock {
+			c.checkClockName(at, extension.Clock)
 		}
-		if e.Limit.Until == "" && !isAmount(e.Limit) {
+		if extension.Limit.Until == "" && !isAmount(extension.Limit) {
 			c.fault("C04", at, "extends", wantKind)
 		}
-		if slices.ContainsFunc(m.Extends[:i], func(o Extension) bool { return o.Clock == e.Clock }) {
+
+		hasSameClock := func(earlier Extension) bool { return earlier.Clock == extension.Clock }
+		if slices.ContainsFunc(extensions[:i], hasSameClock) {
 			c.fault("C10", at)
-		}
-	}
-	if s := m.Suspends; s != nil {
-		switch {
-		case (s.Limit == Limit{}) == s.Reason.IsZero():
-			c.fault("C04", path+".suspends", "suspends", wantLimit)
-		case s.Reason.IsZero():
-			c.checkLimit(path+".suspends", s.Limit)
-		}
-		if len(m.destinations()) > 0 || m.After != nil {
-			c.fault("C27", path)
 		}
 	}
 }
 
+// checkSuspension checks that a suspension has either a limit or a reason (C04), and that its move is not
+// automatic and stays in its state (C27).
+func (c *compiler) checkSuspension(path string, move *MoveDef) {
+	suspension := move.Suspends
+	if suspension == nil {
+		return
+	}
+
+	hasLimit := suspension.Limit != Limit{}
+	hasReason := !suspension.Reason.IsZero()
+	switch {
+	case hasLimit == hasReason:
+		c.fault("C04", path+".suspends", "suspends", wantLimit)
+	case hasLimit:
+		c.checkLimit(path+".suspends", suspension.Limit)
+	}
+
+	if len(move.destinations()) > 0 || move.After != nil {
+		c.fault("C27", path)
+	}
+}
+
+// checkNeedsAndIssues checks the names that a move or a branch needs and issues.
 func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
-	c.checkSet(path+".needs", mapSlice(needs, func(n Need) string { return n.Name }), func(at, name string) {
+	needed := mapSlice(needs, func(n Need) string { return n.Name })
+	c.checkSet(path+".needs", needed, func(at, name string) {
 		if name != NeedReason && name != NeedLacks {
 			c.checkNeed(at, name)
 		}
 	})
-	for i, n := range needs {
-		if f := c.def.field(n.Name); f != nil && f.FromParent && !n.Optional { // nobody else could make the move
-			c.fault("C04", indexPath(path+".needs", i), n.Name, n.Name+"? (from_parent)")
+
+	// If a move required a field that only a parent case sets, nobody else could make the move.
+	for i, need := range needs {
+		field := c.def.field(need.Name)
+		if field != nil && field.FromParent && !need.Optional {
+			c.fault("C04", indexPath(path+".needs", i), need.Name, need.Name+"? (from_parent)")
 		}
 	}
+
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
 		if !hasDocument(c.def.Documents, name) {
 			checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
@@ -92,157 +127,199 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	})
 }
 
-// checkChoose checks the branches of a move (C13).
-func (c *compiler) checkChoose(path string, m *MoveDef) {
-	n := len(m.Choose)
-	misordered := false
-	for i, b := range m.Choose {
+// checkChoose checks the branches of a move (C13). The last branch is the default, so it alone has no guard.
+func (c *compiler) checkChoose(path string, move *MoveDef) {
+	count := len(move.Choose)
+	if count == 0 {
+		return
+	}
+
+	isMisordered := false
+	for i, branch := range move.Choose {
+		isUnguarded := branch.When == ""
+		isLast := i == count-1
+		if isUnguarded != isLast {
+			isMisordered = true
+		}
+
 		at := indexPath(path+".choose", i)
-		misordered = misordered || (b.When == "") != (i == n-1)
-		if !b.Refuse.IsZero() && (b.To != "" || b.SendsBack || len(b.Needs)+len(b.Issues) > 0) {
+		hasEffect := branch.To != "" || branch.SendsBack || len(branch.Needs) > 0 || len(branch.Issues) > 0
+		if !branch.Refuse.IsZero() && hasEffect {
 			c.fault("C13 refuse", at)
 		}
-		if b.To != "" {
-			c.checkStateName(at+".to", b.To)
+		if branch.To != "" {
+			c.checkStateName(at+".to", branch.To)
 		}
-		c.checkNeedsAndIssues(at, b.Needs, b.Issues)
+		c.checkNeedsAndIssues(at, branch.Needs, branch.Issues)
 	}
+
 	switch {
-	case n > 0 && m.To != "":
+	case move.To != "":
 		c.fault("C13 to", path+".choose")
-	case n == 1:
+	case count == 1:
 		c.fault("C13 few", path+".choose")
-	case misordered:
+	case isMisordered:
 		c.fault("C13", path+".choose")
 	}
-	if n > 0 && m.SendsBack && len(m.destinations()) == 0 {
+
+	// buildMove passes sends_back on only to the branches with a destination, so checkMoveInState would miss this.
+	if move.SendsBack && len(move.destinations()) == 0 {
 		c.fault("C29 stays", path)
 	}
 }
 
 // checkTrigger checks after, and that an automatic move has no keys that only apply to a
 // person (C14).
-func (c *compiler) checkTrigger(path string, m *MoveDef) {
-	t := m.After
-	if t == nil {
+func (c *compiler) checkTrigger(path string, move *MoveDef) {
+	trigger := move.After
+	if trigger == nil {
 		return
 	}
-	switch t.Kind {
+
+	switch trigger.Kind {
 	case TriggerLimit:
-		c.checkLimit(path+".after", t.Limit)
+		c.checkLimit(path+".after", trigger.Limit)
 	case TriggerExpiryOf:
-		c.checkClockName(path+".after", t.Clock)
+		c.checkClockName(path+".after", trigger.Clock)
 	}
-	needsPerson := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.sendsBack()
-	for _, b := range m.Choose {
-		needsPerson = needsPerson || len(b.Needs) > 0 || !b.Refuse.IsZero()
-	}
-	if needsPerson {
+
+	hasKeysOfPerson := len(move.By)+len(move.NotBy)+len(move.Needs)+len(move.Extends)+move.AtMost > 0
+	needsPerson := func(b BranchDef) bool { return len(b.Needs) > 0 || !b.Refuse.IsZero() }
+	if hasKeysOfPerson || move.sendsBack() || slices.ContainsFunc(move.Choose, needsPerson) {
 		c.fault("C14", path)
 	}
 }
 
-// checkOpening checks that the opening leads to a state and is not made by the holder, since
-// there is none yet.
-func (c *compiler) checkOpening(m *MoveDef) {
-	if len(m.By) == 0 {
+// checkOpening checks that the opening leads to a state, and has no key that refers to an existing case (C14).
+// Neither the holder nor the program of a task can make it, since the case has none yet.
+func (c *compiler) checkOpening(open *MoveDef) {
+	if len(open.By) == 0 {
 		c.fault("C04", "open.by", "by", wantOpener)
 	}
-	if i := slices.Index(m.By, ByHolder); i >= 0 {
-		c.fault("C04", itemPath("open.by", i, len(m.By)), ByHolder, wantOpener)
+	for _, by := range []string{ByHolder, ByProgram} {
+		if i := slices.Index(open.By, by); i >= 0 {
+			c.fault("C04", itemPath("open.by", i, len(open.By)), by, wantOpener)
+		}
 	}
-	if i := slices.Index(m.By, ByProgram); i >= 0 {
-		c.fault("C04", itemPath("open.by", i, len(m.By)), ByProgram, wantOpener)
-	}
-	if m.To == "" && len(m.Choose) == 0 {
+
+	if open.To == "" && len(open.Choose) == 0 {
 		c.fault("C04", "open.to", "to", wantMove)
 	}
-	for i, b := range m.Choose {
-		if b.To == "" && b.Refuse.IsZero() {
+	for i, branch := range open.Choose {
+		if branch.To == "" && branch.Refuse.IsZero() { // there is no state to stay in
 			c.fault("C04", indexPath("open.choose", i), "to", wantMove)
 		}
 	}
-	if m.After != nil || len(m.NotBy)+len(m.Extends)+m.AtMost > 0 || m.sendsBack() || m.Suspends != nil {
+
+	hasKeysOfLaterMove := len(open.NotBy)+len(open.Extends)+open.AtMost > 0
+	if hasKeysOfLaterMove || open.After != nil || open.sendsBack() || open.Suspends != nil {
 		c.fault("C14 open", "open")
 	}
 }
 
 // checkMoveInState runs the checks of a move that depend on its state. Their results can
 // differ between the copies of a move of everywhere.
-func (c *compiler) checkMoveInState(def *StateDef, s *State, m *Move) {
-	for i := range m.Branches {
-		b := &m.Branches[i]
-		if b.To == s.Name {
-			c.fault("C11", b.path+".to")
+func (c *compiler) checkMoveInState(def *StateDef, state *State, move *Move) {
+	for i := range move.Branches {
+		branch := &move.Branches[i]
+		if branch.To == state.Name {
+			c.fault("C11", branch.path+".to")
 		}
-		if b.SendsBack && b.Stays() {
-			c.fault("C29 stays", b.path)
+		if branch.SendsBack && branch.Stays() {
+			c.fault("C29 stays", branch.path)
 		}
 	}
-	if m.triggeredBy(TriggerExpiry) && len(s.Within.Limits) == 0 {
-		c.fault("C16", m.path)
+
+	if move.triggeredBy(TriggerExpiry) && len(state.Within.Limits) == 0 {
+		c.fault("C16", move.path)
 	}
-	c.checkExtensions(def, m)
-	c.checkGrounds(m)
+	c.checkExtensions(def, move)
+	c.checkGrounds(move)
 }
 
 // checkGrounds checks that a move needs what the law requires on the slips it issues (C33). A
 // refusal, a supplement request and an apology need grounds. A supplement request also needs
 // the list of missing documents, and an apology exactly one new date.
-func (c *compiler) checkGrounds(m *Move) {
-	for i := range m.Branches {
-		b := &m.Branches[i]
-		if !b.Refuse.IsZero() {
-			continue
+func (c *compiler) checkGrounds(move *Move) {
+	isMadeByEngine := move.Automatic() || slices.Contains(move.By, ByParent)
+
+	for i := range move.Branches {
+		branch := &move.Branches[i]
+		if !branch.Refuse.IsZero() {
+			continue // the command is rejected, so nothing is issued
 		}
-		issues := slices.Concat(m.Issues, b.Issues)
-		if i := slices.IndexFunc(issues, IssuedDocument.IsAttachment); i >= 0 && (m.Automatic() || slices.Contains(m.By, ByParent)) {
-			c.fault("C04", b.path, string(issues[i]), wantPerson) // nobody could be told that the file is missing
+		issues := slices.Concat(move.Issues, branch.Issues)
+
+		// If the engine had to issue an attachment, nobody could be told that the file is missing.
+		attachment := slices.IndexFunc(issues, IssuedDocument.IsAttachment)
+		if attachment >= 0 && isMadeByEngine {
+			c.fault("C04", branch.path, string(issues[attachment]), wantPerson)
 		}
-		has := func(s IssuedDocument) bool { return slices.Contains(issues, s) }
-		grounds := false
-		lacks := false
-		dates := 0
-		for _, n := range slices.Concat(m.Needs, b.Needs) {
-			f := c.def.field(n.Name)
-			isDate := f != nil && (f.Type == Date || f.Type == Instant)
-			switch {
-			case isDate && n.Optional:
-				dates = 2 // an optional date makes the promise ambiguous
-			case isDate:
-				dates++
-			case n.Optional:
-			case n.Name == NeedLacks:
-				lacks = true
-			case n.Name == NeedReason, hasDocument(c.def.Documents, n.Name):
-				grounds = true
-			}
-		}
-		stated := grounds || !has(Refusal) && !has(SupplementRequest) && !has(Apology)
+
+		refuses := slices.Contains(issues, Refusal)
+		asksForMore := slices.Contains(issues, SupplementRequest)
+		apologises := slices.Contains(issues, Apology)
+		content := c.slipContentOf(slices.Concat(move.Needs, branch.Needs))
 		switch {
-		case !stated:
-			c.fault("C33", b.path)
-		case has(SupplementRequest) && !lacks:
-			c.fault("C33 lacks", b.path)
-		case has(Apology) && dates != 1:
-			c.fault("C33 date", b.path)
+		case (refuses || asksForMore || apologises) && !content.hasGrounds:
+			c.fault("C33", branch.path)
+		case asksForMore && !content.hasMissingDocuments:
+			c.fault("C33 lacks", branch.path)
+		case apologises && !content.hasOneDate:
+			c.fault("C33 date", branch.path)
 		}
 	}
 }
 
+// slipContent is what every command for a branch must carry, and so can be printed on the slips that it issues.
+type slipContent struct {
+	hasGrounds          bool // a reason or a document
+	hasMissingDocuments bool
+	hasOneDate          bool
+}
+
+// slipContentOf returns what the needs of a branch guarantee.
+func (c *compiler) slipContentOf(needs []Need) slipContent {
+	var content slipContent
+	requiredDates := 0
+	hasOptionalDate := false
+
+	for _, need := range needs {
+		field := c.def.field(need.Name)
+		isDate := field != nil && (field.Type == Date || field.Type == Instant)
+		switch {
+		case isDate && need.Optional:
+			hasOptionalDate = true
+		case isDate:
+			requiredDates++
+		case need.Optional: // guarantees nothing
+		case need.Name == NeedLacks:
+			content.hasMissingDocuments = true
+		case need.Name == NeedReason, hasDocument(c.def.Documents, need.Name):
+			content.hasGrounds = true
+		}
+	}
+
+	// An optional date would make the promise ambiguous.
+	content.hasOneDate = requiredDates == 1 && !hasOptionalDate
+	return content
+}
+
 // checkParentMoves checks that the move made when the parent case ends is unique and cannot be
 // refused (C32).
-func (c *compiler) checkParentMoves(s *State) {
-	n := 0
-	for _, m := range s.Moves {
-		if !slices.Contains(m.By, ByParent) {
+func (c *compiler) checkParentMoves(state *State) {
+	parentMoves := 0
+	for _, move := range state.Moves {
+		if !slices.Contains(move.By, ByParent) {
 			continue
 		}
-		n++
-		to := c.def.State(m.Branches[0].To)
-		final := to != nil && to.Outcome != ""
-		if n > 1 || len(m.Branches) > 1 || !final || len(m.Needs)+len(m.NotBy)+m.AtMost > 0 || m.When != nil {
-			c.fault("C32", m.path)
+		parentMoves++
+
+		to := c.def.State(move.Branches[0].To)
+		alwaysEnds := len(move.Branches) == 1 && to != nil && to.Outcome != ""
+		canBeRefused := len(move.Needs)+len(move.NotBy)+move.AtMost > 0 || move.When != nil
+		if parentMoves > 1 || !alwaysEnds || canBeRefused {
+			c.fault("C32", move.path)
 		}
 	}
 }

@@ -10,13 +10,14 @@ import (
 // limit (C07), and that the names it uses are declared.
 func (c *compiler) checkStates() {
 	c.checkNationalStatus()
+
 	for i := range c.def.States {
-		s := &c.def.States[i]
-		path := "states." + s.Name
-		if s.Outcome != "" {
-			c.checkFinalState(path, s)
+		state := &c.def.States[i]
+		path := "states." + state.Name
+		if state.Outcome != "" {
+			c.checkFinalState(path, state)
 		} else {
-			c.checkOpenState(path, s)
+			c.checkOpenState(path, state)
 		}
 	}
 }
@@ -25,179 +26,231 @@ func (c *compiler) checkStates() {
 // so that reporting to the portal cannot fail at a forgotten state.
 func (c *compiler) checkNationalStatus() {
 	anyHasStatus := slices.ContainsFunc(c.def.States, func(s StateDef) bool { return s.NationalStatus != 0 })
-	for i := range c.def.States {
-		s := &c.def.States[i]
-		path := "states." + s.Name
+
+	for _, state := range c.def.States {
+		path := "states." + state.Name
+		status := state.NationalStatus
 		switch {
-		case s.NationalStatus == 0 && anyHasStatus && !c.isUnreadable(path+".national_status"):
-			c.fault("C44", path, s.Name)
-		case s.NationalStatus != 0 && s.NationalStatus.Text().IsZero():
-			c.fault("C04", path+".national_status", strconv.Itoa(int(s.NationalStatus)), wantStatus)
+		case anyHasStatus && c.isMissing(path+".national_status", status != 0):
+			c.fault("C44", path, state.Name)
+		case status != 0 && status.Text().IsZero(): // only a valid code has a text
+			c.fault("C04", path+".national_status", strconv.Itoa(int(status)), wantStatus)
 		}
 	}
 }
 
-func (c *compiler) checkFinalState(path string, s *StateDef) {
-	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
-	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" || s.Task != "" || !s.Agency.IsZero() ||
-		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
-	if hasOpenKeys {
+// checkFinalState checks a state with an outcome. It needs a title, and may have no key of an open state (C06).
+func (c *compiler) checkFinalState(path string, state *StateDef) {
+	checkOneOf(c, path+".outcome", state.Outcome, outcomes)
+
+	hasWork := state.Owner != "" || !state.Duty.IsZero() || state.Within.isSet()
+	hasWait := state.WaitsFor != "" || state.Task != "" || !state.Agency.IsZero()
+	hasLists := len(state.ForwardTo)+len(state.WarnAt)+len(state.Opens)+len(state.Moves) > 0
+	if hasWork || hasWait || hasLists {
 		c.fault("C06 final", path)
 	}
-	c.checkTitle(path+".title", s.Title)
+
+	c.checkTitle(path+".title", state.Title)
 }
 
-func (c *compiler) checkOpenState(path string, s *StateDef) {
-	missing := func(key string, given bool) bool { return !given && !c.isUnreadable(path+"."+key) }
-	waits := s.WaitsFor != "" || c.isUnreadable(path+".waits_for")
-	complete := true
-	if missing("owner", s.Owner != "") || missing("duty", !s.Duty.IsZero()) ||
-		missing("moves", len(s.Moves) > 0) || waits && missing("within", s.Within.isSet()) {
-		complete = c.isUnreadable(path + ".outcome")
+// checkOpenState checks the keys of a state without an outcome, other than its moves and children.
+func (c *compiler) checkOpenState(path string, state *StateDef) {
+	c.checkRequiredKeys(path, state)
+
+	// An owner such as applicant gets a message of its own, which advises waits_for.
+	isWaitTarget := slices.Contains(waitTargets, WaitsFor(state.Owner))
+	switch {
+	case isWaitTarget && findNamed(c.def.Roles, state.Owner) == nil:
+		c.fault("C03 owner", path+".owner", state.Owner)
+	case state.Owner != "":
+		c.checkRoleName(path+".owner", state.Owner)
 	}
-	if !complete {
-		c.fault("C06", path)
+
+	if state.WaitsFor != "" {
+		checkOneOf(c, path+".waits_for", state.WaitsFor, waitTargets)
 	}
-	if s.Within.As != "" && len(s.Within.Limits) == 0 {
-		c.fault("C04", path+".within", s.Within.As, wantShared)
-	} else if complete && s.Task != "" && len(s.Within.Limits) == 0 {
-		c.fault("C07 task", path+".within")
-	} else if complete && !waits && len(s.Within.Limits) == 0 {
-		c.fault("C07", path+".within")
-	}
-	if isWaitedFor := slices.Contains(waitTargets, WaitsFor(s.Owner)); isWaitedFor && findNamed(c.def.Roles, s.Owner) == nil {
-		c.fault("C03 owner", path+".owner", s.Owner)
-	} else if s.Owner != "" {
-		c.checkRoleName(path+".owner", s.Owner)
-	}
-	if s.WaitsFor != "" {
-		checkOneOf(c, path+".waits_for", s.WaitsFor, waitTargets)
-	}
-	if !s.Agency.IsZero() && s.WaitsFor != WaitsForAgency {
+	if !state.Agency.IsZero() && state.WaitsFor != WaitsForAgency {
 		c.fault("C04", path+".agency", "agency", "waits_for: agency")
 	}
-	if limits := s.Within.Limits; len(limits) == 1 && limits[0].Limit.IsShare() {
+
+	// A share of the total must be the only limit. checkAllowance reports one in a longer list.
+	if limits := state.Within.Limits; len(limits) == 1 && limits[0].Limit.IsShare() {
 		c.checkShare(path+".within", limits[0].Limit)
 	} else {
-		c.checkAllowance(path+".within", s.Within)
+		c.checkAllowance(path+".within", state.Within)
 	}
-	c.checkWarnings(path+".warn_at", s.WarnAt, s.Within)
-	c.checkSet(path+".forward_to", s.ForwardTo, c.checkRoleName)
+	c.checkWarnings(path+".warn_at", state.WarnAt, state.Within)
+	c.checkSet(path+".forward_to", state.ForwardTo, c.checkRoleName)
+}
+
+// checkRequiredKeys checks that an open state has an owner, a duty and moves (C06). A waiting state also needs a
+// limit or the reason why it has none (C06). A state in which an office or a program works needs a limit (C07).
+func (c *compiler) checkRequiredKeys(path string, state *StateDef) {
+	waits := state.WaitsFor != "" || c.isUnreadable(path+".waits_for")
+	isUnstatedWait := waits && c.isMissing(path+".within", state.Within.isSet())
+	lacksKey := isUnstatedWait ||
+		c.isMissing(path+".owner", state.Owner != "") ||
+		c.isMissing(path+".duty", !state.Duty.IsZero()) ||
+		c.isMissing(path+".moves", len(state.Moves) > 0)
+
+	// A state with an unreadable outcome was meant to be final, and then needs none of these keys.
+	isIncomplete := lacksKey && !c.isUnreadable(path+".outcome")
+	if isIncomplete {
+		c.fault("C06", path)
+	}
+
+	if len(state.Within.Limits) > 0 {
+		return
+	}
+	switch {
+	case state.Within.As != "": // it names nothing that has a limit to share
+		c.fault("C04", path+".within", state.Within.As, wantShared)
+	case isIncomplete: // the message of C06 asks for within too
+	case state.Task != "":
+		c.fault("C07 task", path+".within")
+	case !waits:
+		c.fault("C07", path+".within")
+	}
 }
 
 // checkChildren checks each child case against the names of this procedure (C03) and against
 // the child's procedure (C34).
 func (c *compiler) checkChildren() {
-	for _, s := range c.def.States {
-		for i := range s.Opens {
-			o := &s.Opens[i]
-			path := "states." + s.Name + ".opens." + o.Name
-			if o.At != "" {
-				c.checkRoleName(path+".at", o.At)
+	for _, state := range c.def.States {
+		for i := range state.Opens {
+			child := &state.Opens[i]
+			path := "states." + state.Name + ".opens." + child.Name
+			if child.At != "" {
+				c.checkRoleName(path+".at", child.At)
 			}
-			if o.Procedure == "" && !c.isUnreadable(path+".procedure") {
-				c.checkOpinion(path, o)
-				continue
-			}
-			if o.Within != (Limit{}) || o.Silence != "" {
-				c.fault("C34 written", path)
-			}
-			declared := true
-			for _, p := range o.With {
-				declared = (p.From == PassesTrue || c.checkNeed(path+".with."+p.To, p.From)) && declared
-			}
-			for _, p := range o.Returns {
-				declared = c.resolveField(path+".returns."+p.To, p.To) != nil && declared
-			}
-			if declared && !c.isUnreadable(path+".procedure") {
-				c.checkChild(path, o)
+
+			isOpinion := c.isMissing(path+".procedure", child.Procedure != "")
+			if isOpinion {
+				c.checkOpinion(path, child)
+			} else {
+				c.checkWrittenChild(path, child)
 			}
 		}
 	}
 }
 
-// checkChild reports the first reason why the child cannot be opened as o describes.
-func (c *compiler) checkChild(path string, o *ChildDef) {
-	switch d := c.children(o.Procedure); {
-	case o.Procedure == c.def.Name:
-		c.fault("C34 itself", path, o.Procedure)
-	case d == nil || d.Open == nil || strings.Contains(o.Procedure, opinionSeparator):
-		c.fault("C34 missing", path, o.Procedure)
-	case !slices.Contains(d.Open.By, ByParent):
-		c.fault("C34 parent", path, o.Procedure)
-	case c.opensTransitively(d, c.def.Name, map[string]bool{}):
-		c.fault("C34 itself", path, o.Procedure)
-	case !c.coversOpening(o, d):
-		c.fault("C34", path, o.Procedure)
-	case !c.returnsMatch(o, d):
-		c.fault("C34 returns", path, o.Procedure)
-	case d.Confidential != c.def.Confidential:
-		c.fault("C34 confidential", path, o.Procedure)
+// checkWrittenChild checks the declaration of a child that has a procedure file of its own, unlike an opinion.
+func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
+	if child.Within != (Limit{}) || child.Silence != "" {
+		c.fault("C34 written", path)
+	}
+
+	allDeclared := true
+	for _, pair := range child.With {
+		if pair.From != PassesTrue && !c.checkNeed(path+".with."+pair.To, pair.From) {
+			allDeclared = false
+		}
+	}
+	for _, pair := range child.Returns {
+		if c.resolveField(path+".returns."+pair.To, pair.To) == nil {
+			allDeclared = false
+		}
+	}
+
+	// Otherwise the comparison with the child's procedure would report the same mistake again.
+	if allDeclared && !c.isUnreadable(path+".procedure") {
+		c.checkChild(path, child)
 	}
 }
 
-// coversOpening reports whether with passes everything that the opening of d requires, and
-// only compatible values that it accepts.
-func (c *compiler) coversOpening(o *ChildDef, d *Definition) bool {
-	accepted := slices.Clone(d.Open.Needs)
-	for _, b := range d.Open.Choose {
-		accepted = append(accepted, b.Needs...)
+// checkChild reports the first reason why the child's procedure cannot be opened as child describes.
+func (c *compiler) checkChild(path string, child *ChildDef) {
+	childDef := c.children(child.Procedure)
+	switch {
+	case child.Procedure == c.def.Name:
+		c.fault("C34 itself", path, child.Procedure)
+	case childDef == nil || childDef.Open == nil || strings.Contains(child.Procedure, opinionSeparator):
+		c.fault("C34 missing", path, child.Procedure)
+	case !slices.Contains(childDef.Open.By, ByParent):
+		c.fault("C34 parent", path, child.Procedure)
+	case c.opensTransitively(childDef, c.def.Name, map[string]bool{}):
+		c.fault("C34 itself", path, child.Procedure)
+	case !c.coversOpening(child, childDef):
+		c.fault("C34", path, child.Procedure)
+	case !c.returnsMatch(child, childDef):
+		c.fault("C34 returns", path, child.Procedure)
+	case childDef.Confidential != c.def.Confidential: // the other one would reveal the confidential cases
+		c.fault("C34 confidential", path, child.Procedure)
 	}
-	given := func(name string) bool {
-		return slices.ContainsFunc(o.With, func(p Pair) bool { return p.To == name })
-	}
-	for _, n := range d.Open.Needs {
-		if !n.Optional && !given(n.Name) {
+}
+
+// coversOpening reports whether child.With passes everything that the opening of childDef requires, and
+// only compatible values that the opening accepts.
+func (c *compiler) coversOpening(child *ChildDef, childDef *Definition) bool {
+	for _, name := range requiredNames(childDef.Open.Needs) {
+		if !fillsName(child.With, name) {
 			return false
 		}
 	}
-	for i, p := range o.With {
-		repeated := slices.ContainsFunc(o.With[:i], func(q Pair) bool { return q.To == p.To })
-		isAccepted := slices.ContainsFunc(accepted, func(n Need) bool { return n.Name == p.To })
-		if repeated || !isAccepted || !compatible(c.def, p.From, d, p.To) {
+
+	accepted := slices.Clone(childDef.Open.Needs)
+	for _, branch := range childDef.Open.Choose {
+		accepted = append(accepted, branch.Needs...)
+	}
+
+	for i, pair := range child.With {
+		isRepeated := fillsName(child.With[:i], pair.To)
+		isAccepted := slices.ContainsFunc(accepted, func(n Need) bool { return n.Name == pair.To })
+		if isRepeated || !isAccepted || !compatible(c.def, pair.From, childDef, pair.To) {
 			return false
 		}
 	}
 	return true
 }
 
-// returnsMatch reports whether returns fills each field once, from a compatible field of d.
-func (c *compiler) returnsMatch(o *ChildDef, d *Definition) bool {
-	for i, p := range o.Returns {
-		repeated := slices.ContainsFunc(o.Returns[:i], func(q Pair) bool { return q.To == p.To })
-		if repeated || d.field(p.From) == nil || !compatible(c.def, p.To, d, p.From) {
+// returnsMatch reports whether child.Returns fills each field once, from a compatible field of childDef.
+func (c *compiler) returnsMatch(child *ChildDef, childDef *Definition) bool {
+	for i, pair := range child.Returns {
+		isRepeated := fillsName(child.Returns[:i], pair.To)
+		if isRepeated || childDef.field(pair.From) == nil || !compatible(c.def, pair.To, childDef, pair.From) {
 			return false
 		}
 	}
 	return true
 }
 
-// compatible reports whether name in d and other in e are both documents, or are fields that
+// fillsName reports whether one of the pairs copies a value to name.
+func fillsName(pairs []Pair, name string) bool {
+	return slices.ContainsFunc(pairs, func(p Pair) bool { return p.To == name })
+}
+
+// compatible reports whether a name of the parent and a name of the child are both documents, or are fields that
 // agree in type, values and being personal.
-func compatible(d *Definition, name string, e *Definition, other string) bool {
-	f, g := d.field(name), e.field(other)
-	if f == nil && name == PassesTrue {
-		f = &Field{Type: Boolean}
+func compatible(parent *Definition, parentName string, child *Definition, childName string) bool {
+	parentField := parent.field(parentName)
+	if parentField == nil && parentName == PassesTrue {
+		parentField = &Field{Type: Boolean}
 	}
-	if f == nil || g == nil {
-		return hasDocument(d.Documents, name) && hasDocument(e.Documents, other)
+	childField := child.field(childName)
+	if parentField == nil || childField == nil {
+		return hasDocument(parent.Documents, parentName) && hasDocument(child.Documents, childName)
 	}
-	return f.Type == g.Type && f.Personal == g.Personal && slices.Equal(sortedSet(f.Values), sortedSet(g.Values))
+
+	return parentField.Type == childField.Type &&
+		parentField.Personal == childField.Personal &&
+		slices.Equal(sortedSet(parentField.Values), sortedSet(childField.Values))
 }
 
-// opensTransitively reports whether d or one of its descendants opens the procedure name. seen
+// opensTransitively reports whether def or one of its descendants opens the procedure name. seen
 // holds the procedures already visited. An unknown procedure opens nothing.
-func (c *compiler) opensTransitively(d *Definition, name string, seen map[string]bool) bool {
-	for _, s := range d.States {
-		for _, o := range s.Opens {
-			if o.Procedure == name {
+func (c *compiler) opensTransitively(def *Definition, name string, seen map[string]bool) bool {
+	for _, state := range def.States {
+		for _, child := range state.Opens {
+			if child.Procedure == name {
 				return true
 			}
-			if o.Procedure == "" || seen[o.Procedure] { // an opinion opens nothing
+			if child.Procedure == "" || seen[child.Procedure] { // an opinion opens nothing
 				continue
 			}
-			seen[o.Procedure] = true
-			if next := c.children(o.Procedure); next != nil && c.opensTransitively(next, name, seen) {
+
+			seen[child.Procedure] = true
+			childDef := c.children(child.Procedure)
+			if childDef != nil && c.opensTransitively(childDef, name, seen) {
 				return true
 			}
 		}

@@ -7,35 +7,54 @@ import (
 
 // checkTask checks a state whose work a program does, and that no other state has a move of a
 // program (C48). It warns if only the program can move a case on (C49).
-func (c *compiler) checkTask(def *StateDef, s *State) {
-	path := "states." + s.Name
-	if s.Final() || c.isUnreadable(path+".task") {
+func (c *compiler) checkTask(def *StateDef, state *State) {
+	path := "states." + state.Name
+	if state.Final() || c.isUnreadable(path+".task") {
 		return
 	}
-	hasOwnMove, hasOtherExit := false, false
-	for _, m := range s.Moves {
-		leaves := slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.To != "" })
-		hasOtherExit = hasOtherExit || leaves && !m.everywhere && !slices.Equal(m.By, []string{ByProgram})
-		if !slices.Contains(m.By, ByProgram) {
-			continue
-		}
-		// A return by a program would count as a loop of the unit that owns the state.
-		if hasOwnMove = true; s.Task == "" {
-			c.fault("C48 state", m.path, s.Name)
-		} else if slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.Stays() || b.SendsBack }) {
-			c.fault("C48 move", m.path)
+
+	hasProgramMove := false
+	for _, move := range state.Moves {
+		if slices.Contains(move.By, ByProgram) {
+			hasProgramMove = true
+			c.checkProgramMove(state, move)
 		}
 	}
-	if s.Task == "" {
+	if state.Task == "" {
 		return
 	}
-	c.checkSlug(path+".task", strings.ReplaceAll(s.Task, "-", "_"), "_")
+
+	// The words of a task may be joined by either separator.
+	c.checkSlug(path+".task", strings.ReplaceAll(state.Task, "-", "_"), "_")
+
+	// Read def.WaitsFor, because buildState has overwritten state.WaitsFor.
 	switch {
 	case def.WaitsFor != "" || len(def.Opens) > 0:
 		c.fault("C48 waits", path+".task")
-	case !hasOwnMove:
-		c.fault("C48", path+".task", s.Task)
-	case !hasOtherExit:
-		c.warn("C49", path, s.Name)
+	case !hasProgramMove:
+		c.fault("C48", path+".task", state.Task)
+	case !slices.ContainsFunc(state.Moves, leavesWithoutProgram):
+		c.warn("C49", path, state.Name)
 	}
+}
+
+// checkProgramMove checks that a move by a program belongs to a state with a task, and leads onward (C48).
+func (c *compiler) checkProgramMove(state *State, move *Move) {
+	if state.Task == "" {
+		c.fault("C48 state", move.path, state.Name)
+		return
+	}
+
+	// A return by a program would count as a loop of the unit that owns the state.
+	if slices.ContainsFunc(move.Branches, func(b Branch) bool { return b.Stays() || b.SendsBack }) {
+		c.fault("C48 move", move.path)
+	}
+}
+
+// leavesWithoutProgram reports whether a move can take a case out of its state although the program never answers.
+// The moves of everywhere do not count.
+func leavesWithoutProgram(move *Move) bool {
+	leaves := slices.ContainsFunc(move.Branches, func(b Branch) bool { return b.To != "" })
+	isOnlyByProgram := slices.Equal(move.By, []string{ByProgram})
+	return leaves && !move.everywhere && !isOnlyByProgram
 }

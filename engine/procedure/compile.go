@@ -20,12 +20,12 @@ const (
 // compiler holds the state of one compilation.
 type compiler struct {
 	def        *Definition
-	children   func(string) *Definition
+	children   func(string) *Definition // the lookup of Compile, which finds other procedures
 	faults     []Fault
-	readFaults []Fault   // found earlier, by the reader of the file
+	readFaults []Fault   // found earlier, by the parser
 	guards     *guardEnv // nil: guards are ignored
 	isDerived  bool      // def is that of an opinion, whose name no written procedure may have
-	m          *Machine
+	m          *Machine  // the result, set by build
 }
 
 // Compile checks a definition and compiles it. It returns all errors and warnings at once, sorted
@@ -46,12 +46,16 @@ func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...
 	return c.compile()
 }
 
+// compile runs all checks and builds the machine. Its results are those of Compile.
 func (c *compiler) compile() (*Machine, []Fault) {
 	c.checkHeader()
 	c.checkNames()
 	c.checkClocks()
 	c.checkStates()
 	c.checkMoves()
+
+	// Build even a faulty definition, because the remaining checks need the compiled form and
+	// the author should get all faults at once.
 	c.guards = newGuardEnv(c.def, c.children)
 	c.build()
 	c.checkChildren()
@@ -59,12 +63,14 @@ func (c *compiler) compile() (*Machine, []Fault) {
 		c.checkGraph()
 	}
 	if !hasErrors(c.faults) && !hasErrors(c.readFaults) {
-		c.buildOpinions()
+		c.buildOpinions() // may add errors
 	}
+
 	faults := sortFaults(c.faults)
 	if hasErrors(faults) || hasErrors(c.readFaults) {
 		return nil, faults
 	}
+
 	c.m.computeHashes()
 	c.m.fsms = newFSMPool(c.m)
 	return c.m, faults
@@ -81,23 +87,29 @@ func (c *compiler) warn(code, path string, args ...string) {
 	c.add(Fault{Code: code, Path: path, Args: args, Warning: true})
 }
 
-// add records f, unless it only follows from a fault that the reader found.
+// add records f, unless it only follows from a fault that the parser found.
 func (c *compiler) add(f Fault) {
 	if !c.isUnreadable(f.Path) {
 		c.faults = append(c.faults, f)
 	}
 }
 
-// isUnreadable reports whether the reader found a fault at path, or could not read a value
+// isUnreadable reports whether the parser found a fault at path, or could not read a value
 // that contains it.
 func (c *compiler) isUnreadable(path string) bool {
 	return slices.ContainsFunc(c.readFaults, func(f Fault) bool {
 		if f.Path == path {
 			return true
 		}
-		value := f.Code == "C04" || f.Code == "C05" || f.Code == "C38"
-		return value && f.Path != "" && strings.HasPrefix(path, f.Path+".")
+		isBadValue := f.Code == "C04" || f.Code == "C05" || f.Code == "C38"
+		return isBadValue && f.Path != "" && strings.HasPrefix(path, f.Path+".")
 	})
+}
+
+// isMissing reports whether the file lacks the key at path. A key without a value in the definition may still be in
+// the file, if the parser could not read it.
+func (c *compiler) isMissing(path string, hasValue bool) bool {
+	return !hasValue && !c.isUnreadable(path)
 }
 
 // breaksGraph reports whether f leaves a name, a value or a state too incomplete for the graph checks.
@@ -118,166 +130,246 @@ func indexPath(path string, i int) string { return path + "." + strconv.Itoa(i+1
 // build creates the compiled form in c.m. It also accepts a definition with faults, and keeps
 // unknown names as they are.
 func (c *compiler) build() {
-	d := c.def
-	m := &Machine{
-		Language: d.Language, Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level,
-		Title: d.Title, Legal: d.Legal, Fee: d.Fee, Sector: d.Sector, Confidential: d.Confidential,
-		Roles:      sortedByName(d.Roles, func(n Named) string { return n.Name }),
-		Documents:  sortedByName(d.Documents, func(n Document) string { return n.Name }),
-		Fields:     sortedByName(d.Data, func(f Field) string { return f.Name }),
-		Events:     c.buildEvents(),
-		LoopPolicy: d.LoopPolicy,
-		states:     map[string]*State{},
+	def := c.def
+	machine := &Machine{
+		Language:     def.Language,
+		Name:         def.Name,
+		Version:      def.Version,
+		Code:         def.Code,
+		Level:        def.Level,
+		Title:        def.Title,
+		Legal:        def.Legal,
+		Fee:          def.Fee,
+		Sector:       def.Sector,
+		Confidential: def.Confidential,
+		Roles:        sortedByName(def.Roles, func(n Named) string { return n.Name }),
+		Documents:    sortedByName(def.Documents, func(d Document) string { return d.Name }),
+		Fields:       sortedByName(def.Data, func(f Field) string { return f.Name }),
+		Events:       c.buildEvents(),
+		LoopPolicy:   def.LoopPolicy,
+		states:       map[string]*State{},
 	}
-	for i := range m.Documents {
-		m.Documents[i].ResultOf = sortedSet(m.Documents[i].ResultOf)
+	for i := range machine.Documents {
+		machine.Documents[i].ResultOf = sortedSet(machine.Documents[i].ResultOf)
 	}
-	c.m = m
-	for _, k := range sortedByName(d.Clocks, func(k ClockDef) string { return k.Name }) {
-		m.Clocks = append(m.Clocks, &Clock{
-			Name: k.Name, Title: k.Title, Basis: k.Basis,
-			Within: c.buildAllowance("clocks."+k.Name+".within", k.Within),
-			Starts: sortedSet(k.Starts), Stops: sortedSet(k.Stops), PausedIn: sortedSet(k.PausedIn),
-			WarnAt: sortedWarnings(k.WarnAt),
-		})
+	c.m = machine // the steps below look up its fields and events
+
+	for _, clock := range sortedByName(def.Clocks, func(k ClockDef) string { return k.Name }) {
+		machine.Clocks = append(machine.Clocks, c.buildClock(clock))
 	}
-	if d.Open != nil {
-		m.Open = c.buildMove("open", d.Open)
-		m.Open.Event, m.Open.Title = OpenEvent, d.Open.Title
-		c.checkGrounds(m.Open)
+
+	if def.Open != nil {
+		machine.Open = c.buildMove("open", def.Open)
+		machine.Open.Event = OpenEvent
+		machine.Open.Title = def.Open.Title
+		c.checkGrounds(machine.Open)
 	}
-	for i := range d.States {
-		m.States = append(m.States, c.buildState(&d.States[i]))
+
+	for i := range def.States {
+		machine.States = append(machine.States, c.buildState(&def.States[i]))
 	}
-	m.States = sortedByName(m.States, func(s *State) string { return s.Name })
-	for _, s := range m.States {
-		m.states[s.Name] = s
+	machine.States = sortedByName(machine.States, func(s *State) string { return s.Name })
+	for _, state := range machine.States {
+		machine.states[state.Name] = state
 	}
-	m.addContactNeeds()
+
+	machine.addContactNeeds()
 }
 
 // addContactNeeds lets the opening accept the [ContactFields] if the procedure issues a
 // receipt. It skips names that the procedure declares itself.
 func (m *Machine) addContactNeeds() {
-	if m.Open == nil || !m.Open.canIssue(Receipt) && len(m.movesIssuing(Receipt)) == 0 {
+	if m.Open == nil {
 		return
 	}
-	for _, f := range ContactFields {
-		if m.Field(f.Name) == nil && m.Document(f.Name) == nil {
-			m.Open.Contact = append(m.Open.Contact, Need{Name: f.Name, Optional: true})
+	issuesReceipt := m.Open.canIssue(Receipt) || len(m.movesIssuing(Receipt)) > 0
+	if !issuesReceipt {
+		return
+	}
+
+	for _, field := range ContactFields {
+		if m.Field(field.Name) == nil && m.Document(field.Name) == nil {
+			m.Open.Contact = append(m.Open.Contact, Need{Name: field.Name, Optional: true})
 		}
 	}
 }
 
+func (c *compiler) buildClock(def ClockDef) *Clock {
+	return &Clock{
+		Name:     def.Name,
+		Title:    def.Title,
+		Basis:    def.Basis,
+		Within:   c.buildAllowance("clocks."+def.Name+".within", def.Within),
+		Starts:   sortedSet(def.Starts),
+		Stops:    sortedSet(def.Stops),
+		PausedIn: sortedSet(def.PausedIn),
+		WarnAt:   sortedWarnings(def.WarnAt),
+	}
+}
+
+// buildState compiles a state. It also runs the checks that need all moves of the state, including those of everywhere.
 func (c *compiler) buildState(def *StateDef) *State {
 	path := "states." + def.Name
-	s := &State{
-		Name: def.Name, Title: cmp.Or(def.Title, def.Duty), Owner: def.Owner, Duty: def.Duty, WaitsFor: def.WaitsFor,
-		Within:    c.buildAllowance(path+".within", def.Within),
-		ForwardTo: sortedSet(def.ForwardTo),
-		WarnAt:    sortedWarnings(def.WarnAt),
-		Outcome:   def.Outcome, NationalStatus: def.NationalStatus, Task: def.Task, Agency: def.Agency,
+	state := &State{
+		Name:           def.Name,
+		Title:          cmp.Or(def.Title, def.Duty),
+		Owner:          def.Owner,
+		Duty:           def.Duty,
+		Within:         c.buildAllowance(path+".within", def.Within),
+		WaitsFor:       def.WaitsFor,
+		Agency:         def.Agency,
+		Task:           def.Task,
+		ForwardTo:      sortedSet(def.ForwardTo),
+		WarnAt:         sortedWarnings(def.WarnAt),
+		Outcome:        def.Outcome,
+		NationalStatus: def.NationalStatus,
 	}
-	if s.Task != "" {
-		s.WaitsFor = WaitsForProgram
+	if state.Task != "" {
+		state.WaitsFor = WaitsForProgram
 	}
-	for _, o := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
-		s.Opens = append(s.Opens, Child{
-			Name: o.Name, Procedure: cmp.Or(o.Procedure, opinionName(c.def.Name, o.Name)), At: o.At,
-			Within: normaliseLimit(o.Within), Silence: o.Silence,
-			When: c.buildGuard(path+".opens."+o.Name+".when", o.When),
-			With: sortedPairs(o.With), Returns: sortedPairs(o.Returns),
-		})
+
+	for _, child := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
+		state.Opens = append(state.Opens, c.buildChild(path+".opens."+child.Name, child))
 	}
-	own := func(event string) bool {
-		return slices.ContainsFunc(def.Moves, func(m MoveDef) bool { return m.Event == event })
-	}
-	for i := range def.Moves {
-		s.Moves = append(s.Moves, c.buildMove(path+".moves."+def.Moves[i].Event, &def.Moves[i]))
-	}
-	for i := range c.def.Everywhere {
-		e := &c.def.Everywhere[i]
-		if !s.Final() && !slices.Contains(e.Except, s.Name) && !own(e.Event) {
-			m := c.buildMove("everywhere."+e.Event, e)
-			m.everywhere = true
-			s.Moves = append(s.Moves, m)
+
+	state.Moves = c.buildStateMoves(path, def)
+	for _, move := range state.Moves {
+		// The file gives the title of an event at only one of its moves.
+		if event := findNamed(c.m.Events, move.Event); event != nil {
+			move.Title = event.Title
 		}
+		c.checkMoveInState(def, state, move)
 	}
-	if len(s.Moves) > maxMoves {
-		c.fault("C04", path+".moves", "moves", wantMoves)
-	}
-	s.Moves = sortedByName(s.Moves, func(m *Move) string { return m.Event })
-	for _, m := range s.Moves {
-		if t := findNamed(c.m.Events, m.Event); t != nil {
-			m.Title = t.Title
-		}
-		c.checkMoveInState(def, s, m)
-	}
-	c.checkParentMoves(s)
-	c.checkTask(def, s)
-	return s
+
+	c.checkParentMoves(state)
+	c.checkTask(def, state)
+	return state
 }
 
+func (c *compiler) buildChild(path string, def ChildDef) Child {
+	return Child{
+		Name:      def.Name,
+		Procedure: cmp.Or(def.Procedure, opinionName(c.def.Name, def.Name)),
+		At:        def.At,
+		Within:    normaliseLimit(def.Within),
+		Silence:   def.Silence,
+		When:      c.buildGuard(path+".when", def.When),
+		With:      sortedPairs(def.With),
+		Returns:   sortedPairs(def.Returns),
+	}
+}
+
+// buildStateMoves returns the state's own moves and copies of the moves of everywhere that apply to it,
+// sorted by event.
+func (c *compiler) buildStateMoves(path string, state *StateDef) []*Move {
+	var moves []*Move
+	for i := range state.Moves {
+		own := &state.Moves[i]
+		moves = append(moves, c.buildMove(path+".moves."+own.Event, own))
+	}
+
+	isFinal := state.Outcome != ""
+	for i := range c.def.Everywhere {
+		shared := &c.def.Everywhere[i]
+		if isFinal || slices.Contains(shared.Except, state.Name) {
+			continue
+		}
+		if slices.ContainsFunc(state.Moves, func(own MoveDef) bool { return own.Event == shared.Event }) {
+			continue // reported as C12
+		}
+
+		move := c.buildMove("everywhere."+shared.Event, shared)
+		move.everywhere = true
+		moves = append(moves, move)
+	}
+
+	if len(moves) > maxMoves {
+		c.fault("C04", path+".moves", "moves", wantMoves)
+	}
+	return sortedByName(moves, func(m *Move) string { return m.Event })
+}
+
+// buildMove compiles the move at path. The caller sets its title.
 func (c *compiler) buildMove(path string, def *MoveDef) *Move {
-	m := &Move{
-		Event: def.Event, By: sortedSet(def.By), NotBy: sortedSet(def.NotBy), Needs: sortedNeeds(def.Needs),
-		When:   c.buildGuard(path+".when", def.When),
-		AtMost: def.AtMost, After: def.After, Issues: sortedSet(def.Issues),
-		Extends:  sortedByName(def.Extends, func(e Extension) string { return e.Clock }),
-		Suspends: def.Suspends, NoTakeBack: def.NoTakeBack,
-		path: path,
+	move := &Move{
+		Event:      def.Event,
+		By:         sortedSet(def.By),
+		NotBy:      sortedSet(def.NotBy),
+		Needs:      sortedNeeds(def.Needs),
+		When:       c.buildGuard(path+".when", def.When),
+		AtMost:     def.AtMost,
+		Issues:     sortedSet(def.Issues),
+		Extends:    sortedByName(def.Extends, func(e Extension) string { return e.Clock }),
+		NoTakeBack: def.NoTakeBack,
+		path:       path,
 	}
-	if len(m.By) == 0 && m.After == nil {
-		m.By = []string{ByHolder}
+	if len(def.By) == 0 && def.After == nil {
+		move.By = []string{ByHolder}
 	}
-	for i := range m.Extends {
-		m.Extends[i].Limit = normaliseLimit(m.Extends[i].Limit)
+
+	for i := range move.Extends {
+		move.Extends[i].Limit = normaliseLimit(move.Extends[i].Limit)
 	}
-	if t := def.After; t != nil {
-		m.After = &Trigger{Kind: t.Kind, Limit: normaliseLimit(t.Limit), Clock: t.Clock}
+	if trigger := def.After; trigger != nil {
+		move.After = &Trigger{Kind: trigger.Kind, Limit: normaliseLimit(trigger.Limit), Clock: trigger.Clock}
 	}
-	if s := def.Suspends; s != nil {
-		m.Suspends = &Suspension{Limit: normaliseLimit(s.Limit), Reason: s.Reason}
+	if suspension := def.Suspends; suspension != nil {
+		move.Suspends = &Suspension{Limit: normaliseLimit(suspension.Limit), Reason: suspension.Reason}
 	}
-	if len(def.Choose) == 0 {
-		m.Branches = []Branch{{To: def.To, SendsBack: def.SendsBack, path: path}}
+
+	move.Branches = c.buildBranches(path, def)
+	return move
+}
+
+// buildBranches returns the branches of the move at path. A move without choose gets a single one.
+func (c *compiler) buildBranches(path string, move *MoveDef) []Branch {
+	if len(move.Choose) == 0 {
+		return []Branch{{To: move.To, SendsBack: move.SendsBack, path: path}}
 	}
-	for i, b := range def.Choose {
+
+	var branches []Branch
+	for i, def := range move.Choose {
 		at := indexPath(path+".choose", i)
-		m.Branches = append(m.Branches, Branch{
-			When: c.buildGuard(at+".when", b.When), To: b.To, Refuse: b.Refuse,
-			Needs: sortedNeeds(b.Needs), Issues: sortedSet(b.Issues),
-			SendsBack: b.SendsBack || def.SendsBack && b.To != "",
+		inheritsSendsBack := move.SendsBack && def.To != "" // a stay or a refusal is no return
+		branches = append(branches, Branch{
+			When:      c.buildGuard(at+".when", def.When),
+			To:        def.To,
+			Refuse:    def.Refuse,
+			Needs:     sortedNeeds(def.Needs),
+			Issues:    sortedSet(def.Issues),
+			SendsBack: def.SendsBack || inheritsSendsBack,
 			path:      at,
 		})
 	}
-	return m
+	return branches
 }
 
 func (c *compiler) buildAllowance(path string, def AllowanceDef) Allowance {
-	a := Allowance{Reason: def.Reason}
-	for i, l := range def.Limits {
-		g := c.buildGuard(itemPath(path, i, len(def.Limits))+".when", l.When)
-		limit := GuardedLimit{When: g, Limit: normaliseLimit(l.Limit)}
-		if f := c.m.Field(l.Limit.Until); f != nil {
-			limit.UntilTitle = f.Title
+	allowance := Allowance{Reason: def.Reason}
+	for i, item := range def.Limits {
+		guard := c.buildGuard(itemPath(path, i, len(def.Limits))+".when", item.When)
+		limit := GuardedLimit{When: guard, Limit: normaliseLimit(item.Limit)}
+		if field := c.m.Field(item.Limit.Until); field != nil {
+			limit.UntilTitle = field.Title
 		}
-		a.Limits = append(a.Limits, limit)
+		allowance.Limits = append(allowance.Limits, limit)
 	}
-	return a
+	return allowance
 }
 
 // buildEvents returns every event of the states with its title, sorted by name.
 func (c *compiler) buildEvents() []Named {
-	var all []Named
-	for _, m := range c.def.moves() {
-		if e := findNamed(all, m.Event); e == nil {
-			all = append(all, Named{m.Event, m.Title})
-		} else if e.Title.IsZero() {
-			e.Title = m.Title
+	var events []Named
+	for _, move := range c.def.moves() {
+		event := findNamed(events, move.Event)
+		switch {
+		case event == nil:
+			events = append(events, Named{Name: move.Event, Title: move.Title})
+		case event.Title.IsZero(): // any one move of the event may have the title
+			event.Title = move.Title
 		}
 	}
-	return sortedByName(all, func(n Named) string { return n.Name })
+	return sortedByName(events, func(n Named) string { return n.Name })
 }
 
 func sortedNeeds(needs []Need) []Need {

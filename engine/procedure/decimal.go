@@ -25,57 +25,84 @@ func ParseDecimal(s string) (string, bool) {
 	return fromMillionths(n), ok
 }
 
+// toMillionths parses a Decimal as a whole number of millionths. It reports false if s is not a Decimal.
 func toMillionths(s string) (int64, bool) {
 	parts := decimalForm.FindStringSubmatch(s)
 	if parts == nil {
 		return 0, false
 	}
-	n, err := strconv.ParseInt(parts[1]+parts[2]+strings.Repeat("0", decimalPlaces-len(parts[2])), 10, 64)
-	return n, err == nil
+
+	whole := parts[1]
+	fraction := parts[2] + strings.Repeat("0", decimalPlaces-len(parts[2]))
+	millionths, err := strconv.ParseInt(whole+fraction, 10, 64)
+	if err != nil {
+		return 0, false
+	}
+	return millionths, true
 }
 
+// fromMillionths formats a Decimal without trailing zeros in its fraction.
 func fromMillionths(n int64) string {
-	return strings.TrimSuffix(strings.TrimRight(big.NewRat(n, 1_000_000).FloatString(decimalPlaces), "0"), ".")
+	padded := big.NewRat(n, 1_000_000).FloatString(decimalPlaces)
+	return strings.TrimSuffix(strings.TrimRight(padded, "0"), ".")
 }
 
 // isDecimal reports whether e reads a Decimal field.
-func (w *guardCheck) isDecimal(e ast.Expr) bool {
-	f := w.fieldRead(e)
+func (gc *guardCheck) isDecimal(e ast.Expr) bool {
+	f := gc.fieldRead(e)
 	return f != nil && f.Type == Decimal
 }
 
 // checkDecimals checks a comparison of a Decimal field with another or with a number, and
 // rewrites the number in millionths. It reports whether e is such a comparison. A Decimal may
 // stand nowhere else, because its unit differs from that of whole numbers.
-func (w *guardCheck) checkDecimals(e ast.Expr) bool {
+func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 	args := operands(e)
-	field := slices.IndexFunc(args, w.isDecimal)
-	if field < 0 || !slices.Contains(comparisons, operator(e)) {
+	decimalSide := slices.IndexFunc(args, gc.isDecimal)
+	if decimalSide < 0 || !slices.Contains(comparisons, operator(e)) {
 		return false
 	}
-	other := args[1-field]
-	if !w.isDecimal(other) && other.Kind() != ast.LiteralKind {
+	other := args[1-decimalSide]
+	isLiteral := other.Kind() == ast.LiteralKind
+	if !isLiteral && !gc.isDecimal(other) {
 		return false
 	}
-	for _, x := range args {
-		if f := w.fieldRead(x); f != nil && f.Personal {
-			w.fault("C20", f.Name)
+
+	// walk does not visit the operands of such a comparison.
+	for _, arg := range args {
+		if field := gc.fieldRead(arg); field != nil && field.Personal {
+			gc.fault("C20", field.Name)
 		}
 	}
-	if other.Kind() != ast.LiteralKind {
-		return true
-	}
-	written := fmt.Sprint(other.AsLiteral().Value()) // gives back the digits of a number this short
-	exact := new(big.Rat)
-	ok := other.AsLiteral().Type() != types.StringType
-	if ok {
-		_, ok = exact.SetString(written)
-	}
-	places, _ := exact.FloatPrec()
-	if n, fits := toMillionths(exact.FloatString(places)); ok && fits {
-		other.SetKindCase(ast.NewExprFactory().NewLiteral(other.ID(), types.Int(n)))
-	} else {
-		w.fault("C22", written, w.fieldRead(args[field]).Name)
+
+	if isLiteral {
+		gc.rewriteInMillionths(other, gc.fieldRead(args[decimalSide]))
 	}
 	return true
+}
+
+// rewriteInMillionths replaces a literal that is compared with a Decimal field by its number of millionths.
+// It reports a literal that is not a value of the field (C22).
+func (gc *guardCheck) rewriteInMillionths(literal ast.Expr, field *Field) {
+	// CEL has parsed a fraction as a float. Printing gives back the digits of a number as short as a Decimal.
+	written := fmt.Sprint(literal.AsLiteral().Value())
+	if literal.AsLiteral().Type() == types.StringType {
+		gc.fault("C22", written, field.Name)
+		return
+	}
+
+	// A float may be printed with an exponent, which big.Rat reads and toMillionths does not.
+	exact, isNumber := new(big.Rat).SetString(written)
+	if !isNumber {
+		gc.fault("C22", written, field.Name)
+		return
+	}
+	places, _ := exact.FloatPrec()
+	millionths, fits := toMillionths(exact.FloatString(places))
+	if !fits {
+		gc.fault("C22", written, field.Name)
+		return
+	}
+
+	literal.SetKindCase(ast.NewExprFactory().NewLiteral(literal.ID(), types.Int(millionths)))
 }

@@ -187,15 +187,18 @@ type Need struct {
 // The opening is not among them.
 func (d *Definition) moves() iter.Seq2[string, *MoveDef] {
 	return func(yield func(string, *MoveDef) bool) {
-		for _, s := range d.States {
-			for i := range s.Moves {
-				if !yield("states."+s.Name+".moves."+s.Moves[i].Event, &s.Moves[i]) {
+		for _, state := range d.States {
+			for i := range state.Moves {
+				move := &state.Moves[i]
+				if !yield("states."+state.Name+".moves."+move.Event, move) {
 					return
 				}
 			}
 		}
+
 		for i := range d.Everywhere {
-			if !yield("everywhere."+d.Everywhere[i].Event, &d.Everywhere[i]) {
+			move := &d.Everywhere[i]
+			if !yield("everywhere."+move.Event, move) {
 				return
 			}
 		}
@@ -226,7 +229,9 @@ func (a AllowanceDef) hasUntil() bool {
 // isUnreadable reports whether the allowance or one of its limits is missing. That is reported
 // elsewhere, and leaves its kind unknown.
 func (a AllowanceDef) isUnreadable() bool {
-	return len(a.Limits) == 0 && a.Reason.IsZero() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
+	isEmpty := len(a.Limits) == 0 && a.Reason.IsZero()
+	hasEmptyLimit := slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
+	return isEmpty || hasEmptyLimit
 }
 
 // sendsBack reports whether the move or one of its branches is marked sends_back.

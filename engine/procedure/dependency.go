@@ -34,36 +34,48 @@ func (c DependencyCycle) Text() i18n.Text {
 // The search runs in rounds, each assuming that the cycles found so far are fixed. The result
 // is sorted by round, then by document.
 func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []DependencyCycle {
-	var found []DependencyCycle
 	if !slices.ContainsFunc(m.Documents, func(d Document) bool { return len(d.ResultOf) > 0 }) {
 		return nil
 	}
+
+	// m can be in a cycle only if one of the procedures that it depends on needs its result.
 	all := collectSuppliers(m, lookup)
-	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.needsResultOf(all[0]) }) {
+	self := all[0]
+	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.needsResultOf(self) }) {
 		return nil
 	}
 	for _, s := range all {
 		s.graph = newGraph(s.machine)
 	}
-	for changed := true; changed; {
-		changed = false
+
+	var found []DependencyCycle
+	for {
 		all.markObtainable()
-		knots := slices.DeleteFunc(slices.Clone(all), func(s *supplier) bool { return !all.inKnot(s) })
-		if slices.Contains(knots, all[0]) {
-			for _, doc := range all[0].blockers {
-				path, titles := all[0].shortestCycle(doc)
-				found = append(found, DependencyCycle{doc, m.Document(doc).Title, path, titles})
+		deadlocked := slices.DeleteFunc(slices.Clone(all), func(s *supplier) bool { return !all.isDeadlocked(s) })
+		if len(deadlocked) == 0 {
+			return found
+		}
+
+		if slices.Contains(deadlocked, self) {
+			for _, doc := range self.blockers {
+				path, titledPath := self.shortestCycle(doc)
+				found = append(found, DependencyCycle{
+					Document:   doc,
+					Title:      m.Document(doc).Title,
+					Path:       path,
+					TitledPath: titledPath,
+				})
 			}
 		}
-		// Assume that these knots are fixed, to find the ones behind them.
-		for _, s := range knots {
+
+		// Assume that these deadlocks are fixed, to find the ones behind them. Every round
+		// removes a document, so the loop ends.
+		for _, s := range deadlocked {
 			for _, doc := range s.blockers {
 				delete(s.sources, doc)
-				changed = true
 			}
 		}
 	}
-	return found
 }
 
 // supplier is a procedure in the graph of dependencies.
@@ -84,27 +96,34 @@ type suppliers []*supplier
 // collectSuppliers returns m, followed by every procedure whose result it may depend on.
 func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
-	known := map[string]*supplier{m.Name: all[0]}
+	byName := map[string]*supplier{m.Name: all[0]}
+
+	// supplierOf adds a procedure to all when it is first named. It returns nil for an unknown one.
 	supplierOf := func(name string) *supplier {
-		if s, seen := known[name]; seen {
+		if s, seen := byName[name]; seen {
 			return s
 		}
-		known[name] = nil
-		if o := lookup(name); o != nil {
-			known[name] = &supplier{index: len(all), machine: o}
-			all = append(all, known[name])
+
+		var added *supplier
+		if machine := lookup(name); machine != nil {
+			added = &supplier{index: len(all), machine: machine}
+			all = append(all, added)
 		}
-		return known[name]
+		byName[name] = added
+		return added
 	}
-	for i := 0; i < len(all); i++ {
+
+	for i := 0; i < len(all); i++ { // all grows during the loop
 		s := all[i]
 		s.sources = map[string][]*supplier{}
-		for _, d := range s.machine.Documents {
-			for _, name := range d.ResultOf {
-				s.sources[d.Name] = append(s.sources[d.Name], supplierOf(name))
+		for _, doc := range s.machine.Documents {
+			for _, name := range doc.ResultOf {
+				s.sources[doc.Name] = append(s.sources[doc.Name], supplierOf(name))
 			}
-			if slices.Contains(s.sources[d.Name], nil) {
-				delete(s.sources, d.Name)
+
+			// An unknown procedure is assumed to supply its result, so this document blocks nobody.
+			if slices.Contains(s.sources[doc.Name], nil) {
+				delete(s.sources, doc.Name)
 			}
 		}
 	}
@@ -113,24 +132,31 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 
 // needsResultOf reports whether other supplies one of the documents of s.
 func (s *supplier) needsResultOf(other *supplier) bool {
-	return slices.ContainsFunc(s.machine.Documents, func(d Document) bool { return slices.Contains(s.sources[d.Name], other) })
+	comesFromOther := func(doc Document) bool { return slices.Contains(s.sources[doc.Name], other) }
+	return slices.ContainsFunc(s.machine.Documents, comesFromOther)
 }
 
 // markObtainable computes obtainable and blockers. It first marks the procedures that need no
 // other result, then those that need only theirs, and so on.
 func (all suppliers) markObtainable() {
 	for _, s := range all {
-		s.obtainable, s.dependencies = false, nil
+		s.obtainable = false
+		s.dependencies = nil
 	}
+
 	for changed := true; changed; {
 		changed = false
+
+		// A supplier is usually listed after the procedures that need it, so going backward saves passes.
 		for _, s := range slices.Backward(all) {
 			if s.obtainable {
 				continue
 			}
 			s.blockers = s.findBlockers()
-			s.obtainable = len(s.blockers) == 0
-			changed = changed || s.obtainable
+			if len(s.blockers) == 0 {
+				s.obtainable = true
+				changed = true
+			}
 		}
 	}
 }
@@ -138,24 +164,28 @@ func (all suppliers) markObtainable() {
 // lacks reports whether doc has suppliers but none of them is obtainable so far.
 func (s *supplier) lacks(doc string) bool {
 	sources, ok := s.sources[doc]
-	return ok && !slices.ContainsFunc(sources, func(g *supplier) bool { return g.obtainable })
+	return ok && !slices.ContainsFunc(sources, func(source *supplier) bool { return source.obtainable })
 }
 
-// findBlockers returns the lacking documents at the points where paths to a result leave the
-// states that are reachable without any. It returns nil if a result is reachable, or if no
+// findBlockers returns the lacking documents that keep a case from its result: those of the first move that it
+// cannot make, on each path to a result. It returns nil if a result is reachable without such a move, or if no
 // path leads to one at all.
 func (s *supplier) findBlockers() []string {
-	lacks := func(e edge) nameSet {
-		return slices.DeleteFunc(requiredNames(e.move.Needs, e.branch.Needs), func(n string) bool { return !s.lacks(n) })
+	lacking := func(e edge) nameSet {
+		required := requiredNames(e.move.Needs, e.branch.Needs)
+		return slices.DeleteFunc(required, func(name string) bool { return !s.lacks(name) })
 	}
-	free := func(e edge) bool { return len(lacks(e)) == 0 }
-	var first []int
+	isPossible := func(e edge) bool { return len(lacking(e)) == 0 }
+
+	// Find the states that a case can reach without any lacking document.
+	var starts []int
 	for _, e := range s.graph.openings {
-		if free(e) {
-			first = append(first, e.to)
+		if isPossible(e) {
+			starts = append(starts, e.to)
 		}
 	}
-	reached := s.graph.reach(first, free)
+	reached := s.graph.reach(starts, isPossible)
+
 	results := make([]bool, len(reached))
 	for i, state := range s.graph.states {
 		results[i] = state.Outcome == Done
@@ -163,17 +193,20 @@ func (s *supplier) findBlockers() []string {
 			return nil
 		}
 	}
+
+	// A move that only leads back into the reached states is a detour, and its documents block nothing.
 	leadsToResult := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
 	frontier := slices.Clone(s.graph.openings)
-	for i, out := range s.graph.out {
+	for i, edges := range s.graph.out {
 		if reached[i] {
-			frontier = append(frontier, out...)
+			frontier = append(frontier, edges...)
 		}
 	}
+
 	var blockers []string
 	for _, e := range frontier {
 		if leadsToResult[e.to] {
-			blockers = append(blockers, lacks(e)...)
+			blockers = append(blockers, lacking(e)...)
 		}
 	}
 	return sortedSet(blockers)
@@ -184,13 +217,15 @@ func (all suppliers) dependenciesOf(s *supplier) []bool {
 	if s.dependencies != nil {
 		return s.dependencies
 	}
+
 	s.dependencies = make([]bool, len(all))
 	for queue := []*supplier{s}; len(queue) > 0; queue = queue[1:] {
-		for _, doc := range queue[0].blockers {
-			for _, g := range queue[0].sources[doc] {
-				if !s.dependencies[g.index] {
-					s.dependencies[g.index] = true
-					queue = append(queue, g)
+		blocked := queue[0]
+		for _, doc := range blocked.blockers {
+			for _, source := range blocked.sources[doc] {
+				if !s.dependencies[source.index] {
+					s.dependencies[source.index] = true
+					queue = append(queue, source)
 				}
 			}
 		}
@@ -198,13 +233,14 @@ func (all suppliers) dependenciesOf(s *supplier) []bool {
 	return s.dependencies
 }
 
-// inKnot reports whether s is blocked and everything it depends on also depends on s. Such a
-// knot is the condition for a deadlock when any one of several suppliers would do. A procedure
-// that merely depends on a knot is free once the knot is fixed.
-func (all suppliers) inKnot(s *supplier) bool {
+// isDeadlocked reports whether s is blocked and everything it depends on also depends on s. Graph theory
+// calls that a knot. A mere cycle is not enough, because any one of several suppliers would do. A procedure
+// that only depends on a deadlock is free once the deadlock is fixed.
+func (all suppliers) isDeadlocked(s *supplier) bool {
 	if len(s.blockers) == 0 {
 		return false
 	}
+
 	for i, depends := range all.dependenciesOf(s) {
 		if depends && !all.dependenciesOf(all[i])[s.index] {
 			return false
@@ -214,68 +250,85 @@ func (all suppliers) inKnot(s *supplier) bool {
 }
 
 // shortestCycle formats the shortest cycle from s through doc, once with names and once with
-// titles.
+// titles. s must be deadlocked and doc one of its blockers, so that there is such a cycle.
 func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
-	type step struct {
-		from *step
-		doc  string
-		to   *supplier
-	}
-	var queue []*step
-	seen := map[*supplier]bool{}
-	add := func(from *step, doc string, sources []*supplier) {
-		for _, g := range sources {
-			if !seen[g] {
-				seen[g] = true
-				queue = append(queue, &step{from, doc, g})
-			}
-		}
-	}
-	add(nil, doc, s.sources[doc])
-	for ; queue[0].to != s; queue = queue[1:] {
-		for _, doc := range queue[0].to.blockers {
-			add(queue[0], doc, queue[0].to.sources[doc])
-		}
-	}
+	last := s.searchCycle(doc)
+
+	// The steps are linked from the last to the first, so the parts are collected in reverse.
 	format := func(label func(name string, title i18n.Text) string) string {
 		parts := []string{label(s.machine.Name, s.machine.Title)}
-		for at := queue[0]; at != nil; at = at.from {
-			m := s.machine
-			if at.from != nil {
-				m = at.from.to.machine
-			}
-			parts = append(parts, label(m.Name, m.Title)+" ("+label(at.doc, m.Document(at.doc).Title)+")")
+		for step := last; step != nil; step = step.previous {
+			procedure := step.needer.machine
+			docLabel := label(step.doc, procedure.Document(step.doc).Title)
+			parts = append(parts, label(procedure.Name, procedure.Title)+" ("+docLabel+")")
 		}
 		slices.Reverse(parts)
 		return strings.Join(parts, " → ")
 	}
+
 	titles = i18n.Compose(func(in func(i18n.Text) string) string {
 		return format(func(_ string, title i18n.Text) string { return in(title) })
 	})
-	return format(func(name string, _ i18n.Text) string { return name }), titles
+	path = format(func(name string, _ i18n.Text) string { return name })
+	return path, titles
+}
+
+// dependencyStep is one link in a chain of dependencies: needer needs doc, which source produces.
+type dependencyStep struct {
+	previous *dependencyStep // nil for the first step
+	needer   *supplier
+	doc      string
+	source   *supplier
+}
+
+// searchCycle searches breadth first for a chain that begins with doc and leads back to s. It returns the last step.
+func (s *supplier) searchCycle(doc string) *dependencyStep {
+	var queue []*dependencyStep
+	seen := map[*supplier]bool{}
+	enqueue := func(previous *dependencyStep, needer *supplier, doc string) {
+		for _, source := range needer.sources[doc] {
+			if !seen[source] {
+				seen[source] = true
+				queue = append(queue, &dependencyStep{previous: previous, needer: needer, doc: doc, source: source})
+			}
+		}
+	}
+
+	enqueue(nil, s, doc)
+	for ; queue[0].source != s; queue = queue[1:] {
+		step := queue[0]
+		for _, blocker := range step.source.blockers {
+			enqueue(step, step.source, blocker)
+		}
+	}
+	return queue[0]
 }
 
 // checkDependencies warns about dependency cycles (C42), and about suppliers that are not in
 // the catalogue and so cannot be checked (C43). Neither is an error: no office can fix them,
 // and applicants who already have the document can still be served.
 func (c *compiler) checkDependencies() {
-	lookup := func(name string) *Machine {
-		d := c.children(name)
-		if d == nil {
-			return nil
-		}
-		plain := &compiler{def: d} // guards are ignored
-		plain.build()
-		return plain.m
-	}
-	for _, d := range c.def.Documents {
-		for i, name := range d.ResultOf {
+	for _, doc := range c.def.Documents {
+		for i, name := range doc.ResultOf {
 			if name != c.def.Name && c.children(name) == nil {
-				c.warn("C43", itemPath("documents."+d.Name+".result_of", i, len(d.ResultOf)), name)
+				c.warn("C43", itemPath("documents."+doc.Name+".result_of", i, len(doc.ResultOf)), name)
 			}
 		}
 	}
-	for _, x := range c.m.DependencyCycles(lookup) {
-		c.warn("C42", "documents."+x.Document+".result_of", x.Path)
+
+	// The other procedures are only built, without their guards. Compiling one would
+	// check its dependencies too, so a cycle would cause endless recursion.
+	lookup := func(name string) *Machine {
+		def := c.children(name)
+		if def == nil {
+			return nil
+		}
+		builder := &compiler{def: def}
+		builder.build()
+		return builder.m
+	}
+
+	for _, found := range c.m.DependencyCycles(lookup) {
+		c.warn("C42", "documents."+found.Document+".result_of", found.Path)
 	}
 }

@@ -15,18 +15,21 @@ import (
 func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	lines := []string{s.Title.In(lang)}
 	if !s.Final() {
-		lines = append(lines, m.Role(s.Owner).Title.In(lang), i18n.T("limit: %s", s.Within.Text()).In(lang))
+		owner := m.Role(s.Owner).Title
+		limit := i18n.T("limit: %s", s.Within.Text())
+		lines = append(lines, owner.In(lang), limit.In(lang))
 	}
 	if s.WaitsFor != "" {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
-	for _, c := range s.Opens {
-		line := i18n.T("child %s: %s", c.Name, c.Procedure).In(lang)
-		if c.IsOpinion() {
-			line = i18n.T("asks %s for an opinion within %s", m.Role(c.At).Title, c.Within.Text()).In(lang)
+
+	for _, child := range s.Opens {
+		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
+		if child.IsOpinion() {
+			line = i18n.T("asks %s for an opinion within %s", m.Role(child.At).Title, child.Within.Text()).In(lang)
 		}
-		if c.When != nil {
-			line += " [" + c.When.Text().In(lang) + "]"
+		if child.When != nil {
+			line += " [" + child.When.Text().In(lang) + "]"
 		}
 		lines = append(lines, line)
 	}
@@ -43,49 +46,55 @@ var waitLabels = map[WaitsFor]i18n.Text{
 
 // label returns the lines written on the arrow of t: title, conditions, trigger and clocks.
 func (t transition) label(m *Machine, lang i18n.Lang) []string {
-	move, b := t.move, &t.move.Branches[t.branch]
+	move := t.move
+	branch := &move.Branches[t.branch]
 	lines := []string{move.Title.In(lang)}
-	for _, g := range []*Guard{move.When, b.When} {
-		if g != nil {
-			lines = append(lines, "["+g.Text().In(lang)+"]")
+
+	for _, guard := range []*Guard{move.When, branch.When} {
+		if guard != nil {
+			lines = append(lines, "["+guard.Text().In(lang)+"]")
 		}
 	}
-	if len(move.Branches) > 1 && b.When == nil {
+	if len(move.Branches) > 1 && branch.When == nil {
 		lines = append(lines, i18n.T("[otherwise]").In(lang))
 	}
+
 	if move.Automatic() {
 		lines = append(lines, i18n.T("automatic %s", move.After.Text()).In(lang))
 	}
-	if b.SendsBack {
+	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
-	if b.To != "" {
-		lines = append(lines, clockLabels(m, t.from, b.To, lang)...)
+	if branch.To != "" {
+		lines = append(lines, clockLabels(m, t.from, branch.To, lang)...)
 	}
 	return lines
 }
 
-// clockLabels describes what happens to each clock between two states. Stopping takes
+// clockLabels describes what happens to each clock between two states. from is "" for the opening. Stopping takes
 // precedence over pausing, and pausing over starting.
 func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
-	for _, k := range m.Clocks {
-		var what i18n.Text
+	for _, clock := range m.Clocks {
+		startsAtOpening := len(clock.Starts) == 0
+
+		var change i18n.Text
 		switch {
-		case slices.Contains(k.Stops, to):
-			what = i18n.T("stops")
+		case slices.Contains(clock.Stops, to):
+			change = i18n.T("stops")
 		case m.State(to).Final():
 			continue // every clock ends there
-		case slices.Contains(k.PausedIn, to):
-			what = i18n.T("pauses")
-		case slices.Contains(k.PausedIn, from):
-			what = i18n.T("resumes")
-		case slices.Contains(k.Starts, to), len(k.Starts) == 0 && from == "":
-			what = i18n.T("starts unless already active (%s)", k.Within.Text())
+		case slices.Contains(clock.PausedIn, to):
+			change = i18n.T("pauses")
+		case slices.Contains(clock.PausedIn, from):
+			change = i18n.T("resumes")
+		case slices.Contains(clock.Starts, to), startsAtOpening && from == "":
+			change = i18n.T("starts unless already active (%s)", clock.Within.Text())
 		default:
 			continue
 		}
-		lines = append(lines, k.Title.In(lang)+": "+what.In(lang))
+
+		lines = append(lines, clock.Title.In(lang)+": "+change.In(lang))
 	}
 	return lines
 }
@@ -105,22 +114,27 @@ var dotEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
 // DOT draws the procedure for Graphviz. Waiting states are yellow, final states have a double
 // border, automatic moves are dashed and returns are red.
 func (m *Machine) DOT(lang i18n.Lang) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "digraph \"%s\" {\n", dotEscaper.Replace(m.Name))
-	fmt.Fprintf(&b, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", dotEscaper.Replace(m.Title.In(lang)))
-	b.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
-	b.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
-	b.WriteString("    \"\" [shape=point, width=0.15];\n")
-	for _, s := range m.States {
+	var out strings.Builder
+	title := dotEscaper.Replace(m.Title.In(lang))
+	fmt.Fprintf(&out, "digraph \"%s\" {\n", dotEscaper.Replace(m.Name))
+	fmt.Fprintf(&out, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", title)
+	out.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
+	out.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
+	out.WriteString("    \"\" [shape=point, width=0.15];\n") // the source of the opening's arrows
+
+	for _, state := range m.States {
 		attrs := ""
 		switch {
-		case s.Final():
+		case state.Final():
 			attrs = ", peripheries=2, fillcolor=\"#e8f0e8\""
-		case s.WaitsFor != "":
+		case state.WaitsFor != "":
 			attrs = ", fillcolor=\"#fff7d6\""
 		}
-		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotEscaper), attrs)
+
+		label := joinLabel(state.label(m, lang), `\n`, dotEscaper)
+		fmt.Fprintf(&out, "    \"%s\" [label=\"%s\"%s];\n", state.Name, label, attrs)
 	}
+
 	for _, t := range m.transitions() {
 		attrs := ""
 		if t.move.Automatic() {
@@ -129,10 +143,13 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 		if t.move.Branches[t.branch].SendsBack {
 			attrs += ", color=firebrick, fontcolor=firebrick"
 		}
-		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotEscaper), attrs)
+
+		label := joinLabel(t.label(m, lang), `\n`, dotEscaper)
+		fmt.Fprintf(&out, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, label, attrs)
 	}
-	b.WriteString("}\n")
-	return b.String()
+
+	out.WriteString("}\n")
+	return out.String()
 }
 
 // mermaidEscaper escapes the characters that Mermaid would read as syntax.
@@ -143,29 +160,35 @@ var mermaidEscaper = strings.NewReplacer(
 // Mermaid draws the procedure as a stateDiagram-v2. State names get the prefix s_, because
 // some are keywords of Mermaid.
 func (m *Machine) Mermaid(lang i18n.Lang) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
-	b.WriteString("    classDef waiting fill:#fff7d6,stroke:#b58900\n    classDef final fill:#e8f0e8,stroke:#4b7f52\n")
-	for _, s := range m.States {
-		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(s.label(m, lang), "<br/>", mermaidEscaper), s.Name)
+	var out strings.Builder
+	fmt.Fprintf(&out, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
+	out.WriteString("    classDef waiting fill:#fff7d6,stroke:#b58900\n    classDef final fill:#e8f0e8,stroke:#4b7f52\n")
+
+	for _, state := range m.States {
+		label := joinLabel(state.label(m, lang), "<br/>", mermaidEscaper)
+		fmt.Fprintf(&out, "    state \"%s\" as s_%s\n", label, state.Name)
 		switch {
-		case s.Final():
-			fmt.Fprintf(&b, "    class s_%s final\n", s.Name)
-		case s.WaitsFor != "":
-			fmt.Fprintf(&b, "    class s_%s waiting\n", s.Name)
+		case state.Final():
+			fmt.Fprintf(&out, "    class s_%s final\n", state.Name)
+		case state.WaitsFor != "":
+			fmt.Fprintf(&out, "    class s_%s waiting\n", state.Name)
 		}
 	}
+
+	// Mermaid writes both the start and the end as [*].
 	for _, t := range m.transitions() {
 		from := "[*]"
 		if t.from != "" {
 			from = "s_" + t.from
 		}
-		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, t.to, joinLabel(t.label(m, lang), "<br/>", mermaidEscaper))
+		label := joinLabel(t.label(m, lang), "<br/>", mermaidEscaper)
+		fmt.Fprintf(&out, "    %s --> s_%s: %s\n", from, t.to, label)
 	}
-	for _, s := range m.States {
-		if s.Final() {
-			fmt.Fprintf(&b, "    s_%s --> [*]\n", s.Name)
+
+	for _, state := range m.States {
+		if state.Final() {
+			fmt.Fprintf(&out, "    s_%s --> [*]\n", state.Name)
 		}
 	}
-	return b.String()
+	return out.String()
 }

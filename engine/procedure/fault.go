@@ -159,18 +159,19 @@ var bilingualArgs = map[string]map[int]bool{
 // Text returns the problem and its remedy, without the code or path. It is empty for an
 // unknown code.
 func (f Fault) Text() i18n.Text {
-	t, ok := messages[f.Code+" "+f.Cause]
+	message, ok := messages[f.Code+" "+f.Cause]
 	if !ok {
-		t = messages[f.Code]
+		message = messages[f.Code]
 	}
 	if f.Code == "C35" && len(f.Args) == 1 {
-		t = tooManyPaths
+		message = tooManyPaths
 	}
-	t = f.fill(t)
+
+	text := f.fill(message)
 	if !f.Hint.IsZero() {
-		t = i18n.T("%s (%s)", t, f.Hint)
+		text = i18n.T("%s (%s)", text, f.Hint)
 	}
-	return t
+	return text
 }
 
 // fill replaces {0}, {1}, … in a message with the fault's arguments.

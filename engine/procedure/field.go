@@ -32,8 +32,8 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 type Type string
 
 // The types of fields. Money is a whole amount: of đồng in Viet Nam, and elsewhere of what the field's
-// title names; an amount with cents is a Decimal. A Decimal is exact; see [ParseDecimal]. A PersonalNumber is the twelve digits that
-// identify a Vietnamese citizen; other countries' numbers are Strings.
+// title names; an amount with cents is a Decimal. A Decimal is exact; see [ParseDecimal]. A PersonalNumber
+// is the twelve digits that identify a Vietnamese citizen; other countries' numbers are Strings.
 const (
 	String  Type = "string"
 	Integer Type = "integer"

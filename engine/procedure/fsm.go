@@ -20,18 +20,22 @@ const initialState = "/"
 //
 // Next evaluates no guard: the caller chooses the branch.
 func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
-	f := m.fsms.get()
-	defer m.fsms.put(f)
-	f.SetState(cmp.Or(state, initialState))
+	automaton := m.fsms.get()
+	defer m.fsms.put(automaton)
+	automaton.SetState(cmp.Or(state, initialState))
+
+	// Ask first, because Event would scan all transitions to word its error.
 	name := eventName(event, branch)
-	if !f.Can(name) { // Event would scan all transitions to word its error
+	if !automaton.Can(name) {
 		return "", false
 	}
-	if err := f.Event(context.Background(), name); err != nil {
+
+	if err := automaton.Event(context.Background(), name); err != nil {
+		// The library reports a self-transition as an error.
 		_, stays := errors.AsType[fsm.NoTransitionError](err)
 		return "", stays
 	}
-	return f.Current(), true
+	return automaton.Current(), true
 }
 
 // FSM returns a new copy of the looplab/fsm machine that [Machine.Next] asks, for example to
@@ -47,26 +51,31 @@ func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 // the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis
 // and roles; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
 func FromEvents(initial string, events fsm.Events) *Definition {
-	d := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.T("Receive"), To: initial}}
-	state := func(name string) *StateDef {
-		if d.State(name) == nil {
-			d.States = append(d.States, StateDef{Name: name, Title: i18n.Verbatim(name), Outcome: Done})
+	def := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.T("Receive"), To: initial}}
+
+	// A state begins as final, and becomes open when it gets its first move.
+	declare := func(name string) *StateDef {
+		if def.State(name) == nil {
+			def.States = append(def.States, StateDef{Name: name, Title: i18n.Verbatim(name), Outcome: Done})
 		}
-		return d.State(name)
+		return def.State(name)
 	}
-	state(initial)
-	for _, e := range events {
-		for _, from := range e.Src {
-			move := MoveDef{Event: e.Name, Title: i18n.Verbatim(e.Name)}
-			if e.Dst != from {
-				move.To = e.Dst
+
+	declare(initial)
+	for _, event := range events {
+		for _, from := range event.Src {
+			move := MoveDef{Event: event.Name, Title: i18n.Verbatim(event.Name)}
+			if event.Dst != from { // a stay has no destination
+				move.To = event.Dst
 			}
-			s := state(from)
-			s.Moves, s.Outcome = append(s.Moves, move), ""
+
+			state := declare(from)
+			state.Moves = append(state.Moves, move)
+			state.Outcome = ""
 		}
-		state(e.Dst)
+		declare(event.Dst)
 	}
-	return d
+	return def
 }
 
 // eventName returns the FSM's name for a branch of an event.

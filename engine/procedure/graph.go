@@ -25,27 +25,30 @@ type edge struct {
 const noState = -1
 
 func newGraph(m *Machine) *graph {
-	g := &graph{states: m.States, out: make([][]edge, len(m.States))}
-	indexOf := func(name string) int {
-		return slices.IndexFunc(m.States, func(s *State) bool { return s.Name == name })
-	}
-	add := func(list []edge, from int, move *Move) []edge {
+	edgesOf := func(from int, move *Move) []edge {
+		var edges []edge
 		for i := range move.Branches {
-			b := &move.Branches[i]
-			if to := indexOf(b.To); to >= 0 && to != from {
-				list = append(list, edge{from, to, move, b})
+			branch := &move.Branches[i]
+
+			// A stay or a refusal names no state, and so gets no edge.
+			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
+			if to >= 0 && to != from {
+				edges = append(edges, edge{from: from, to: to, move: move, branch: branch})
 			}
 		}
-		return list
+		return edges
 	}
+
+	g := &graph{states: m.States, out: make([][]edge, len(m.States))}
 	if m.Open != nil {
-		g.openings = add(nil, noState, m.Open)
+		g.openings = edgesOf(noState, m.Open)
 	}
-	for i, s := range m.States {
-		for _, move := range s.Moves {
-			g.out[i] = add(g.out[i], i, move)
+	for s, state := range m.States {
+		for _, move := range state.Moves {
+			g.out[s] = append(g.out[s], edgesOf(s, move)...)
 		}
 	}
+
 	g.reached = g.reach(g.starts(), nil)
 	return g
 }
@@ -76,12 +79,15 @@ func (g *graph) reach(from []int, use func(edge) bool) []bool {
 // accepts.
 func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	seen := slices.Clone(to)
+
+	// Edges are listed only by their source, so repeat until a pass marks nothing new.
 	for changed := true; changed; {
 		changed = false
 		for s := range g.states {
 			for _, e := range g.out[s] {
 				if !seen[s] && seen[e.to] && use(e) {
-					seen[s], changed = true, true
+					seen[s] = true
+					changed = true
 				}
 			}
 		}
@@ -89,28 +95,41 @@ func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	return seen
 }
 
+// isEnteredFrom reports whether an edge leads to target from one of the states that sources marks.
+func (g *graph) isEnteredFrom(sources []bool, target int) bool {
+	for s, edges := range g.out {
+		if sources[s] && slices.ContainsFunc(edges, func(e edge) bool { return e.to == target }) {
+			return true
+		}
+	}
+	return false
+}
+
 // shortestPath returns a shortest path from the opening to target over edges that use accepts,
 // or nil.
 func (g *graph) shortestPath(target int, use func(edge) bool) []int {
-	var queue [][]int
+	var queue [][]int // of paths, breadth first
 	for _, e := range g.openings {
 		if use(e) {
 			queue = append(queue, []int{e.to})
 		}
 	}
+
 	seen := make([]bool, len(g.states))
 	for ; len(queue) > 0; queue = queue[1:] {
-		last := queue[0][len(queue[0])-1]
+		path := queue[0]
+		last := path[len(path)-1]
 		if last == target {
-			return queue[0]
+			return path
 		}
 		if seen[last] {
 			continue
 		}
+
 		seen[last] = true
 		for _, e := range g.out[last] {
 			if use(e) {
-				queue = append(queue, append(slices.Clone(queue[0]), e.to))
+				queue = append(queue, append(slices.Clone(path), e.to))
 			}
 		}
 	}
@@ -129,6 +148,7 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 	var found []cycle
 	var path []int
 	done := make([]bool, len(g.states))
+
 	var visit func(s int)
 	visit = func(s int) {
 		path = append(path, s)
@@ -136,20 +156,26 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 			if !use(e) {
 				continue
 			}
-			if i := slices.Index(path, e.to); i >= 0 {
-				found = append(found, cycle{append(slices.Clone(path[i:]), e.to), e})
+
+			if start := slices.Index(path, e.to); start >= 0 {
+				states := append(slices.Clone(path[start:]), e.to)
+				found = append(found, cycle{states: states, closing: e})
 			} else if !done[e.to] {
 				visit(e.to)
 			}
 		}
+
 		path = path[:len(path)-1]
 		done[s] = true
 	}
-	order := g.starts()
+
+	// Begin where cases begin, so that the closing edge is the one that leads back. The other
+	// states follow, because the edges that use accepts may not reach them.
+	roots := g.starts()
 	for s := range g.states {
-		order = append(order, s)
+		roots = append(roots, s)
 	}
-	for _, s := range order {
+	for _, s := range roots {
 		if g.reached[s] && !done[s] {
 			visit(s)
 		}

@@ -91,21 +91,26 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 	if g == nil {
 		return true, nil
 	}
-	out, _, err := g.program.Eval(&activation{f})
-	if err == nil {
-		return out == types.True, nil
+
+	result, _, err := g.program.Eval(&activation{f})
+	if err != nil {
+		return false, g.evalError(err)
 	}
-	failed := &GuardError{Guard: g.Source}
-	var fact unknownFactError
-	switch text := err.Error(); {
-	case errors.As(err, &fact):
-		failed.Reason, failed.Fact = UnknownFact, string(fact)
-	case text == "division by zero" || text == "modulus by zero":
-		failed.Reason = DivisionByZero
+	return result == types.True, nil
+}
+
+// evalError converts an error of CEL. CEL's arithmetic errors have no type, so they are recognised by their text.
+func (g *Guard) evalError(err error) *GuardError {
+	if field, ok := errors.AsType[unknownFactError](err); ok {
+		return &GuardError{Guard: g.Source, Reason: UnknownFact, Fact: string(field)}
+	}
+
+	switch err.Error() {
+	case "division by zero", "modulus by zero":
+		return &GuardError{Guard: g.Source, Reason: DivisionByZero}
 	default: // the allowed operators cannot fail in any other way
-		failed.Reason = Overflow
+		return &GuardError{Guard: g.Source, Reason: Overflow}
 	}
-	return false, failed
 }
 
 // Reads reports whether the guard reads a field or tests it with has(). A nil guard reads
@@ -133,59 +138,71 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 	if source == "" || c.guards == nil {
 		return nil
 	}
-	if g := c.guards.compiled[source]; g != nil {
-		return g
+	if cached := c.guards.compiled[source]; cached != nil {
+		return cached
 	}
-	g := &Guard{Source: source}
-	n := len(c.faults)
-	c.compileGuard(path, g)
-	if len(c.faults) == n {
-		c.guards.compiled[source] = g
+
+	guard := &Guard{Source: source}
+	faultsBefore := len(c.faults)
+	c.compileGuard(path, guard)
+
+	// A faulty guard is not cached, so that it is reported at every path that has it.
+	if len(c.faults) == faultsBefore {
+		c.guards.compiled[source] = guard
 	}
-	return g
+	return guard
 }
 
-func (c *compiler) compileGuard(path string, g *Guard) {
-	if utf8.RuneCountInString(g.Source) > maxGuardLength {
+// compileGuard completes a guard that has only its source. If the source is faulty, it reports that at path and
+// leaves the guard as it is.
+func (c *compiler) compileGuard(path string, guard *Guard) {
+	if utf8.RuneCountInString(guard.Source) > maxGuardLength {
 		c.fault("C19", path)
 		return
 	}
 	if c.guards.env == nil {
 		c.guards.env = newCELEnv(c.guards.def)
 	}
-	parsed, issues := c.guards.env.Parse(g.Source)
+
+	parsed, issues := c.guards.env.Parse(guard.Source)
 	if issues.Err() != nil {
 		// Report only the first syntax error; the others follow from it.
 		c.fault("C18", path, describeCELError(issues.Errors()[0]))
 		return
 	}
-	w := &guardCheck{c: c, path: path}
-	w.walk(parsed.NativeRep().Expr(), nil)
-	if w.faulty {
+
+	// This must precede the type check, because it also rewrites decimal literals as integers.
+	check := &guardCheck{c: c, path: path}
+	check.walk(parsed.NativeRep().Expr(), nil)
+	if check.faulty {
 		return
 	}
+
 	checked, issues := c.guards.env.Check(parsed)
 	if issues.Err() != nil {
-		for _, e := range issues.Errors() {
-			c.fault("C18", path, describeCELError(e))
+		for _, issue := range issues.Errors() {
+			c.fault("C18", path, describeCELError(issue))
 		}
 		return
 	}
-	if checked.OutputType() != cel.BoolType {
-		t := checked.OutputType().String()
-		c.fault("C18", path, i18n.T("the result is %s, not bool", t).String())
+	if resultType := checked.OutputType(); resultType != cel.BoolType {
+		c.fault("C18", path, i18n.T("the result is %s, not bool", resultType.String()).String())
 		return
 	}
+
 	program, err := c.guards.env.Program(checked)
 	if err != nil {
 		c.fault("C18", path, err.Error())
 		return
 	}
-	g.program, g.expr = program, checked.NativeRep().Expr()
-	g.fields = mentionedFields(g.expr)
-	t := describer{guardEnv: c.guards}
-	if text := t.clause(g.expr); !t.failed {
-		g.text = text
+	guard.program = program
+	guard.expr = checked.NativeRep().Expr()
+	guard.fields = mentionedFields(guard.expr)
+
+	words := describer{guardEnv: c.guards}
+	text := words.clause(guard.expr)
+	if !words.failed {
+		guard.text = text
 	}
 }
 
@@ -204,18 +221,22 @@ var celErrors = []i18n.Msg{
 
 // describeCELError formats an error of CEL, with its column, as "Vietnamese | English".
 func describeCELError(e *common.Error) string {
-	column := strconv.Itoa(e.Location.Column() + 1)
-	en, _, _ := strings.Cut(e.Message, "\n")
-	en, _, _ = strings.Cut(en, " expecting ") // drop the list of the parser's tokens
-	en = strings.ReplaceAll(en, "mismatched input '<EOF>'", "the guard ends too soon")
-	en = strings.ReplaceAll(strings.TrimSuffix(en, " (in container '')"), " | ", " ¦ ")
-	problem := i18n.Verbatim(en)
-	for _, msg := range celErrors {
-		if rest, found := strings.CutPrefix(en, strings.TrimSuffix(string(msg), "%s")); found {
-			problem = i18n.T(msg, rest)
+	message, _, _ := strings.Cut(e.Message, "\n")
+	message, _, _ = strings.Cut(message, " expecting ") // drop the list of the parser's tokens
+	message = strings.ReplaceAll(message, "mismatched input '<EOF>'", "the guard ends too soon")
+	message = strings.TrimSuffix(message, " (in container '')")
+	message = strings.ReplaceAll(message, " | ", " ¦ ") // a bar would be read as the border between the languages
+
+	problem := i18n.Verbatim(message)
+	for _, format := range celErrors {
+		prefix := strings.TrimSuffix(string(format), "%s")
+		if rest, found := strings.CutPrefix(message, prefix); found {
+			problem = i18n.T(format, rest)
 			break
 		}
 	}
+
+	column := strconv.Itoa(e.Location.Column() + 1)
 	return i18n.T("column %s: %s", column, problem).String()
 }
 
@@ -279,14 +300,17 @@ func mentionedFields(e ast.Expr) []string {
 // may rely on the has() tests of the other.
 func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	if field, ok := selectedField(e, "data"); ok {
-		if !e.AsSelect().IsTestOnly() {
+		if !e.AsSelect().IsTestOnly() { // has() needs no value
 			read(field, known)
 		}
 		return
 	}
-	switch args := operands(e); operator(e) {
+
+	args := operands(e)
+	switch op := operator(e); op {
 	case operators.LogicalAnd, operators.LogicalOr:
-		undecided := operator(e) == operators.LogicalAnd // the value of one side that makes the other matter
+		// One side matters only if the other does not decide: if it is true for &&, or false for ||.
+		undecided := op == operators.LogicalAnd
 		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
 		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
 	case operators.Conditional:
@@ -294,8 +318,8 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 		visitReads(args[1], known.with(knownIf(args[0], true)...), read)
 		visitReads(args[2], known.with(knownIf(args[0], false)...), read)
 	default:
-		for _, x := range args {
-			visitReads(x, known, read)
+		for _, arg := range args {
+			visitReads(arg, known, read)
 		}
 	}
 }
@@ -310,13 +334,18 @@ func ensuredBy(g *Guard) nameSet {
 
 // knownIf returns the fields that must be known if e evaluates to result.
 func knownIf(e ast.Expr, result bool) nameSet {
-	if field, ok := selectedField(e, "data"); ok && result && e.AsSelect().IsTestOnly() {
+	field, isField := selectedField(e, "data")
+	if isField && result && e.AsSelect().IsTestOnly() { // has(data.field) is true
 		return nameSet{field}
 	}
-	switch op, args := operator(e), operands(e); {
+
+	op := operator(e)
+	args := operands(e)
+	switch {
 	case op == operators.LogicalNot:
 		return knownIf(args[0], !result)
 	case op == operators.LogicalAnd && result, op == operators.LogicalOr && !result:
+		// Only in these two cases must both sides have the same result as the whole.
 		return knownIf(args[0], result).with(knownIf(args[1], result)...)
 	}
 	return nil

@@ -27,67 +27,83 @@ type guardCheck struct {
 // roots are the variables that may appear only before a dot.
 var roots = []string{"data", "visits", "count", "children", "clocks"}
 
-func (w *guardCheck) fault(code string, args ...string) {
-	w.c.fault(code, w.path, args...)
-	w.faulty = true
+func (gc *guardCheck) fault(code string, args ...string) {
+	gc.c.fault(code, gc.path, args...)
+	gc.faulty = true
 }
 
 // unsupported reports a feature of CEL that guards may not use.
-func (w *guardCheck) unsupported(name string) {
-	w.fault("C18", i18n.T("%s is not part of the guard language", name).String())
+func (gc *guardCheck) unsupported(name string) {
+	gc.fault("C18", i18n.T("%s is not part of the guard language", name).String())
 }
 
-// walk checks e. loop is the comprehension around it, or nil.
-func (w *guardCheck) walk(e ast.Expr, loop ast.ComprehensionExpr) {
-	switch e.Kind() {
+// walk checks expr and its subexpressions. loop is the comprehension around it, such as all() or exists(), or nil.
+func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
+	switch expr.Kind() {
 	case ast.LiteralKind:
-		switch v := e.AsLiteral().(type) {
+		switch value := expr.AsLiteral().(type) {
 		case types.String, types.Int, types.Bool:
 		default:
-			w.unsupported(v.Type().TypeName())
+			gc.unsupported(value.Type().TypeName())
 		}
+
 	case ast.IdentKind:
-		if isRoot(e) {
-			w.unsupported(e.AsIdent())
+		if isRoot(expr) {
+			gc.unsupported(expr.AsIdent())
 		}
+
 	case ast.SelectKind:
-		if f := w.fieldRead(e); f != nil && f.Personal {
-			w.fault("C20", f.Name)
-		} else if w.isDecimal(e) {
-			w.fault("C18", i18n.T("%s can only be compared with a number or a decimal field", f.Name).String())
+		gc.checkFieldRead(expr)
+		if isRoot(expr.AsSelect().Operand()) {
+			return // a root is allowed here, but walking into it would report it
 		}
-		if isRoot(e.AsSelect().Operand()) {
-			return
-		}
+
 	case ast.CallKind:
-		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == operator(e) }) {
-			w.unsupported(strings.ReplaceAll(operator(e), "_", ""))
+		name := operator(expr)
+		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == name }) {
+			gc.unsupported(strings.ReplaceAll(name, "_", "")) // CEL marks the operands with _, as in _[_]
 			return
 		}
-		if w.checkDecimals(e) {
-			return
+		if gc.checkDecimals(expr) {
+			return // both operands are checked, and walking into the Decimal would report it
 		}
-		w.checkComparison(e.AsCall(), loop)
+		gc.checkComparison(expr.AsCall(), loop)
+
 	case ast.ComprehensionKind:
 		if loop != nil {
-			w.fault("C19 nested")
+			gc.fault("C19 nested")
 		}
-		loop = e.AsComprehension()
-	case ast.ListKind:
-	default:
-		w.unsupported("{}")
+		loop = expr.AsComprehension()
+
+	case ast.ListKind: // only the elements need a check
+	default: // a map or a struct
+		gc.unsupported("{}")
 	}
-	for _, x := range operands(e) {
-		w.walk(x, loop)
+
+	for _, operand := range operands(expr) {
+		gc.walk(operand, loop)
+	}
+}
+
+// checkFieldRead reports if e reads a personal field (C20) or a Decimal (C18). The comparisons in which a Decimal
+// may stand go to checkDecimals instead.
+func (gc *guardCheck) checkFieldRead(e ast.Expr) {
+	field := gc.fieldRead(e)
+	switch {
+	case field == nil:
+	case field.Personal:
+		gc.fault("C20", field.Name)
+	case field.Type == Decimal:
+		gc.fault("C18", i18n.T("%s can only be compared with a number or a decimal field", field.Name).String())
 	}
 }
 
 func isRoot(e ast.Expr) bool { return e.Kind() == ast.IdentKind && slices.Contains(roots, e.AsIdent()) }
 
 // fieldRead returns the declared field F if e is data.F, and nil otherwise, also for has(data.F).
-func (w *guardCheck) fieldRead(e ast.Expr) *Field {
+func (gc *guardCheck) fieldRead(e ast.Expr) *Field {
 	if name, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
-		return w.c.def.field(name)
+		return gc.c.def.field(name)
 	}
 	return nil
 }
@@ -100,19 +116,22 @@ var comparisons = []string{
 
 // checkComparison checks the literals on one side of a comparison or of "in" against the fact
 // on the other side.
-func (w *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
+func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
 	if len(args) != 2 {
 		return
 	}
+	left := args[0]
+	right := args[1]
+
 	switch name := call.FunctionName(); {
 	case slices.Contains(comparisons, name):
-		w.checkLiterals(args[1:], w.domain(args[0], loop))
-		w.checkLiterals(args[:1], w.domain(args[1], loop))
-	case name == operators.In && args[1].Kind() == ast.ListKind:
-		w.checkLiterals(operands(args[1]), w.domain(args[0], loop))
-	case name == operators.In && isIdent(args[1], "outcomes"):
-		w.checkLiterals(args[:1], outcomeField)
+		gc.checkLiterals([]ast.Expr{right}, gc.domain(left, loop))
+		gc.checkLiterals([]ast.Expr{left}, gc.domain(right, loop))
+	case name == operators.In && right.Kind() == ast.ListKind:
+		gc.checkLiterals(operands(right), gc.domain(left, loop))
+	case name == operators.In && isIdent(right, "outcomes"):
+		gc.checkLiterals([]ast.Expr{left}, outcomeField)
 	}
 }
 
@@ -120,64 +139,64 @@ func (w *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionEx
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
 // domain describes, as a field, the values that e can have. It returns nil if e is not a fact.
-func (w *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
+func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
 		return outcomeField
 	}
 	if child, field, ok := selectedChild(e); ok {
-		return &Field{Name: "children." + child + "." + field, Type: Enum, Values: w.childValues(child, field)}
+		return &Field{Name: "children." + child + "." + field, Type: Enum, Values: gc.childValues(child, field)}
 	}
-	return w.fieldRead(e)
+	return gc.fieldRead(e)
 }
 
 // childValues returns the possible values of children.NAME.state or children.NAME.outcome: ""
 // before the child has ended, the ends of its procedure, and the outcome cancelled for a child
 // that could not be opened. It returns nil if the procedure is unknown.
-func (w *guardCheck) childValues(name, field string) []string {
-	for _, s := range w.c.def.States {
-		for _, o := range s.Opens {
-			if o.Name != name {
-				continue
-			}
-			d := w.c.def.definitionOf(&o, w.c.children)
-			if d == nil {
-				return nil
-			}
-			values := []string{""}
-			if field == "outcome" {
-				values = append(values, string(Cancelled))
-			}
-			for _, end := range d.States {
-				switch {
-				case end.Outcome == "":
-				case field == "outcome":
-					values = append(values, string(end.Outcome))
-				case field == "state":
-					values = append(values, end.Name)
-				}
-			}
-			return values
+func (gc *guardCheck) childValues(name, field string) []string {
+	child := gc.c.def.child(name)
+	if child == nil {
+		return nil
+	}
+	childDef := gc.c.def.definitionOf(child, gc.c.children)
+	if childDef == nil {
+		return nil
+	}
+
+	values := []string{""}
+	if field == "outcome" {
+		values = append(values, string(Cancelled))
+	}
+
+	for _, state := range childDef.States {
+		switch {
+		case state.Outcome == "": // a guard sees only the state in which a child ended
+		case field == "outcome":
+			values = append(values, string(state.Outcome))
+		case field == "state":
+			values = append(values, state.Name)
 		}
 	}
-	return nil
+	return values
 }
 
 // checkLiterals reports the literals among exprs that cannot be a value of f. A nil f accepts
 // all.
-func (w *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
+func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
 		if f != nil && e.Kind() == ast.LiteralKind && !f.accepts(e.AsLiteral()) {
-			w.fault("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
+			gc.fault("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
 		}
 	}
 }
 
-// accepts reports whether v is a possible value of the field.
-func (f Field) accepts(v ref.Val) bool {
-	if !slices.Contains(fieldTypes, f.Type) || f.Type == Enum && len(f.Values) == 0 {
+// accepts reports whether literal is a possible value of the field.
+func (f Field) accepts(literal ref.Val) bool {
+	isEmptyEnum := f.Type == Enum && len(f.Values) == 0
+	if !slices.Contains(fieldTypes, f.Type) || isEmptyEnum {
 		return true // the declaration is faulty or unknown, which is reported elsewhere
 	}
-	switch v := v.(type) {
+
+	switch value := literal.(type) {
 	case types.Int:
 		return f.Type == Integer || f.Type == Money
 	case types.Bool:
@@ -185,9 +204,9 @@ func (f Field) accepts(v ref.Val) bool {
 	case types.String:
 		switch f.Type {
 		case Enum:
-			return slices.Contains(f.Values, string(v))
+			return slices.Contains(f.Values, string(value))
 		case Date:
-			_, err := time.Parse(time.DateOnly, string(v))
+			_, err := time.Parse(time.DateOnly, string(value))
 			return err == nil
 		case String, PersonalNumber:
 			return true

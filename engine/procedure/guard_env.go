@@ -50,26 +50,28 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 }
 
 // newCELEnv declares the allowed operations and the names of a definition to CEL.
-func newCELEnv(d *Definition) *cel.Env {
+func newCELEnv(def *Definition) *cel.Env {
 	subset := env.NewLibrarySubset().AddIncludedMacros("has", "all", "exists", "exists_one")
-	for _, o := range operations {
-		f := env.NewFunction(o.name)
-		for _, id := range o.overloads {
-			f.Overloads = append(f.Overloads, &env.Overload{ID: id})
+	for _, op := range operations {
+		function := env.NewFunction(op.name)
+		for _, id := range op.overloads {
+			function.Overloads = append(function.Overloads, &env.Overload{ID: id})
 		}
-		subset.AddIncludedFunctions(f)
+		subset.AddIncludedFunctions(function)
 	}
-	object := func(name string) cel.EnvOption { return cel.Variable(name, types.NewObjectType(name)) }
-	e, err := cel.NewCustomEnv(
+
+	// Each root has a struct type of the same name, which factTypes declares.
+	root := func(name string) cel.EnvOption { return cel.Variable(name, types.NewObjectType(name)) }
+	celEnv, err := cel.NewCustomEnv(
 		cel.StdLib(cel.StdLibSubset(subset)),
-		cel.CustomTypeProvider(newFactTypes(d)),
-		object("data"), object("visits"), object("count"), object("children"), object("clocks"),
+		cel.CustomTypeProvider(newFactTypes(def)),
+		root("data"), root("visits"), root("count"), root("children"), root("clocks"),
 		cel.Variable("outcomes", types.NewListType(types.StringType)),
 	)
 	if err != nil {
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
-	return e
+	return celEnv
 }
 
 // activation resolves the variables of a guard. The five roots all resolve to the Facts, from
@@ -94,9 +96,45 @@ type factTypes struct {
 	structs map[string]map[string]*types.FieldType
 }
 
-func newFactTypes(d *Definition) *factTypes {
-	p := &factTypes{map[string]map[string]*types.FieldType{
-		"data": {}, "visits": {}, "count": {}, "children": {}, "clocks": {},
+// newFactTypes declares one struct type for each root of a guard, and the types of a child and a clock.
+func newFactTypes(def *Definition) *factTypes {
+	type fields = map[string]*types.FieldType
+
+	data := fields{}
+	for _, field := range def.Data {
+		data[field.Name] = dataField(field.Name, field.Type)
+	}
+
+	visits := fields{}
+	children := fields{}
+	for _, state := range def.States {
+		visits[state.Name] = presentField(types.IntType, func(f Facts) any { return f.Visits(state.Name) })
+		for _, child := range state.Opens {
+			children[child.Name] = presentField(types.NewObjectType("child"), func(f Facts) any {
+				finalState, outcome := f.Child(child.Name)
+				return childFacts{state: finalState, outcome: outcome}
+			})
+		}
+	}
+
+	count := fields{}
+	for _, move := range def.moves() {
+		count[move.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(move.Event) })
+	}
+
+	clocks := fields{}
+	for _, clock := range def.Clocks {
+		clocks[clock.Name] = presentField(types.NewObjectType("clock"), func(f Facts) any {
+			return clockFacts{facts: f, name: clock.Name}
+		})
+	}
+
+	return &factTypes{structs: map[string]fields{
+		"data":     data,
+		"visits":   visits,
+		"count":    count,
+		"children": children,
+		"clocks":   clocks,
 		"child": {
 			"outcome": presentField(types.StringType, func(c childFacts) any { return string(c.outcome) }),
 			"state":   presentField(types.StringType, func(c childFacts) any { return c.state }),
@@ -105,25 +143,6 @@ func newFactTypes(d *Definition) *factTypes {
 			"overdue": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Overdue(c.name) }),
 		},
 	}}
-	for _, f := range d.Data {
-		p.structs["data"][f.Name] = dataField(f.Name, f.Type)
-	}
-	for _, s := range d.States {
-		p.structs["visits"][s.Name] = presentField(types.IntType, func(f Facts) any { return f.Visits(s.Name) })
-		for _, o := range s.Opens {
-			p.structs["children"][o.Name] = presentField(types.NewObjectType("child"), func(f Facts) any {
-				state, outcome := f.Child(o.Name)
-				return childFacts{state, outcome}
-			})
-		}
-	}
-	for _, m := range d.moves() {
-		p.structs["count"][m.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(m.Event) })
-	}
-	for _, k := range d.Clocks {
-		p.structs["clocks"][k.Name] = presentField(types.NewObjectType("clock"), func(f Facts) any { return clockFacts{f, k.Name} })
-	}
-	return p
 }
 
 // childFacts is the value of children.N.
@@ -183,7 +202,7 @@ func celType(t Type) *types.Type {
 	case String, Enum, Date, PersonalNumber:
 		return types.StringType
 	}
-	return types.DynType // C04
+	return types.DynType // an unknown type is reported as C04
 }
 
 // The methods below implement types.Provider.

@@ -50,28 +50,30 @@ var outcomeTexts = map[string]i18n.Text{
 
 // guardTitles returns the titles of everything that a guard can name, under keys such as
 // "data.floors".
-func guardTitles(d *Definition, children func(string) *Definition) map[string]i18n.Text {
-	all := map[string]i18n.Text{}
-	for _, f := range d.Data {
-		all["data."+f.Name] = f.Title
+func guardTitles(def *Definition, children func(string) *Definition) map[string]i18n.Text {
+	titles := map[string]i18n.Text{}
+	for _, field := range def.Data {
+		titles["data."+field.Name] = field.Title
 	}
-	for _, k := range d.Clocks {
-		all["clocks."+k.Name] = k.Title
+	for _, clock := range def.Clocks {
+		titles["clocks."+clock.Name] = clock.Title
 	}
-	for _, s := range d.States {
-		all["visits."+s.Name] = cmp.Or(s.Title, s.Duty)
-		for _, o := range s.Opens {
-			if child := d.definitionOf(&o, children); child != nil {
-				all["children."+o.Name] = child.Title
+
+	for _, state := range def.States {
+		titles["visits."+state.Name] = cmp.Or(state.Title, state.Duty)
+		for _, child := range state.Opens {
+			if childDef := def.definitionOf(&child, children); childDef != nil {
+				titles["children."+child.Name] = childDef.Title
 			}
 		}
 	}
-	for _, m := range d.moves() {
-		if !m.Title.IsZero() { // only one move of an event has its title
-			all["count."+m.Event] = m.Title
+
+	for _, move := range def.moves() {
+		if !move.Title.IsZero() { // only one move of an event has its title
+			titles["count."+move.Event] = move.Title
 		}
 	}
-	return all
+	return titles
 }
 
 // describer puts a guard into words. If any part cannot be described, failed is set and the
@@ -103,25 +105,34 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 	case ast.ComprehensionKind:
 		return d.quantifier(e.AsComprehension())
 	case ast.CallKind:
-		call := e.AsCall()
-		args := call.Args()
-		switch name := call.FunctionName(); {
-		case (name == operators.LogicalAnd || name == operators.LogicalOr) && isPresenceTest(args[0], args[1]):
-			return d.clause(args[1])
-		case name == operators.LogicalAnd:
-			return i18n.T("%s and %s", d.term(args[0], name), d.term(args[1], name))
-		case name == operators.LogicalOr:
-			return i18n.T("%s or %s", d.term(args[0], name), d.term(args[1], name))
-		case name == operators.LogicalNot:
-			return d.fact(args[0], false)
-		case name == operators.In && isIdent(args[1], "outcomes"):
-			return i18n.T("a child case is %s", d.outcome(args[0]))
-		case slices.Contains(comparisons, name):
-			return d.comparison(args[0], name, args[1])
-		}
+		return d.call(e.AsCall())
 	}
 	return d.fail()
 }
+
+// call describes a logical operator, a comparison, or a test of the children's outcomes with "in".
+func (d *describer) call(call ast.CallExpr) i18n.Text {
+	op := call.FunctionName()
+	args := call.Args()
+
+	switch {
+	case isAndOr(op) && isPresenceTest(args[0], args[1]):
+		return d.clause(args[1])
+	case op == operators.LogicalAnd:
+		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
+	case op == operators.LogicalOr:
+		return i18n.T("%s or %s", d.term(args[0], op), d.term(args[1], op))
+	case op == operators.LogicalNot:
+		return d.fact(args[0], false)
+	case op == operators.In && isIdent(args[1], "outcomes"):
+		return i18n.T("a child case is %s", d.outcome(args[0]))
+	case slices.Contains(comparisons, op):
+		return d.comparison(args[0], op, args[1])
+	}
+	return d.fail()
+}
+
+func isAndOr(op string) bool { return op == operators.LogicalAnd || op == operators.LogicalOr }
 
 // term describes one side of the logical operator op. Words have no precedence, so a side that
 // is joined by the other operator is put in parentheses.
@@ -134,21 +145,30 @@ func (d *describer) term(e ast.Expr, op string) i18n.Text {
 
 // connective returns the logical operator that joins the description of e, or "" for none.
 func connective(e ast.Expr) string {
-	op, args := operator(e), operands(e)
-	switch {
-	case op == operators.LogicalAnd || op == operators.LogicalOr:
+	op := operator(e)
+	args := operands(e)
+
+	if isAndOr(op) {
 		if isPresenceTest(args[0], args[1]) {
 			return connective(args[1])
 		}
 		return op
-	case slices.Contains(comparisons, op) && operator(args[0]) == operators.Add:
-		if affirm, ok := asOccurrence(args[0], op, args[1]); ok && affirm {
-			return operators.LogicalOr
-		} else if ok {
-			return operators.LogicalAnd
-		}
 	}
-	return ""
+
+	// describer.happened words a sum of counts with "or" or "and", although e has neither.
+	comparesSum := slices.Contains(comparisons, op) && operator(args[0]) == operators.Add
+	if !comparesSum {
+		return ""
+	}
+	affirm, isOccurrence := asOccurrence(args[0], op, args[1])
+	switch {
+	case !isOccurrence:
+		return ""
+	case affirm:
+		return operators.LogicalOr
+	default:
+		return operators.LogicalAnd
+	}
 }
 
 // isPresenceTest reports whether e only tests with has() a field that next reads. Guards need
@@ -157,7 +177,9 @@ func isPresenceTest(e, next ast.Expr) bool {
 	if operator(e) == operators.LogicalNot {
 		e = operands(e)[0]
 	}
-	return e.Kind() == ast.SelectKind && e.AsSelect().IsTestOnly() && slices.Contains(mentionedFields(next), e.AsSelect().FieldName())
+
+	isHas := e.Kind() == ast.SelectKind && e.AsSelect().IsTestOnly()
+	return isHas && slices.Contains(mentionedFields(next), e.AsSelect().FieldName())
 }
 
 // fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
@@ -166,36 +188,44 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() != ast.SelectKind {
 		return d.fail()
 	}
-	s, kind := e.AsSelect(), "has"
-	if s.FieldName() == "overdue" && s.Operand().Kind() == ast.SelectKind {
-		s = s.Operand().AsSelect()
+
+	// In clocks.K.overdue, it is clocks.K that has a title.
+	selection := e.AsSelect()
+	if selection.FieldName() == "overdue" && selection.Operand().Kind() == ast.SelectKind {
+		selection = selection.Operand().AsSelect()
 	}
-	title, known := d.titles[s.Operand().AsIdent()+"."+s.FieldName()]
-	if !s.IsTestOnly() {
-		kind = s.Operand().AsIdent()
+	root := selection.Operand().AsIdent()
+	title, hasTitle := d.titles[root+"."+selection.FieldName()]
+
+	kind := root
+	if selection.IsTestOnly() {
+		kind = "has"
 	}
-	formats, ok := factFormats[kind]
+	formats, hasFormats := factFormats[kind]
+
 	switch {
-	case !known || !ok:
+	case !hasTitle || !hasFormats:
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)
-	case kind == "data":
+	case kind == "data": // the title of a boolean field is the whole clause
 		return lowerFirst(title)
 	}
 	return i18n.T(formats[0], title)
 }
 
 // quantifier describes all() or exists() over the outcomes of the children.
-func (d *describer) quantifier(l ast.ComprehensionExpr) i18n.Text {
-	op := operator(l.LoopStep()) // all() folds with &&, exists() with ||
-	if !isIdent(l.IterRange(), "outcomes") || op != operators.LogicalAnd && op != operators.LogicalOr {
+func (d *describer) quantifier(loop ast.ComprehensionExpr) i18n.Text {
+	// CEL expands all() into a loop whose step is "result && test", and exists() into one with "result || test".
+	op := operator(loop.LoopStep())
+	if !isIdent(loop.IterRange(), "outcomes") || !isAndOr(op) {
 		return d.fail()
 	}
-	test := operands(l.LoopStep())[1]
-	if operator(test) != operators.Equals || !isIdent(operands(test)[0], l.IterVar()) {
+	test := operands(loop.LoopStep())[1]
+	if operator(test) != operators.Equals || !isIdent(operands(test)[0], loop.IterVar()) {
 		return d.fail()
 	}
+
 	outcome := d.outcome(operands(test)[1])
 	if op == operators.LogicalAnd {
 		return i18n.T("every child case is %s", outcome)
@@ -212,14 +242,18 @@ func (d *describer) outcome(e ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
-	if child, field, ok := selectedChild(a); ok && field == "outcome" && op == operators.Equals {
-		return i18n.T("“%s” is %s", d.titles["children."+child], d.outcome(b))
+// comparison describes "left op right". The outcome of a child, and whether something has happened at all, have
+// phrases of their own.
+func (d *describer) comparison(left ast.Expr, op string, right ast.Expr) i18n.Text {
+	child, field, isChild := selectedChild(left)
+	if isChild && field == "outcome" && op == operators.Equals {
+		return i18n.T("“%s” is %s", d.titles["children."+child], d.outcome(right))
 	}
-	if affirm, ok := asOccurrence(a, op, b); ok {
-		return d.happened(a, affirm)
+
+	if affirm, ok := asOccurrence(left, op, right); ok {
+		return d.happened(left, affirm)
 	}
-	return i18n.T(comparisonFormats[op], d.operand(a, b), d.operand(b, a))
+	return i18n.T(comparisonFormats[op], d.operand(left, right), d.operand(right, left))
 }
 
 // asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".
@@ -238,10 +272,15 @@ func asOccurrence(count ast.Expr, op string, bound ast.Expr) (affirm, ok bool) {
 
 // isCount reports whether e is a count of visits or events, or a sum of such counts.
 func isCount(e ast.Expr) bool {
-	if e.Kind() == ast.CallKind {
-		return e.AsCall().FunctionName() == operators.Add && isCount(e.AsCall().Args()[0]) && isCount(e.AsCall().Args()[1])
+	switch e.Kind() {
+	case ast.CallKind:
+		terms := e.AsCall().Args()
+		return operator(e) == operators.Add && isCount(terms[0]) && isCount(terms[1])
+	case ast.SelectKind:
+		root := e.AsSelect().Operand()
+		return isIdent(root, "visits") || isIdent(root, "count")
 	}
-	return e.Kind() == ast.SelectKind && (isIdent(e.AsSelect().Operand(), "visits") || isIdent(e.AsSelect().Operand(), "count"))
+	return false
 }
 
 // happened affirms or denies that the counted thing happened. For a sum, it affirms any term
@@ -250,49 +289,64 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		return d.fact(e, affirm)
 	}
-	a := d.happened(operands(e)[0], affirm)
-	b := d.happened(operands(e)[1], affirm)
+
+	terms := operands(e)
+	left := d.happened(terms[0], affirm)
+	right := d.happened(terms[1], affirm)
 	if affirm {
-		return i18n.T("%s or %s", a, b)
+		return i18n.T("%s or %s", left, right)
 	}
-	return i18n.T("%s and %s", a, b)
+	return i18n.T("%s and %s", left, right)
 }
 
-// operand describes one side of a comparison. A literal is read as a value of the other side.
+// operand describes e, which is one side of a comparison. other is the other side.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
-	switch {
-	case e.Kind() == ast.LiteralKind:
-		value := fmt.Sprint(e.AsLiteral().Value())
-		if other.Kind() == ast.SelectKind {
-			n, isNumber := e.AsLiteral().Value().(int64)
-			switch f := d.def.field(other.AsSelect().FieldName()); {
-			case f == nil:
-			case f.Type == Enum:
-				return lowerFirst(f.ValueTitle(value))
-			case f.Type == Decimal && isNumber:
-				return i18n.Number(fromMillionths(n))
-			case f.Type == Money:
-				return i18n.Number(value)
-			}
-		}
-		return i18n.Verbatim(value)
-	case isCount(e):
+	if e.Kind() == ast.LiteralKind {
+		return d.literal(e, other)
+	}
+	if isCount(e) {
 		return i18n.T("the number of %s", d.counted(e, i18n.T(" and ")))
-	case e.Kind() == ast.SelectKind && isIdent(e.AsSelect().Operand(), "data"):
-		return lowerFirst(d.titles["data."+e.AsSelect().FieldName()])
+	}
+	if field, ok := selectedField(e, "data"); ok {
+		return lowerFirst(d.titles["data."+field])
 	}
 	return d.fail()
+}
+
+// literal describes the literal e as a value of other, the expression that it is compared with.
+func (d *describer) literal(e, other ast.Expr) i18n.Text {
+	value := e.AsLiteral().Value()
+	written := fmt.Sprint(value)
+	if other.Kind() != ast.SelectKind {
+		return i18n.Verbatim(written)
+	}
+
+	field := d.def.field(other.AsSelect().FieldName())
+	number, isNumber := value.(int64)
+	switch {
+	case field == nil:
+	case field.Type == Enum:
+		return lowerFirst(field.ValueTitle(written))
+	case field.Type == Decimal && isNumber: // checkDecimals has rewritten it in millionths
+		return i18n.Number(fromMillionths(number))
+	case field.Type == Money:
+		return i18n.Number(written)
+	}
+	return i18n.Verbatim(written)
 }
 
 // counted lists the things that e counts. last is the separator before the last term of a sum.
 func (d *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
 	if e.Kind() == ast.SelectKind {
-		title, known := d.titles[e.AsSelect().Operand().AsIdent()+"."+e.AsSelect().FieldName()]
+		selection := e.AsSelect()
+		title, known := d.titles[selection.Operand().AsIdent()+"."+selection.FieldName()]
 		if !known {
 			return d.fail()
 		}
 		return i18n.T("“%s”", title)
 	}
+
+	terms := e.AsCall().Args()
 	comma := i18n.T(", ")
-	return i18n.T("%s%s%s", d.counted(e.AsCall().Args()[0], comma), last, d.counted(e.AsCall().Args()[1], comma))
+	return i18n.T("%s%s%s", d.counted(terms[0], comma), last, d.counted(terms[1], comma))
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/gowebpki/jcs"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -40,7 +39,7 @@ func digest(domain string, form []byte) string {
 // Canonical returns the canonical form, whose hash is the rules hash. The package comment gives
 // its grammar.
 func (m *Machine) Canonical() []byte {
-	o := compact(object{
+	form := compact(object{
 		"language":  m.Language,
 		"procedure": m.Name,
 		"version":   m.Version,
@@ -51,17 +50,25 @@ func (m *Machine) Canonical() []byte {
 		"open":      m.Open.form(),
 		"states":    objectOf(m.States, func(s *State) (string, any) { return s.Name, s.form() }),
 	})
+
 	if m.Confidential {
-		o["confidential"] = true
+		form["confidential"] = true
 	}
-	if p := m.LoopPolicy; p != nil {
-		o["loop_policy"] = object{"at_most": p.AtMost}
+	if m.LoopPolicy != nil {
+		form["loop_policy"] = object{"at_most": m.LoopPolicy.AtMost}
 	}
-	return canonicalJSON(o)
+	return canonicalJSON(form)
 }
 
+// form returns the field's part of the canonical form, as the methods below do for their types.
 func (f Field) form() object {
-	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal, "from_parent": f.FromParent, "search": f.Search})
+	return compact(object{
+		"type":        f.Type,
+		"values":      sortedSet(f.Values),
+		"personal":    f.Personal,
+		"from_parent": f.FromParent,
+		"search":      f.Search,
+	})
 }
 
 func (k *Clock) form() object {
@@ -89,24 +96,27 @@ func (s *State) form() object {
 }
 
 func (c Child) form() object {
-	pair := func(p Pair) (string, any) { return p.To, p.From }
-	o := compact(object{
+	member := func(p Pair) (string, any) { return p.To, p.From }
+	form := compact(object{
 		"procedure": c.Procedure,
 		"at":        c.At,
 		"silence":   c.Silence,
 		"when":      c.When.source(),
-		"with":      objectOf(c.With, pair),
-		"returns":   objectOf(c.Returns, pair),
+		"with":      objectOf(c.With, member),
+		"returns":   objectOf(c.Returns, member),
 	})
+
 	if c.IsOpinion() {
-		o["follows"] = opinionTemplate
-		o["within"] = c.Within.form()
+		form["follows"] = opinionTemplate
+		form["within"] = c.Within.form()
 	}
-	return o
+	return form
 }
 
+// form returns the move's part of the canonical form. It omits the default values, which include a "by" that
+// names only the holder and the single branch of a plain stay.
 func (m *Move) form() object {
-	o := compact(object{
+	form := compact(object{
 		"not_by":  m.NotBy,
 		"when":    m.When.source(),
 		"needs":   mapSlice(m.Needs, Need.form),
@@ -114,22 +124,26 @@ func (m *Move) form() object {
 		"issues":  m.Issues,
 		"extends": objectOf(m.Extends, func(e Extension) (string, any) { return e.Clock, e.Limit.form() }),
 	})
+
 	if !slices.Equal(m.By, []string{ByHolder}) {
-		o.set("by", m.By)
+		form.set("by", m.By)
 	}
 	if m.After != nil {
-		o["after"] = m.After.form()
+		form["after"] = m.After.form()
 	}
 	if m.NoTakeBack {
-		o["take_back"] = false
+		form["take_back"] = false
 	}
 	if m.Suspends != nil {
-		o["suspends"] = m.Suspends.form()
+		form["suspends"] = m.Suspends.form()
 	}
-	if branches := mapSlice(m.Branches, Branch.form); len(branches) > 1 || len(branches[0]) > 0 {
-		o["branches"] = branches
+
+	branches := mapSlice(m.Branches, Branch.form)
+	isPlainStay := len(branches) == 1 && len(branches[0]) == 0
+	if !isPlainStay {
+		form["branches"] = branches
 	}
-	return o
+	return form
 }
 
 func (b Branch) form() object {
@@ -174,13 +188,14 @@ func (l Limit) form() object {
 	if l.IsRest {
 		return object{"rest": true}
 	}
-	o := object{"n": l.N, "unit": l.Unit.String()}
-	o.set("of", l.Of)
+
+	form := object{"n": l.N, "unit": l.Unit.String()}
+	form.set("of", l.Of)
 	if l.CutOff != 0 {
-		minutes := max(l.CutOff, 0)
-		o["cut"] = fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
+		minutes := max(l.CutOff, 0) // calendar.CutOffMidnight is negative
+		form["cut"] = fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
 	}
-	return o
+	return form
 }
 
 func (l GuardedLimit) form() object {
@@ -190,7 +205,8 @@ func (l GuardedLimit) form() object {
 }
 
 func (w Warning) form() object {
-	switch limit := (Limit{Limit: w.Limit}); {
+	limit := Limit{Limit: w.Limit}
+	switch {
 	case w.Percent != 0:
 		return object{"percent": w.Percent}
 	case w.After:
@@ -211,83 +227,92 @@ func (n Need) form() string {
 // follow the compiled form: the title of an event is under events, and the texts of a move of
 // everywhere are in each of its states.
 func (m *Machine) Texts() []byte {
-	o := object{}
-	text := func(path string, t i18n.Text) { o.set(path, t.String()) }
-	texts := func(path string, list []string) {
-		for i, s := range list {
-			o[indexPath(path, i)] = s
+	texts := object{}
+	texts.set("code", m.Code)
+	texts.set("level", m.Level)
+	texts.setText("title", m.Title)
+	m.Legal.addTexts(texts)
+	texts.setText("fee", m.Fee)
+	texts.setText("sector", m.Sector)
+
+	for _, role := range m.Roles {
+		texts.setText("roles."+role.Name, role.Title)
+	}
+	for _, doc := range m.Documents {
+		texts.setText("documents."+doc.Name, doc.Title)
+		texts.setItems("documents."+doc.Name+".result_of", doc.ResultOf)
+	}
+	for _, field := range m.Fields {
+		texts.setText("data."+field.Name, field.Title)
+		for _, value := range field.Values {
+			texts.setText("data."+field.Name+".values."+value, field.Titles[value])
 		}
 	}
-	o.set("code", m.Code)
-	o.set("level", m.Level)
-	text("title", m.Title)
-	o.set("legal.decision", m.Legal.Decision)
-	texts("legal.basis", m.Legal.Basis)
-	o.set("legal.source", m.Legal.Source)
-	date := func(path string, d calendar.Date) {
-		if d != 0 {
-			o.set(path, d.String())
-		}
+
+	for _, clock := range m.Clocks {
+		texts.setText("clocks."+clock.Name, clock.Title)
+		texts.setItems("clocks."+clock.Name+".basis", clock.Basis)
 	}
-	date("legal.from", m.Legal.From)
-	date("legal.to", m.Legal.To)
-	texts("legal.unverified", m.Legal.Unverified)
-	for _, d := range m.Legal.Differs {
-		text("legal.differs."+d.Name, d.Title)
+	for _, event := range m.Events {
+		texts.setText("events."+event.Name, event.Title)
 	}
-	text("fee", m.Fee)
-	text("sector", m.Sector)
-	for _, r := range m.Roles {
-		text("roles."+r.Name, r.Title)
-	}
-	for _, d := range m.Documents {
-		text("documents."+d.Name, d.Title)
-		texts("documents."+d.Name+".result_of", d.ResultOf)
-	}
-	for _, f := range m.Fields {
-		text("data."+f.Name, f.Title)
-		for _, v := range f.Values {
-			text("data."+f.Name+".values."+v, f.Titles[v])
-		}
-	}
-	for _, k := range m.Clocks {
-		text("clocks."+k.Name, k.Title)
-		texts("clocks."+k.Name+".basis", k.Basis)
-	}
-	for _, e := range m.Events {
-		text("events."+e.Name, e.Title)
-	}
-	text("open", m.Open.Title)
-	m.Open.addTexts("open", text)
+
+	texts.setText("open", m.Open.Title) // the opening is not among the events
+	m.Open.addTexts(texts, "open")
 	if m.LoopPolicy != nil {
-		text("loop_policy.refuse", m.LoopPolicy.Refuse)
+		texts.setText("loop_policy.refuse", m.LoopPolicy.Refuse)
 	}
-	for _, s := range m.States {
-		path := "states." + s.Name
-		if s.Title != s.Duty {
-			text(path, s.Title)
-		}
-		text(path+".duty", s.Duty)
-		text(path+".agency", s.Agency)
-		text(path+".within", s.Within.Reason)
-		o.set(path+".national_status", int(s.NationalStatus))
-		for _, c := range s.Opens {
-			o[path+".opens."+c.Name] = ""
-		}
-		for _, move := range s.Moves {
-			move.addTexts(path+".moves."+move.Event, text)
-		}
+	for _, state := range m.States {
+		state.addTexts(texts)
 	}
-	return canonicalJSON(o)
+	return canonicalJSON(texts)
 }
 
-// addTexts passes the texts of a move, other than its title, to add.
-func (m *Move) addTexts(path string, add func(string, i18n.Text)) {
-	if m.Suspends != nil {
-		add(path+".suspends", m.Suspends.Reason)
+// addTexts adds the legal basis to the object of [Machine.Texts].
+func (l Legal) addTexts(texts object) {
+	texts.set("legal.decision", l.Decision)
+	texts.setItems("legal.basis", l.Basis)
+	texts.set("legal.source", l.Source)
+
+	if l.From != 0 {
+		texts.set("legal.from", l.From.String())
 	}
-	for i, b := range m.Branches {
-		add(indexPath(path+".branches", i)+".refuse", b.Refuse)
+	if l.To != 0 {
+		texts.set("legal.to", l.To.String())
+	}
+
+	texts.setItems("legal.unverified", l.Unverified)
+	for _, rule := range l.Differs {
+		texts.setText("legal.differs."+rule.Name, rule.Title)
+	}
+}
+
+// addTexts adds the texts of a state and its moves to the object of [Machine.Texts].
+func (s *State) addTexts(texts object) {
+	path := "states." + s.Name
+	if s.Title != s.Duty { // the duty is the default title
+		texts.setText(path, s.Title)
+	}
+	texts.setText(path+".duty", s.Duty)
+	texts.setText(path+".agency", s.Agency)
+	texts.setText(path+".within", s.Within.Reason)
+	texts.set(path+".national_status", int(s.NationalStatus))
+
+	for _, child := range s.Opens {
+		texts[path+".opens."+child.Name] = "" // a child has no title: people read its name
+	}
+	for _, move := range s.Moves {
+		move.addTexts(texts, path+".moves."+move.Event)
+	}
+}
+
+// addTexts adds the texts of the move at path, other than its title, to the object of [Machine.Texts].
+func (m *Move) addTexts(texts object, path string) {
+	if m.Suspends != nil {
+		texts.setText(path+".suspends", m.Suspends.Reason)
+	}
+	for i, branch := range m.Branches {
+		texts.setText(indexPath(path+".branches", i)+".refuse", branch.Refuse)
 	}
 }
 
@@ -317,6 +342,16 @@ func (o object) set(key string, value any) {
 	}
 }
 
+// setText adds a text in both its languages, unless it is empty.
+func (o object) setText(path string, text i18n.Text) { o.set(path, text.String()) }
+
+// setItems adds one member for each item of the list at path.
+func (o object) setItems(path string, list []string) {
+	for i, item := range list {
+		o[indexPath(path, i)] = item
+	}
+}
+
 // isDefault reports whether value is zero, false or empty.
 func isDefault(value any) bool {
 	v := reflect.ValueOf(value)
@@ -329,13 +364,14 @@ func isDefault(value any) bool {
 // canonicalJSON encodes o according to RFC 8785.
 func canonicalJSON(o object) []byte {
 	const failure = "procedure: the canonical form cannot be encoded as JSON: "
-	b, err := json.Marshal(o)
+	encoded, err := json.Marshal(o)
 	if err != nil {
 		panic(failure + err.Error())
 	}
-	b, err = jcs.Transform(b)
+
+	canonical, err := jcs.Transform(encoded)
 	if err != nil {
 		panic(failure + err.Error())
 	}
-	return b
+	return canonical
 }

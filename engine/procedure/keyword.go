@@ -81,12 +81,18 @@ type IssuedDocument string
 
 // The documents a move can issue, with their Vietnamese names.
 const (
-	Receipt           IssuedDocument = "receipt"            // the receipt, with the date for the result (giấy tiếp nhận hồ sơ và hẹn trả kết quả)
-	SupplementRequest IssuedDocument = "supplement_request" // a request for missing documents (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ)
-	Refusal           IssuedDocument = "refusal"            // a written refusal (phiếu hoặc văn bản từ chối)
-	Apology           IssuedDocument = "apology"            // an apology, with a new date (phiếu xin lỗi và hẹn lại ngày trả kết quả)
-	Notice            IssuedDocument = "notice"             // a legal notice (thông báo)
-	Result            IssuedDocument = "result"             // the result itself (kết quả)
+	// Receipt is the receipt, with the date for the result (giấy tiếp nhận hồ sơ và hẹn trả kết quả).
+	Receipt IssuedDocument = "receipt"
+	// SupplementRequest is a request for missing documents (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ).
+	SupplementRequest IssuedDocument = "supplement_request"
+	// Refusal is a written refusal (phiếu hoặc văn bản từ chối).
+	Refusal IssuedDocument = "refusal"
+	// Apology is an apology, with a new date (phiếu xin lỗi và hẹn lại ngày trả kết quả).
+	Apology IssuedDocument = "apology"
+	// Notice is a legal notice (thông báo).
+	Notice IssuedDocument = "notice"
+	// Result is the result itself (kết quả).
+	Result IssuedDocument = "result"
 )
 
 // IsAttachment reports whether d is none of the constants. It then names a declared document, whose attachment

@@ -34,20 +34,22 @@ func (l Limit) IsShare() bool { return l.Of != 0 || l.IsRest }
 // 30 days. It is 0 for an "until" limit and for the rest of the total. The templates use it, so it must never
 // change.
 func (l Limit) OfficeMinutes() int64 {
-	switch n := min(l.N, 1<<30); l.Unit {
+	count := min(l.N, 1<<30) // capped, so that the products fit in 64 bits
+	switch l.Unit {
 	case calendar.WorkingMinute:
-		return n
+		return count
 	case calendar.Minute:
-		return n / 3
+		return count / 3 // 8 of 24 hours
 	case calendar.SameDay, calendar.WorkingDay, calendar.Day:
-		return max(n, 1) * officeDay
+		return max(count, 1) * officeDay
 	case calendar.Month:
-		return n * 30 * officeDay
+		return count * 30 * officeDay
 	}
 	return 0
 }
 
-// PublishedMinutes returns the working minutes of a share before it shrinks. A row without a time has those of the total.
+// PublishedMinutes returns the working minutes of a share before it shrinks. A row without a time has those of
+// the total.
 func (l Limit) PublishedMinutes(total Limit) int64 {
 	if l.IsRest {
 		return total.OfficeMinutes()
@@ -73,12 +75,13 @@ func (l Limit) String() string {
 // Text formats the limit for people. A share is shown with its published time, and 36 working hours also as the 4.5
 // working days that tables write.
 func (l Limit) Text() i18n.Text {
+	endsInHalfDay := l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2
 	switch {
 	case l.Until != "":
 		return i18n.T("until %s", l.Until)
 	case l.IsRest:
 		return i18n.T("rest of the total")
-	case l.Of == 0 && l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2:
+	case l.Of == 0 && endsInHalfDay:
 		return i18n.T("%d.5 working days (%d hours)", l.N/officeDay, l.N/60)
 	}
 	return l.Limit.Text()
@@ -112,24 +115,33 @@ type GuardedLimit struct {
 // Text describes the allowance for people: each limit with its condition, or the reason why
 // there is none.
 func (a Allowance) Text() i18n.Text {
-	t := a.Reason
-	for i, l := range a.Limits {
-		one := l.Limit.Text()
-		if !l.UntilTitle.IsZero() {
-			one = i18n.T("until “%s”", l.UntilTitle)
+	text := a.Reason
+	for i, guarded := range a.Limits {
+		item := guarded.Limit.Text()
+		if !guarded.UntilTitle.IsZero() {
+			item = i18n.T("until “%s”", guarded.UntilTitle)
 		}
+
 		switch {
-		case l.When != nil:
-			one = i18n.T("%s if %s", one, l.When.Text())
+		case guarded.When != nil:
+			item = i18n.T("%s if %s", item, guarded.When.Text())
 		case i > 0:
-			one = i18n.T("otherwise: %s", one)
+			item = i18n.T("otherwise: %s", item)
 		}
-		if i > 0 {
-			one = i18n.T("%s; %s", t, one)
+
+		if i == 0 {
+			text = item
+		} else {
+			text = i18n.T("%s; %s", text, item)
 		}
-		t = one
 	}
-	return t
+	return text
+}
+
+// reads reports whether one of the limits is chosen by a field, or lasts until its value.
+func (a Allowance) reads(field string) bool {
+	readsField := func(l GuardedLimit) bool { return l.When.Reads(field) || l.Limit.Until == field }
+	return slices.ContainsFunc(a.Limits, readsField)
 }
 
 // Warning is given at Percent of an allowance, or Limit before its due time, or Limit after it if
@@ -143,18 +155,23 @@ type Warning struct {
 // sortedWarnings returns a sorted copy without repeats: warnings before due, then those after,
 // then percentages.
 func sortedWarnings(warnings []Warning) []Warning {
-	out := slices.Clone(warnings)
-	slices.SortFunc(out, func(a, b Warning) int {
-		after := func(w Warning) int {
-			if w.After {
-				return 1
-			}
-			return 0
+	afterDue := func(w Warning) int {
+		if w.After {
+			return 1
 		}
-		return cmp.Or(cmp.Compare(a.Percent, b.Percent), cmp.Compare(after(a), after(b)),
-			cmp.Compare(a.Limit.Unit, b.Limit.Unit), cmp.Compare(a.Limit.N, b.Limit.N))
+		return 0
+	}
+
+	sorted := slices.Clone(warnings)
+	slices.SortFunc(sorted, func(a, b Warning) int {
+		return cmp.Or(
+			cmp.Compare(a.Percent, b.Percent), // 0 for a warning with a limit
+			cmp.Compare(afterDue(a), afterDue(b)),
+			cmp.Compare(a.Limit.Unit, b.Limit.Unit),
+			cmp.Compare(a.Limit.N, b.Limit.N),
+		)
 	})
-	return slices.Compact(out)
+	return slices.Compact(sorted)
 }
 
 // TriggerKind is the kind of event that an automatic move waits for.
@@ -191,11 +208,11 @@ func (t *Trigger) Text() i18n.Text {
 	case TriggerSupplied:
 		return i18n.T("when all requested documents have been supplied")
 	}
-	if f := t.Limit.Until; f != "" {
-		return i18n.T("when %s has passed", f)
+
+	if t.Limit.Until != "" {
+		return i18n.T("when %s has passed", t.Limit.Until)
 	}
-	l := t.Limit.Text()
-	return i18n.T("after %s", l)
+	return i18n.T("after %s", t.Limit.Text())
 }
 
 // Extension is the most that a move may add to a clock or to VisitClock.

@@ -10,24 +10,43 @@ import (
 // Machine is a compiled procedure. It is read-only and safe for concurrent use. Lists are
 // sorted by name unless noted otherwise, so that no decision depends on the order of the file.
 type Machine struct {
-	Language   int
-	Name       string
-	Version    int
-	Code       string
-	Level      string // of the administration that decides its cases; "" if the file does not say
-	Title      i18n.Text
-	Legal      Legal
-	Fee        i18n.Text
-	Sector     i18n.Text // the field of work under which reports count its cases; zero if the file does not say
-	Roles      []Named
-	Documents  []Document
-	Fields     []Field
-	Clocks     []*Clock
-	Events     []Named // the events of all states
-	Open       *Move   // opens a case; its Event is OpenEvent
+	// Language is the version of the file format, which is always 1.
+	Language int
+	// Name identifies the procedure in its catalogue.
+	Name string
+	// Version counts from 1. A published version never gets other rules.
+	Version int
+	// Code is the procedure's official code, or "". Several are joined by ", ".
+	Code string
+	// Level is that of the administration that decides its cases, or "" if the file does not say.
+	Level string
+	// Title is the name that people see.
+	Title i18n.Text
+	// Legal is the legal basis, with the dates on which these rules apply.
+	Legal Legal
+	// Fee describes the fee in words. It is zero if the file does not say.
+	Fee i18n.Text
+	// Sector is the field of work under which reports count its cases. It is zero if the file does not say.
+	Sector i18n.Text
+
+	// Roles are the roles that own states and make moves. Each district binds them to its own units.
+	Roles []Named
+	// Documents are those that a move may need or issue.
+	Documents []Document
+	// Fields are the declared data fields. They omit the contact fields that [Machine.Field] also finds.
+	Fields []Field
+	// Clocks are the time limits of the whole case.
+	Clocks []*Clock
+	// Events are the events of all states, with their titles.
+	Events []Named
+	// Open is the move that opens a case. Its Event is OpenEvent.
+	Open *Move
+	// LoopPolicy bounds the returns between two units. It is nil if the file has none.
 	LoopPolicy *LoopPolicy
-	States     []*State
-	Opinions   []*Machine // the procedures that are derived from its opinions
+	// States holds both the open and the final states.
+	States []*State
+	// Opinions are the procedures that are derived from the opinions which its states ask for.
+	Opinions []*Machine
 
 	// Confidential hides a case from everybody who does not work on it, whatever their rank.
 	Confidential bool
@@ -145,14 +164,19 @@ func (m *Machine) Clock(name string) *Clock {
 // Field returns the field with this name, or nil. It also finds the contact fields that the
 // opening accepts.
 func (m *Machine) Field(name string) *Field {
-	match := func(f Field) bool { return f.Name == name }
-	if i := slices.IndexFunc(m.Fields, match); i >= 0 {
+	hasName := func(f Field) bool { return f.Name == name }
+	if i := slices.IndexFunc(m.Fields, hasName); i >= 0 {
 		return &m.Fields[i]
 	}
-	if i := slices.IndexFunc(ContactFields, match); i >= 0 && m.Open != nil && slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
-		return &ContactFields[i]
+
+	i := slices.IndexFunc(ContactFields, hasName)
+	if i < 0 || m.Open == nil {
+		return nil
 	}
-	return nil
+	if !slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
+		return nil
+	}
+	return &ContactFields[i]
 }
 
 // Document returns the document with this name, or nil.
@@ -176,14 +200,16 @@ func (m *Machine) Event(name string) *Named { return findNamed(m.Events, name) }
 // open state. The result is nil if there is no such move or more than one.
 func (m *Machine) SupplementMove(s *State) *Move {
 	var found *Move
-	for _, mv := range s.Moves {
-		if mv.Automatic() && mv.After.Kind != TriggerSupplied || m.NextOpenState(mv) == nil {
+	for _, move := range s.Moves {
+		hasOtherTrigger := move.Automatic() && move.After.Kind != TriggerSupplied
+		if hasOtherTrigger || m.NextOpenState(move) == nil {
 			continue
 		}
+
 		if found != nil {
 			return nil
 		}
-		found = mv
+		found = move
 	}
 	return found
 }
@@ -201,19 +227,47 @@ func (m *Machine) NextOpenState(mv *Move) *State {
 // Reads reports whether a guard or a limit reads a field, or may do so in a child case that is
 // given its value.
 func (m *Machine) Reads(field string) bool {
-	inLimit := func(l GuardedLimit) bool { return l.When.Reads(field) || l.Limit.Until == field }
-	inMove := func(mv *Move) bool {
-		return mv.When.Reads(field) || slices.ContainsFunc(mv.Branches, func(b Branch) bool { return b.When.Reads(field) }) ||
-			mv.After != nil && mv.After.Limit.Until == field || mv.Suspends != nil && mv.Suspends.Limit.Until == field
+	if m.Open.reads(field) {
+		return true
 	}
-	inChild := func(c Child) bool {
-		f := m.Field(field) // the value of a personal field is hidden from guards and limits
-		return c.When.Reads(field) || f != nil && !f.Personal && slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == field })
+	if slices.ContainsFunc(m.Clocks, func(clock *Clock) bool { return clock.Within.reads(field) }) {
+		return true
 	}
-	return inMove(m.Open) || slices.ContainsFunc(m.Clocks, func(c *Clock) bool { return slices.ContainsFunc(c.Within.Limits, inLimit) }) ||
-		slices.ContainsFunc(m.States, func(s *State) bool {
-			return slices.ContainsFunc(s.Within.Limits, inLimit) || slices.ContainsFunc(s.Moves, inMove) || slices.ContainsFunc(s.Opens, inChild)
-		})
+
+	moveReads := func(move *Move) bool { return move.reads(field) }
+	childReads := func(child Child) bool { return m.childReads(&child, field) }
+	return slices.ContainsFunc(m.States, func(state *State) bool {
+		return state.Within.reads(field) ||
+			slices.ContainsFunc(state.Moves, moveReads) ||
+			slices.ContainsFunc(state.Opens, childReads)
+	})
+}
+
+// childReads reports whether the guard of a child reads a field, or the child is given a value that it may read.
+func (m *Machine) childReads(child *Child, name string) bool {
+	if child.When.Reads(name) {
+		return true
+	}
+
+	// The value of a personal field is hidden from guards and limits.
+	field := m.Field(name)
+	return field != nil && !field.Personal && child.isGiven(name)
+}
+
+// isGiven reports whether the parent passes its field or document with this name to the child.
+func (c *Child) isGiven(name string) bool {
+	return slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == name })
+}
+
+// reads reports whether a guard, the trigger or the suspension of the move reads a field.
+func (m *Move) reads(field string) bool {
+	if m.When.Reads(field) || slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.When.Reads(field) }) {
+		return true
+	}
+
+	triggerReads := m.After != nil && m.After.Limit.Until == field
+	suspensionReads := m.Suspends != nil && m.Suspends.Limit.Until == field
+	return triggerReads || suspensionReads
 }
 
 // movesIssuing returns the moves of all states that can issue doc.
@@ -240,16 +294,17 @@ type transition struct {
 func (m *Machine) transitions() []transition {
 	var all []transition
 	add := func(from string, move *Move) {
-		for i, b := range move.Branches {
-			if b.Refuse.IsZero() {
-				all = append(all, transition{from, cmp.Or(b.To, from), move, i})
+		for i, branch := range move.Branches {
+			if branch.Refuse.IsZero() {
+				all = append(all, transition{from: from, to: cmp.Or(branch.To, from), move: move, branch: i})
 			}
 		}
 	}
+
 	add("", m.Open)
-	for _, s := range m.States {
-		for _, move := range s.Moves {
-			add(s.Name, move)
+	for _, state := range m.States {
+		for _, move := range state.Moves {
+			add(state.Name, move)
 		}
 	}
 	return all
@@ -295,10 +350,14 @@ func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }
 // be able to open it, and it must be neither confidential nor an internal task. An internal task has no applicant who
 // files or is waited for, issues no receipt, and is not opened by a role with one of the usual names of the front desk.
 func (m *Machine) IsReceivedAnywhere() bool {
-	if m.Confidential || !slices.ContainsFunc(m.Open.By, func(by string) bool { return m.Role(by) != nil }) {
+	isRole := func(by string) bool { return m.Role(by) != nil }
+	if m.Confidential || !slices.ContainsFunc(m.Open.By, isRole) {
 		return false
 	}
-	isCounter := func(by string) bool { return by == ByApplicant || by == "one_stop" || by == "desk" }
+
+	isApplicantOrDesk := func(by string) bool { return by == ByApplicant || by == "one_stop" || by == "desk" }
 	waitsForApplicant := func(s *State) bool { return s.WaitsFor == WaitsForApplicant }
-	return slices.ContainsFunc(m.Open.By, isCounter) || len(m.movesIssuing(Receipt)) > 0 || slices.ContainsFunc(m.States, waitsForApplicant)
+	return slices.ContainsFunc(m.Open.By, isApplicantOrDesk) ||
+		len(m.movesIssuing(Receipt)) > 0 ||
+		slices.ContainsFunc(m.States, waitsForApplicant)
 }

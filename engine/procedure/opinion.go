@@ -70,42 +70,62 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 	return lookup(o.Procedure)
 }
 
-// deriveOpinion fills in the template. The dates of the parent's rules are left out, because a case that has
-// outlived them must still be able to ask.
+// deriveOpinion returns the procedure of an opinion that d asks for, by filling in the template. The dates of the
+// parent's rules are left out, because a case that has outlived them must still be able to ask.
 //
 //i18n:keep stored
-func (d *Definition) deriveOpinion(o *ChildDef) *Definition {
-	role := Named{o.At, i18n.Verbatim(o.At)}
-	if declared := findNamed(d.Roles, o.At); declared != nil {
+func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
+	role := Named{Name: child.At, Title: i18n.Verbatim(child.At)}
+	if declared := findNamed(d.Roles, child.At); declared != nil {
 		role = *declared
 	}
-	title := i18n.Text{
-		VI: "Ý kiến của " + role.Title.VI + " về «" + d.Title.VI + "»",
-		EN: "Opinion of «" + role.Title.EN + "» on «" + d.Title.EN + "»",
+
+	within := AllowanceDef{Limits: []LimitDef{{Limit: child.Within}}}
+	clock := ClockDef{
+		Name:   "answer",
+		Title:  i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"},
+		Basis:  d.Legal.Basis,
+		Within: within,
 	}
-	within := AllowanceDef{Limits: []LimitDef{{Limit: o.Within}}}
-	clock := ClockDef{Name: "answer", Title: i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"}, Basis: d.Legal.Basis, Within: within}
 	if allowsPercent(within.Limits) {
 		clock.WarnAt = []Warning{{Percent: 75}}
 	}
+
 	opinion := &Definition{
-		Language:     d.Language,
-		Name:         opinionName(d.Name, o.Name),
-		Version:      d.Version,
-		Title:        title,
-		Legal:        Legal{Basis: d.Legal.Basis, Decision: d.Legal.Decision, Source: d.Legal.Source, Unverified: d.Legal.Unverified},
+		Language: d.Language,
+		Name:     opinionName(d.Name, child.Name),
+		Version:  d.Version,
+		Title: i18n.Text{
+			VI: "Ý kiến của " + role.Title.VI + " về «" + d.Title.VI + "»",
+			EN: "Opinion of «" + role.Title.EN + "» on «" + d.Title.EN + "»",
+		},
+		Legal: Legal{
+			Basis:      d.Legal.Basis,
+			Decision:   d.Legal.Decision,
+			Source:     d.Legal.Source,
+			Unverified: d.Legal.Unverified,
+		},
 		Sector:       d.Sector,
 		Confidential: d.Confidential,
 		Roles:        []Named{role},
-		Documents:    []Document{{Name: opinionDocument, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}}},
-		Clocks:       []ClockDef{clock},
-		Open:         &MoveDef{Title: i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"}, By: []string{ByParent}, To: "asked"},
-		States:       opinionStates(o, within),
+		Documents: []Document{
+			{Name: opinionDocument, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}},
+		},
+		Clocks: []ClockDef{clock},
+		Open: &MoveDef{
+			Title: i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"},
+			By:    []string{ByParent},
+			To:    "asked",
+		},
+		States: opinionStates(child, within),
 	}
-	for _, p := range o.With {
-		opinion.declarePassed(d, p)
+	for _, pair := range child.With {
+		opinion.declarePassed(d, pair)
 	}
-	if !slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 }) {
+
+	// The opinion keeps the template's national statuses only if its parent has some.
+	parentHasStatuses := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 })
+	if !parentHasStatuses {
 		for i := range opinion.States {
 			opinion.States[i].NationalStatus = 0
 		}
@@ -113,69 +133,113 @@ func (d *Definition) deriveOpinion(o *ChildDef) *Definition {
 	return opinion
 }
 
+// opinionStates returns the states of the template: one in which the office is asked, and one for each way to end.
+//
 //i18n:keep stored
-func opinionStates(o *ChildDef, within AllowanceDef) []StateDef {
+func opinionStates(child *ChildDef, within AllowanceDef) []StateDef {
 	written := Need{Name: opinionDocument, Optional: true}
 	asked := StateDef{
-		Name: "asked", Owner: o.At, Duty: i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"}, Within: within, NationalStatus: 4,
+		Name:           "asked",
+		Owner:          child.At,
+		Duty:           i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"},
+		Within:         within,
+		NationalStatus: 4,
 		Moves: []MoveDef{
-			{Event: "agree", Title: i18n.Text{VI: "Đồng ý", EN: "Agree"}, Needs: []Need{written}, To: "agreed"},
-			{Event: "object", Title: i18n.Text{VI: "Không đồng ý", EN: "Object"}, Needs: []Need{{Name: NeedReason}, written}, To: "objected"},
-			{Event: "recall", Title: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"}, By: []string{ByParent}, To: "recalled"},
+			{
+				Event: "agree",
+				Title: i18n.Text{VI: "Đồng ý", EN: "Agree"},
+				Needs: []Need{written},
+				To:    "agreed",
+			},
+			{
+				Event: "object",
+				Title: i18n.Text{VI: "Không đồng ý", EN: "Object"},
+				Needs: []Need{{Name: NeedReason}, written},
+				To:    "objected",
+			},
+			{
+				Event: "recall",
+				Title: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"},
+				By:    []string{ByParent},
+				To:    "recalled",
+			},
 		},
 	}
+
 	ends := []StateDef{
 		{Name: "agreed", Title: i18n.Text{VI: "Đã đồng ý", EN: "Agreed"}, Outcome: Done, NationalStatus: 10},
 		{Name: "objected", Title: i18n.Text{VI: "Không đồng ý", EN: "Objected"}, Outcome: Refused, NationalStatus: 8},
 		{Name: "recalled", Title: i18n.Text{VI: "Đã thu hồi", EN: "Recalled"}, Outcome: Cancelled, NationalStatus: 8},
 	}
-	if o.Silence == silenceAgrees {
-		silence := MoveDef{Event: "silence", Title: i18n.Text{VI: "Hết hạn không trả lời, coi như đồng ý", EN: "Silence is agreement"}, After: &Trigger{Kind: TriggerExpiry}, To: "silent"}
-		asked.Moves = append(asked.Moves, silence)
-		ends = append(ends, StateDef{Name: "silent", Title: i18n.Text{VI: "Coi như đồng ý vì không trả lời", EN: "Agreed by silence"}, Outcome: Done, NationalStatus: 10})
+
+	if child.Silence == silenceAgrees {
+		asked.Moves = append(asked.Moves, MoveDef{
+			Event: "silence",
+			Title: i18n.Text{VI: "Hết hạn không trả lời, coi như đồng ý", EN: "Silence is agreement"},
+			After: &Trigger{Kind: TriggerExpiry},
+			To:    "silent",
+		})
+		ends = append(ends, StateDef{
+			Name:           "silent",
+			Title:          i18n.Text{VI: "Coi như đồng ý vì không trả lời", EN: "Agreed by silence"},
+			Outcome:        Done,
+			NationalStatus: 10,
+		})
 	}
 	return append([]StateDef{asked}, ends...)
 }
 
 // declarePassed declares a document or field that the parent passes to an opinion. The opening does not require it,
 // so a value that the parent lacks cannot keep the office from being asked.
-func (d *Definition) declarePassed(parent *Definition, p Pair) {
-	if f := parent.field(p.From); f != nil {
-		d.Data = append(d.Data, Field{Name: p.To, Title: f.Title, Type: f.Type, Values: f.Values, Titles: f.Titles, Personal: f.Personal})
+func (d *Definition) declarePassed(parent *Definition, pair Pair) {
+	if field := parent.field(pair.From); field != nil {
+		d.Data = append(d.Data, Field{
+			Name:     pair.To,
+			Title:    field.Title,
+			Type:     field.Type,
+			Values:   field.Values,
+			Titles:   field.Titles,
+			Personal: field.Personal,
+		})
 	}
-	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == p.From }); doc != nil {
-		d.Documents = append(d.Documents, Document{Name: p.To, Title: doc.Title})
+	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == pair.From }); doc != nil {
+		d.Documents = append(d.Documents, Document{Name: pair.To, Title: doc.Title})
 	}
-	d.Open.Needs = append(d.Open.Needs, Need{Name: p.To, Optional: true})
+
+	d.Open.Needs = append(d.Open.Needs, Need{Name: pair.To, Optional: true})
 }
 
 // checkOpinion checks the declaration of a child without a procedure.
-func (c *compiler) checkOpinion(path string, o *ChildDef) {
-	isMissing := func(key string, isGiven bool) bool { return !isGiven && !c.isUnreadable(path+"."+key) }
-	hasLimit := o.Within != Limit{}
+func (c *compiler) checkOpinion(path string, child *ChildDef) {
+	hasLimit := child.Within != Limit{}
 	switch {
-	case isMissing("at", o.At != "") || isMissing("within", hasLimit):
+	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", hasLimit):
 		c.fault("C34 incomplete", path)
-	case len(o.Returns) > 0:
+	case len(child.Returns) > 0:
 		c.fault("C34 opinion", path+".returns")
-	case !o.asksLike(c.def.child(o.Name)):
-		c.fault("C34 differs", path, o.Name)
+	case !child.asksLike(c.def.child(child.Name)): // the procedure is derived from the first declaration
+		c.fault("C34 differs", path, child.Name)
 	}
-	if o.Within.Until != "" {
-		c.fault("C04", path+".within", o.Within.String(), wantLimit)
+
+	if child.Within.Until != "" {
+		c.fault("C04", path+".within", child.Within.String(), wantLimit)
 	} else if hasLimit {
-		c.checkLimit(path+".within", o.Within)
+		c.checkLimit(path+".within", child.Within)
 	}
-	if o.Silence != "" {
-		checkOneOf(c, path+".silence", o.Silence, []string{silenceAgrees})
+	if child.Silence != "" {
+		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
-	for i, p := range o.With {
-		at := path + ".with." + p.To
-		c.checkSlug(at, p.To, "_")
-		c.checkNeed(at, p.From)
-		if slices.Contains([]string{opinionDocument, NeedReason, NeedLacks}, p.To) {
+
+	// Each pair declares a name in the derived procedure, so the rules for names apply to it.
+	for i, pair := range child.With {
+		at := path + ".with." + pair.To
+		c.checkSlug(at, pair.To, "_")
+		c.checkNeed(at, pair.From)
+
+		switch {
+		case slices.Contains([]string{opinionDocument, NeedReason, NeedLacks}, pair.To):
 			c.fault("C10 reserved", at)
-		} else if slices.ContainsFunc(o.With[:i], func(q Pair) bool { return q.To == p.To }) {
+		case fillsName(child.With[:i], pair.To):
 			c.fault("C10", at)
 		}
 	}
@@ -183,28 +247,33 @@ func (c *compiler) checkOpinion(path string, o *ChildDef) {
 
 // asksLike reports whether two declarations of an opinion yield the same procedure. Their guards may differ.
 func (o *ChildDef) asksLike(other *ChildDef) bool {
-	return o.At == other.At && o.Silence == other.Silence && normaliseLimit(o.Within) == normaliseLimit(other.Within) &&
+	return o.At == other.At &&
+		o.Silence == other.Silence &&
+		normaliseLimit(o.Within) == normaliseLimit(other.Within) &&
 		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
 }
 
 // buildOpinions compiles the derived procedures of a definition that has no errors. checkOpinion should have found
 // whatever could be wrong with them; anything else is reported at the declaration.
 func (c *compiler) buildOpinions() {
-	for _, s := range c.m.States {
-		for _, o := range s.Opens {
-			if !o.IsOpinion() || c.m.Opinion(o.Name) != nil {
+	for _, state := range c.m.States {
+		for _, child := range state.Opens {
+			// Several states may ask for the same opinion, which is compiled once.
+			if !child.IsOpinion() || c.m.Opinion(child.Name) != nil {
 				continue
 			}
-			derived := &compiler{def: c.def.Opinion(o.Name), children: c.children, isDerived: true}
+
+			derived := &compiler{def: c.def.Opinion(child.Name), children: c.children, isDerived: true}
 			opinion, faults := derived.compile()
-			for _, f := range faults {
-				f.Path = "states." + s.Name + ".opens." + o.Name
-				c.add(f)
+			for _, fault := range faults {
+				fault.Path = "states." + state.Name + ".opens." + child.Name
+				c.add(fault)
 			}
 			if opinion != nil {
 				c.m.Opinions = append(c.m.Opinions, opinion)
 			}
 		}
 	}
+
 	c.m.Opinions = sortedByName(c.m.Opinions, func(m *Machine) string { return m.Name })
 }

@@ -6,20 +6,24 @@ import "slices"
 // mayMake accepts. Guards are ignored.
 func (m *Machine) LeadsTo(state string, mayMake func(from *State, move *Move) bool) bool {
 	g := newGraph(m)
-	reached := g.reach(g.starts(), func(e edge) bool { return mayMake(g.states[e.from], e.move) })
-	i := slices.Index(m.States, m.State(state))
-	return i >= 0 && reached[i]
+	isAllowed := func(e edge) bool { return mayMake(g.states[e.from], e.move) }
+	reached := g.reach(g.starts(), isAllowed)
+
+	target := slices.Index(m.States, m.State(state))
+	return target >= 0 && reached[target]
 }
 
 // Ahead returns the states that a case can reach from the given state, including that state, by
 // making only the moves that mayMake accepts and without being sent back. Guards are ignored.
 func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool) (ahead []*State) {
-	i := slices.Index(m.States, m.State(state))
-	if i < 0 {
+	start := slices.Index(m.States, m.State(state))
+	if start < 0 {
 		return nil
 	}
+
 	g := newGraph(m)
-	for s, isReached := range g.reach([]int{i}, func(e edge) bool { return !e.branch.SendsBack && mayMake(g.states[e.from], e.move) }) {
+	isAllowed := func(e edge) bool { return !e.branch.SendsBack && mayMake(g.states[e.from], e.move) }
+	for s, isReached := range g.reach([]int{start}, isAllowed) {
 		if isReached {
 			ahead = append(ahead, g.states[s])
 		}
@@ -35,7 +39,9 @@ func (m *Machine) IsOnward(from *State, move *Move, b *Branch) bool {
 	if to == nil || b.SendsBack || asksForDocuments(move, b) {
 		return false
 	}
-	if from != nil && !m.LeadsToResult(from.Name) {
+
+	isBeingRefused := from != nil && !m.LeadsToResult(from.Name)
+	if isBeingRefused {
 		return !to.Final() || to.Outcome == Refused
 	}
 	return m.LeadsToResult(to.Name)
@@ -53,30 +59,49 @@ func (m *Machine) LeadsToResult(state string) bool {
 	return m.leadsToResult(m.State(state), map[string]bool{})
 }
 
-// leadsToResult searches from s. seen holds the states that were tried. Every list of options needs the answer, so the
-// search does not build the graph as Ahead does.
-func (m *Machine) leadsToResult(s *State, seen map[string]bool) bool {
-	if s == nil || seen[s.Name] {
+// leadsToResult searches from state. seen holds the states that were tried. Every list of options needs the answer,
+// so the search does not build the graph as Ahead does.
+func (m *Machine) leadsToResult(state *State, seen map[string]bool) bool {
+	if state == nil || seen[state.Name] {
 		return false
 	}
-	seen[s.Name] = true
-	return s.Outcome == Done || slices.ContainsFunc(s.Moves, func(move *Move) bool {
-		return slices.ContainsFunc(move.Branches, func(b Branch) bool { return !b.SendsBack && m.leadsToResult(m.State(b.To), seen) })
-	})
+	seen[state.Name] = true
+	if state.Outcome == Done {
+		return true
+	}
+
+	for _, move := range state.Moves {
+		for _, branch := range move.Branches {
+			if !branch.SendsBack && m.leadsToResult(m.State(branch.To), seen) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Assumes returns the fields and documents that every path to a state provides, and that a
 // condition, a limit or a child case relies on. They are sorted.
 func (m *Machine) Assumes(state string) []string {
-	i := slices.Index(m.States, m.State(state))
-	if i < 0 {
+	s := slices.Index(m.States, m.State(state))
+	if s < 0 {
 		return nil
 	}
-	names := slices.DeleteFunc(slices.Sorted(slices.Values(newGraph(m).knownNames()[i])), func(name string) bool {
-		isPassed := func(c Child) bool { return slices.ContainsFunc(c.With, func(p Pair) bool { return p.From == name }) }
-		return !m.Reads(name) && !slices.ContainsFunc(m.States, func(s *State) bool { return slices.ContainsFunc(s.Opens, isPassed) })
-	})
+
+	known := newGraph(m).knownNames()[s]
+	names := slices.Sorted(slices.Values(known))
+	names = slices.DeleteFunc(names, func(name string) bool { return !m.Reads(name) && !m.passesToChild(name) })
 	return slices.Compact(names)
+}
+
+// passesToChild reports whether some state gives the field or document with this name to a child case.
+func (m *Machine) passesToChild(name string) bool {
+	for _, state := range m.States {
+		if slices.ContainsFunc(state.Opens, func(child Child) bool { return child.isGiven(name) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // Separates reports whether whoever made an event is barred from some move (not_by).
@@ -86,5 +111,7 @@ func (m *Machine) Separates(event string) bool {
 
 // Equal reports whether two allowances have the same limits under the same conditions.
 func (a Allowance) Equal(o Allowance) bool {
-	return slices.EqualFunc(a.Limits, o.Limits, func(x, y GuardedLimit) bool { return x.Limit == y.Limit && x.When.source() == y.When.source() })
+	return slices.EqualFunc(a.Limits, o.Limits, func(x, y GuardedLimit) bool {
+		return x.Limit == y.Limit && x.When.source() == y.When.source()
+	})
 }

@@ -9,42 +9,54 @@ import (
 // visitsOfState matches the count of a state's visits in the source of a guard.
 var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
-// WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get the
-// same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
+// WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get
+// the same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
-	guard := func(g *Guard) *Guard {
-		if g == nil {
-			return nil
-		}
-		return &Guard{Source: visitsOfState.ReplaceAllStringFunc(g.Source, func(s string) string { return "visits." + rename(strings.TrimPrefix(s, "visits.")) })}
-	}
-	move := func(old *Move) *Move {
-		mv := *old
-		mv.When = guard(mv.When)
-		mv.Branches = mapSlice(mv.Branches, func(b Branch) Branch {
-			b.When, b.To = guard(b.When), rename(b.To)
-			return b
-		})
-		return &mv
-	}
-	names := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
-
 	renamed := *m
-	renamed.Open = move(m.Open)
+	renamed.fsms = nil // they know only the old names
+	renamed.Open = m.Open.withStatesRenamed(rename)
+
 	renamed.states = map[string]*State{}
-	renamed.fsms = nil
 	renamed.States = mapSlice(m.States, func(old *State) *State {
-		s := *old
-		s.Name, s.Moves = rename(s.Name), mapSlice(s.Moves, move)
-		renamed.states[s.Name] = &s
-		return &s
+		state := *old
+		state.Name = rename(old.Name)
+		state.Moves = mapSlice(old.Moves, func(move *Move) *Move { return move.withStatesRenamed(rename) })
+		renamed.states[state.Name] = &state
+		return &state
 	})
+
+	renameSet := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
 	renamed.Clocks = mapSlice(m.Clocks, func(old *Clock) *Clock {
-		k := *old
-		k.Starts = names(k.Starts)
-		k.Stops = names(k.Stops)
-		k.PausedIn = names(k.PausedIn)
-		return &k
+		clock := *old
+		clock.Starts = renameSet(old.Starts)
+		clock.Stops = renameSet(old.Stops)
+		clock.PausedIn = renameSet(old.PausedIn)
+		return &clock
 	})
 	return &renamed
+}
+
+// withStatesRenamed returns a copy of the move whose destinations and guards use the new names.
+func (m *Move) withStatesRenamed(rename func(string) string) *Move {
+	renamed := *m
+	renamed.When = m.When.withStatesRenamed(rename)
+	renamed.Branches = mapSlice(m.Branches, func(branch Branch) Branch {
+		branch.When = branch.When.withStatesRenamed(rename)
+		branch.To = rename(branch.To)
+		return branch
+	})
+	return &renamed
+}
+
+// withStatesRenamed returns a guard whose source uses the new names, or nil for a nil guard. The result is not
+// compiled, so it cannot be evaluated.
+func (g *Guard) withStatesRenamed(rename func(string) string) *Guard {
+	if g == nil {
+		return nil
+	}
+
+	source := visitsOfState.ReplaceAllStringFunc(g.Source, func(match string) string {
+		return "visits." + rename(strings.TrimPrefix(match, "visits."))
+	})
+	return &Guard{Source: source}
 }
