@@ -12,7 +12,7 @@ import (
 // Entry is a journal entry together with its meaning for the case.
 type Entry struct {
 	*casefile.Entry
-	// Before is the case just before the entry, without values, papers, children and counts.
+	// Before is the case just before the entry, without values, documents, children and counts.
 	Before *casefile.Case
 	// Machine is the version that Before is pinned to.
 	Machine *procedure.Machine
@@ -27,11 +27,11 @@ type Entry struct {
 	Settles bool
 	// Route is how the entry passed the case on.
 	Route Route
-	// HasFacts is set if the entry brings a paper or a field value, or comes from the
+	// HasFacts is set if the entry brings a document or a field value, or comes from the
 	// applicant. A reason is not a fact, nor is a value that accompanies a return.
 	HasFacts bool
 	// IsProgress is set if the entry brings facts, a child's answer, a state that the case
-	// has never been in, or work that needs no paper. Granting more time is not progress. A
+	// has never been in, or work that needs no document. Granting more time is not progress. A
 	// case that circulates without progress has merely been passed around.
 	IsProgress bool
 }
@@ -81,16 +81,17 @@ func (e *Entry) IsReturnToWait() bool {
 // IsActivity reports whether the entry shows that the case is not forgotten: it is an
 // arrival, or an officer made it. A correction does not show that.
 func (e *Entry) IsActivity() bool {
-	return e.ByOfficer() && !e.Kind.IsAnnotation() && !e.Kind.IsCorrection() || e.IsArrival()
+	isOfficersWork := e.ByOfficer() && !e.Kind.IsAnnotation() && !e.Kind.IsCorrection()
+	return isOfficersWork || e.IsArrival()
 }
 
 // ChangesTurn reports whether the turn passes between the applicant and the office
-// within a state: the requested papers are complete, or were handed back.
+// within a state: the requested documents are complete, or were handed back.
 func (e *Entry) ChangesTurn() bool {
 	return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack
 }
 
-// RequestsSupplement reports whether the entry asks the applicant for papers.
+// RequestsSupplement reports whether the entry asks the applicant for documents.
 func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
 }
@@ -101,42 +102,61 @@ func isReview(s *procedure.State) bool {
 }
 
 // classify fills in the meaning of an entry that has not been applied yet.
-func (h *History) classify(e *Entry) {
-	if e.Kind.IsAnnotation() || e.Kind.IsCorrection() {
+func (h *History) classify(entry *Entry) {
+	if entry.Kind.IsAnnotation() || entry.Kind.IsCorrection() {
 		return
 	}
-	byApplicant := e.Actor == casefile.Applicant || e.For == casefile.Applicant
-	e.Move = h.moveOf(e)
-	e.HasFacts = len(e.Documents) > 0
-	switch e.Kind {
+
+	byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
+	entry.Move = h.moveOf(entry)
+	entry.HasFacts = len(entry.Documents) > 0
+
+	switch entry.Kind {
 	case casefile.Opened, casefile.ChildEnded:
-		e.IsProgress = true
+		entry.IsProgress = true
 	case casefile.Forwarded:
-		e.Route = Forwarded
-		if c := h.Case; !slices.Contains(h.Register.Organisation().At(e.At).BoundUnits(c.Procedure, c.Holder.Role), c.Holder.Unit) {
-			e.Route = Relieved
-		}
+		entry.Route = h.routeOfForward(entry.At)
 	case casefile.Reorganised, casefile.Recomputed:
-		e.Route = Relieved
+		entry.Route = Relieved
 	case casefile.Stayed:
-		e.HasFacts = e.HasFacts || byApplicant || len(e.Data) > 0
-		e.IsProgress = len(e.TimerChanges) == 0
-	case casefile.Observed: // an observer cannot know why the case moved
-		e.Route, e.HasFacts = Forwarded, e.HasFacts || byApplicant
-		if e.Handover.ReturnNumber > 0 {
-			e.Route = SentBack
+		entry.HasFacts = entry.HasFacts || byApplicant || len(entry.Data) > 0
+		entry.IsProgress = len(entry.TimerChanges) == 0 // granting more time is not progress
+	case casefile.Observed:
+		// An observer cannot know why the case moved, so no handover counts as designed.
+		entry.Route = Forwarded
+		if entry.Handover.ReturnNumber > 0 {
+			entry.Route = SentBack
 		}
+		entry.HasFacts = entry.HasFacts || byApplicant
 	case casefile.Moved:
-		returns := false
-		if e.Move != nil {
-			e.Route, returns = routeOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
+		canReturn := false
+		if entry.Move != nil {
+			entry.Route, canReturn = routeOf(h.Machine.State(h.Case.State), entry.Move, entry.Branch)
 		}
-		e.HasFacts = e.HasFacts || byApplicant || !returns && len(e.Data) > 0
-		e.IsProgress = !returns && !slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == e.To })
+		bringsValues := !canReturn && len(entry.Data) > 0
+		entry.HasFacts = entry.HasFacts || byApplicant || bringsValues
+		entry.IsProgress = !canReturn && !h.hasVisited(entry.To)
 	}
-	e.IsProgress = e.IsProgress || e.HasFacts
+
+	entry.IsProgress = entry.IsProgress || entry.HasFacts
 }
 
+// routeOfForward returns the route of a forward at a time. It is Relieved if the holding unit no longer has the role.
+func (h *History) routeOfForward(at time.Time) Route {
+	holder := &h.Case.Holder
+	unitsWithRole := h.Register.Organisation().At(at).BoundUnits(h.Case.Procedure, holder.Role)
+	if slices.Contains(unitsWithRole, holder.Unit) {
+		return Forwarded
+	}
+	return Relieved
+}
+
+// hasVisited reports whether the case has ever been in a state.
+func (h *History) hasVisited(state string) bool {
+	return slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == state })
+}
+
+// moveOf returns the procedure's definition of the move that an entry makes from the current state, or nil.
 func (h *History) moveOf(e *Entry) *procedure.Move {
 	if h.Machine == nil {
 		return nil
@@ -144,19 +164,22 @@ func (h *History) moveOf(e *Entry) *procedure.Move {
 	if e.Kind == casefile.Opened {
 		return h.Machine.Open
 	}
-	if s := h.Machine.State(h.Case.State); s != nil {
-		return s.Move(e.Event)
+
+	if state := h.Machine.State(h.Case.State); state != nil {
+		return state.Move(e.Event)
 	}
 	return nil
 }
 
-// routeOf returns the route of a move's branch. returns is true if any branch of the
-// move sends back, even if the one taken does not (as on a third return).
-func routeOf(state *procedure.State, m *procedure.Move, branch int) (r Route, returns bool) {
-	returns = slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+// routeOf returns the route of a move's branch, which is numbered as in casefile.Entry. canReturn is true if any
+// branch of the move sends back, even if the one taken does not (as on a third return).
+func routeOf(state *procedure.State, move *procedure.Move, branch int) (route Route, canReturn bool) {
+	canReturn = slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+	taken := &move.Branches[max(branch, 1)-1]
+
 	switch {
-	case !m.Branches[max(branch, 1)-1].SendsBack:
-		return Designed, returns
+	case !taken.SendsBack:
+		return Designed, canReturn
 	case isReview(state):
 		return Corrected, true
 	}
@@ -181,17 +204,19 @@ const (
 )
 
 // HoldingPeriod is a period in which one officer, unit or division had a case. It ends where the
-// next hold begins.
+// next period begins.
 type HoldingPeriod struct {
-	// Seq is the entry that began the holding period, At the instant at which that entry took effect.
+	// Seq is the entry that began the holding period.
 	Seq int64
-	At  time.Time
+	// At is the instant at which that entry took effect.
+	At time.Time
 	// Holder is the id of the officer, unit or division. Unit is the holding unit, and
 	// UnitLevel its level in the administration, such as "commune".
 	Holder, Unit, UnitLevel string
-	// Route is how the case arrived. HandoverSeq is the entry that handed it over. It equals
-	// Seq except for an officer who took the case from the unit's pool.
-	Route       Route
+	// Route is how the case arrived.
+	Route Route
+	// HandoverSeq is the entry that handed the case over. It equals Seq except for an officer
+	// who took the case from the unit's pool.
 	HandoverSeq int64
 	// Return is the number of this return between two units as casefile counts it, or 0 if
 	// the handover is not a return.
@@ -211,53 +236,76 @@ func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
 	}
+
 	if e.TakenFrom != "" && e.HeldBy != "" {
 		h.beginTakeOver(e)
 	}
 	if e.IsArrival() {
 		h.beginHoldingPeriods(e)
 	}
+
 	// A case that stays with the officer who moved it was handed to nobody, so its next officer gets it by that move.
 	staysWithMover := e.Holder.Returned && e.Holder.Officer == e.HeldBy
 	isHandover := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	switch {
 	case isHandover && (e.Holder.Officer == "" || staysWithMover):
-		h.pool = handover{e.Seq, e.Route}
+		h.pool = handover{seq: e.Seq, route: e.Route}
 	case isHandover || e.Holder.IsLocked():
 		h.pool = handover{}
 	}
 }
 
-// beginTakeOver begins the holding period of an officer who moves a colleague's returned case, as if they had claimed it first.
-// The move is then theirs, and not the colleague's.
+// beginTakeOver begins the holding period of an officer who moves a colleague's returned case, as if they had claimed
+// it first. The move is then theirs, and not the colleague's.
 func (h *History) beginTakeOver(e *Entry) {
-	was := &e.Before.Holder
-	x := HoldingPeriod{Seq: e.Seq, At: e.EffectiveAt(), Holder: e.HeldBy, Unit: was.Unit, UnitLevel: was.Level, HandoverSeq: e.Seq, ProgressSeq: h.progressSeq}
-	if h.pool.seq > 0 {
-		x.Route, x.HandoverSeq = h.pool.route, h.pool.seq
+	period := HoldingPeriod{
+		Seq:         e.Seq,
+		At:          e.EffectiveAt(),
+		Holder:      e.HeldBy,
+		Unit:        e.Before.Holder.Unit,
+		UnitLevel:   e.Before.Holder.Level,
+		HandoverSeq: e.Seq,
+		ProgressSeq: h.progressSeq,
 	}
-	h.HoldingPeriods[Officers] = append(h.HoldingPeriods[Officers], x)
+	if h.pool.seq > 0 {
+		period.Route = h.pool.route
+		period.HandoverSeq = h.pool.seq
+	}
+
+	h.HoldingPeriods[Officers] = append(h.HoldingPeriods[Officers], period)
 }
 
 // beginHoldingPeriods begins a holding period at each level at which the entry names a new holder.
-func (h *History) beginHoldingPeriods(e *Entry) {
-	x := HoldingPeriod{
-		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, UnitLevel: e.Holder.Level,
-		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.progressSeq,
-	}
-	for l, holder := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
-		periods := h.HoldingPeriods[l]
-		if holder == "" || len(periods) > 0 && periods[len(periods)-1].Holder == holder {
+func (h *History) beginHoldingPeriods(entry *Entry) {
+	// A move or a forward that names an officer skips the unit's pool.
+	isDirect := entry.Kind == casefile.Moved || entry.Kind == casefile.Forwarded
+	isFromPool := h.pool.seq > 0 && !isDirect
+
+	for level, holder := range [NumLevels]string{entry.Holder.Officer, entry.Holder.Unit, entry.Holder.Division} {
+		periods := h.HoldingPeriods[level]
+		isUnchanged := len(periods) > 0 && periods[len(periods)-1].Holder == holder
+		if holder == "" || isUnchanged {
 			continue
 		}
-		next := x
-		if next.Holder = holder; Level(l) == Officers {
-			next.Return = 0
-			isDirect := e.Kind == casefile.Moved || e.Kind == casefile.Forwarded // the case skips the pool
-			if h.pool.seq > 0 && !isDirect {
-				next.Route, next.HandoverSeq = h.pool.route, h.pool.seq
+
+		next := HoldingPeriod{
+			Seq:         entry.Seq,
+			At:          entry.EffectiveAt(),
+			Holder:      holder,
+			Unit:        entry.Holder.Unit,
+			UnitLevel:   entry.Holder.Level,
+			Route:       entry.Route,
+			HandoverSeq: entry.Seq,
+			Return:      entry.Handover.ReturnNumber,
+			ProgressSeq: h.progressSeq,
+		}
+		if Level(level) == Officers {
+			next.Return = 0 // returns are numbered only between units
+			if isFromPool {
+				next.Route = h.pool.route
+				next.HandoverSeq = h.pool.seq
 			}
 		}
-		h.HoldingPeriods[l] = append(periods, next)
+		h.HoldingPeriods[level] = append(periods, next)
 	}
 }

@@ -8,7 +8,7 @@
 //
 //	h, err := history.Of(register, machine, entries, until)
 //	for _, period := range h.HoldingPeriods[history.Units] {
-//		fmt.Println(hold.Holder, "had it since", hold.At)
+//		fmt.Println(period.Holder, "had it since", period.At)
 //	}
 //
 // The package does not judge a case or look at several: package finding does both.
@@ -65,11 +65,16 @@ type History struct {
 // Of builds the history of a case from its journal, ignoring entries after until. It
 // keeps the entries, so the caller must not change them afterwards. Errors come from
 // casefile.Apply or from [History.FireTimers]. former are the versions that the case has migrated from.
-func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) (*History, error) {
-	h := New(r, m)
-	if h.Versions = append(h.Versions, former...); len(former) > 0 {
-		h.Machine = former[0]
+func Of(
+	register Register, machine *procedure.Machine, entries []casefile.Entry, until time.Time,
+	former ...*procedure.Machine,
+) (*History, error) {
+	h := New(register, machine)
+	h.Versions = append(h.Versions, former...)
+	if len(former) > 0 {
+		h.Machine = former[0] // the journal begins under the oldest version
 	}
+
 	if err := h.Continue(entries, until); err != nil {
 		return nil, err
 	}
@@ -88,6 +93,7 @@ func (h *History) Continue(entries []casefile.Entry, until time.Time) error {
 			return err
 		}
 	}
+
 	return h.FireTimers(until)
 }
 
@@ -99,71 +105,125 @@ func New(r Register, m *procedure.Machine) *History {
 
 // Append adds the next entry and keeps the pointer. After an error, which comes from
 // casefile.Apply, the history is unusable.
-func (h *History) Append(e *casefile.Entry) error {
-	if e.Kind == casefile.TakenBack {
-		return h.takeBack(e)
+func (h *History) Append(entry *casefile.Entry) error {
+	if entry.Kind == casefile.TakenBack {
+		return h.takeBack(entry)
 	}
-	if e.Kind == casefile.Reopened && 0 < e.TakesBack && e.TakesBack < e.Seq {
-		h.cancel(h.Entries[e.TakesBack-1:])
+
+	// Apply has not checked the entry yet, so the sequence numbers in it may be out of range.
+	isEarlier := func(seq int64) bool { return 0 < seq && seq < entry.Seq }
+	if entry.Kind == casefile.Reopened && isEarlier(entry.TakesBack) {
+		h.cancel(h.Entries[entry.TakesBack-1:])
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(), Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
-	x := &h.Entries[len(h.Entries)-1]
-	h.Calendar = x.DayCalendar
-	h.classify(x)
-	h.trackHolders(x)
-	if h.Settled.IsZero() && (e.Kind.ChangesState() || e.Kind == casefile.Voided) && (e.Outcome != "" || h.Machine != nil && settles(h.Machine, e.To, nil)) {
-		h.Settled, x.Settles = e.EffectiveAt(), true
+
+	h.Entries = append(h.Entries, Entry{
+		Entry:       entry,
+		Before:      h.snapshot(),
+		Machine:     h.Machine,
+		DayCalendar: h.Register.Calendar(entry.Calendar),
+	})
+	added := &h.Entries[len(h.Entries)-1]
+	h.Calendar = added.DayCalendar
+	h.classify(added)
+	h.trackHolders(added)
+
+	if h.Settled.IsZero() && h.leavesNoWork(entry) {
+		h.Settled = entry.EffectiveAt()
+		added.Settles = true
 	}
-	if e.Kind == casefile.Lifted && 0 < e.Deadline.Lifts && e.Deadline.Lifts < e.Seq {
-		h.Entries[e.Deadline.Lifts-1].Refuted = true
+	if entry.Kind == casefile.Lifted && isEarlier(entry.Deadline.Lifts) {
+		h.Entries[entry.Deadline.Lifts-1].Refuted = true
 	}
-	h.noteRecounts(e)
-	if e.Migration != nil {
-		if err := h.migrate(e); err != nil {
+	h.noteRecounts(entry)
+
+	if entry.Migration != nil {
+		if err := h.migrate(entry); err != nil {
 			return err
 		}
 	}
-	return casefile.Apply(h.Case, e)
+	return casefile.Apply(h.Case, entry)
+}
+
+// leavesNoWork reports whether an entry ends the case, or brings it to a state from which no office owes work.
+func (h *History) leavesNoWork(e *casefile.Entry) bool {
+	if !e.Kind.ChangesState() && e.Kind != casefile.Voided {
+		return false
+	}
+	if e.Outcome != "" {
+		return true
+	}
+	return h.Machine != nil && settles(h.Machine, e.To, nil)
 }
 
 // migrate switches to the version of a migration that has not been applied yet.
 func (h *History) migrate(e *casefile.Entry) error {
-	i := slices.IndexFunc(h.Versions, func(m *procedure.Machine) bool { return m != nil && m.RulesHash == e.Migration.RulesHash })
-	if i < 0 || h.Machine.RulesHash != h.Case.RulesHash {
+	isTarget := func(m *procedure.Machine) bool { return m != nil && m.RulesHash == e.Migration.RulesHash }
+	target := slices.IndexFunc(h.Versions, isTarget)
+	if target < 0 || h.Machine.RulesHash != h.Case.RulesHash {
 		return &casefile.FoldError{Case: h.Case.ID, Seq: e.Seq, Reason: "migrates between versions that were not given"}
 	}
-	h.Machine = h.Versions[i]
+
+	h.Machine = h.Versions[target]
 	return nil
 }
 
 // takeBack adds an entry that undoes a move. The move and its consequences keep their
 // positions but are blanked, as if the case had gone through none of them.
-func (h *History) takeBack(e *casefile.Entry) error {
-	if err := casefile.Apply(h.Case, e); err != nil {
+func (h *History) takeBack(entry *casefile.Entry) error {
+	if err := casefile.Apply(h.Case, entry); err != nil {
 		return err
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
-	from := e.TakesBack - 1
-	before := h.Entries[from].Before
-	for i := range h.Entries[from:] {
-		x := &h.Entries[from:][i]
-		blank := casefile.Entry{
-			Seq: x.Seq, At: x.At, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
-			Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, Holder: before.Holder, Wait: before.Wait, TakesBack: e.TakesBack,
-		}
-		*x = Entry{Entry: &blank, Before: before, Machine: x.Machine, DayCalendar: x.DayCalendar}
+	h.Entries = append(h.Entries, Entry{
+		Entry:       entry,
+		Machine:     h.Machine,
+		DayCalendar: h.Register.Calendar(entry.Calendar),
+	})
+
+	moveIndex := entry.TakesBack - 1
+	before := h.Entries[moveIndex].Before
+	undone := h.Entries[moveIndex:]
+	for i := range undone {
+		old := &undone[i]
+		blank := blankCopy(old.Entry, entry.TakesBack)
+		blank.Holder = before.Holder
+		blank.Wait = before.Wait
+		*old = Entry{Entry: blank, Before: before, Machine: old.Machine, DayCalendar: old.DayCalendar}
 	}
+
+	h.rebuildFrom(h.Entries[:moveIndex])
+	return nil
+}
+
+// blankCopy returns a TakenBack entry that keeps the position, the time and the author of e, and has no effect.
+func blankCopy(e *casefile.Entry, takesBack int64) *casefile.Entry {
+	return &casefile.Entry{
+		Seq:       e.Seq,
+		At:        e.At,
+		Kind:      casefile.TakenBack,
+		Event:     e.Event,
+		Actor:     e.Actor,
+		For:       e.For,
+		Rules:     e.Rules,
+		Register:  e.Register,
+		Calendar:  e.Calendar,
+		TakesBack: takesBack,
+	}
+}
+
+// rebuildFrom computes the holding periods and Settled again, from the entries that still count.
+func (h *History) rebuildFrom(entries []Entry) {
 	h.HoldingPeriods = [NumLevels][]HoldingPeriod{}
 	h.Settled = time.Time{}
 	h.progressSeq = 0
 	h.pool = handover{}
-	for i := range h.Entries[:from] {
-		x := &h.Entries[i]
-		if h.trackHolders(x); x.Settles {
-			h.Settled = x.EffectiveAt()
+
+	for i := range entries {
+		e := &entries[i]
+		h.trackHolders(e)
+		if e.Settles {
+			h.Settled = e.EffectiveAt()
 		}
 	}
-	return nil
 }
 
 // cancel takes from the entries that a reopening undoes what they issued and settled. Unlike a move that is
@@ -171,30 +231,33 @@ func (h *History) takeBack(e *casefile.Entry) error {
 // record again what has run out.
 func (h *History) cancel(entries []Entry) {
 	for i := range entries {
-		x := &entries[i]
-		if x.Settles {
-			h.Settled, x.Settles = time.Time{}, false
+		e := &entries[i]
+		if e.Settles {
+			h.Settled = time.Time{}
+			e.Settles = false
 		}
+
 		switch {
-		case x.Outcome != "":
-			blankEnding(x)
-		case len(x.Issued)+len(x.IssuedFiles) > 0:
-			x.Entry = new(*x.Entry)
-			x.Issued, x.IssuedFiles = nil, nil
-		case x.Kind == casefile.Expired || x.Kind == casefile.Warned || x.Kind == casefile.TargetMissed:
-			x.Refuted = x.Refuted || x.Deadline.Timer != procedure.VisitClock
+		case e.Outcome != "":
+			blankEnding(e)
+		case len(e.Issued) > 0 || len(e.IssuedFiles) > 0:
+			e.Entry = new(*e.Entry) // the journal's own entry must not change
+			e.Issued = nil
+			e.IssuedFiles = nil
+		case e.Kind == casefile.Expired, e.Kind == casefile.Warned, e.Kind == casefile.TargetMissed:
+			if e.Deadline.Timer != procedure.VisitClock {
+				e.Refuted = true
+			}
 		}
 	}
 }
 
 // blankEnding blanks an ending that proved false, so that no count, finding or slip rests on it.
 // Nobody holds the case from then until it is reopened.
-func blankEnding(x *Entry) {
-	blank := casefile.Entry{
-		Seq: x.Seq, At: x.At, Effective: x.Effective, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
-		Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, TakesBack: x.Seq,
-	}
-	*x = Entry{Entry: &blank, Before: x.Before, Machine: x.Machine, DayCalendar: x.DayCalendar}
+func blankEnding(ending *Entry) {
+	blank := blankCopy(ending.Entry, ending.Seq)
+	blank.Effective = ending.Effective
+	*ending = Entry{Entry: blank, Before: ending.Before, Machine: ending.Machine, DayCalendar: ending.DayCalendar}
 }
 
 // FireTimers appends the entries that fall due until an instant and are not written yet,
@@ -204,15 +267,19 @@ func (h *History) FireTimers(until time.Time) error {
 	if h.Machine == nil || !h.Case.Started() || !until.After(h.Case.At) {
 		return nil
 	}
-	if h.Case.Ended() && !casefile.IsBehindRegister(h.Register, h.Register.Organisation(), h.Case, until) {
+
+	// An ended case has no running timers, but a corrected calendar may still recount it.
+	org := h.Register.Organisation()
+	if h.Case.Ended() && !casefile.IsBehindRegister(h.Register, org, h.Case, until) {
 		return nil
 	}
-	var d casefile.Decision
-	if err := casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, until, &d); err != nil {
+
+	var decision casefile.Decision
+	if err := casefile.DecideIn(h.Machine, h.Register, org, h.Case, nil, until, &decision); err != nil {
 		return err
 	}
-	for i := range d.Entries {
-		if err := h.Append(&d.Entries[i]); err != nil {
+	for i := range decision.Entries {
+		if err := h.Append(&decision.Entries[i]); err != nil {
 			return err
 		}
 	}
@@ -221,24 +288,34 @@ func (h *History) FireTimers(until time.Time) error {
 
 // Wake returns the next instant after Until at which something falls due by itself, or zero if there is none.
 func (h *History) Wake() time.Time {
-	var d casefile.Decision
-	if h.Machine != nil && h.Case.Started() && !h.Case.Ended() {
-		_ = casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, h.Until, &d) // FireTimers reports its errors
+	if h.Machine == nil || !h.Case.Started() || h.Case.Ended() {
+		return time.Time{}
 	}
-	return d.Wake
+
+	// FireTimers reports the errors of this decision.
+	var decision casefile.Decision
+	_ = casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, h.Until, &decision)
+	return decision.Wake
 }
 
 // snapshot copies the current case. Apply changes timers in place, so they are cloned;
 // the other fields that it changes in place are dropped.
 func (h *History) snapshot() *casefile.Case {
 	c := *h.Case
-	c.Data, c.Documents, c.Lacks, c.StateCounts, c.EventCounts, c.Children = nil, nil, nil, nil, nil, nil
+	c.Data = nil
+	c.Documents = nil
+	c.Lacks = nil
+	c.StateCounts = nil
+	c.EventCounts = nil
+	c.Children = nil
+
 	c.Clocks = make([]casefile.Timer, len(h.Case.Clocks))
 	for i := range c.Clocks {
 		c.Clocks[i] = h.Case.Clocks[i]
 		c.Clocks[i].Pauses = append([]calendar.Pause(nil), c.Clocks[i].Pauses...)
 		c.Clocks[i].Past = slices.Clone(c.Clocks[i].Past)
 	}
+
 	c.Visit.Pauses = append([]calendar.Pause(nil), c.Visit.Pauses...)
 	c.Visit.Past = slices.Clone(c.Visit.Past)
 	return &c
@@ -266,6 +343,7 @@ func (h *History) FinalEntry() *Entry {
 	if !h.Case.Ended() {
 		return nil
 	}
+
 	for i := len(h.Entries) - 1; i >= 0; i-- {
 		if e := &h.Entries[i]; e.Kind.ChangesState() {
 			return e
@@ -278,15 +356,19 @@ func (h *History) FinalEntry() *Entry {
 // final, or it waits for the applicant and no path from it leads to more work for an
 // office. seen holds the states on the path so far.
 func settles(m *procedure.Machine, name string, seen []string) bool {
-	s := m.State(name)
-	if s == nil || s.Final() || slices.Contains(seen, name) {
-		return s != nil
-	}
-	if s.WaitsFor != procedure.WaitsForApplicant {
+	state := m.State(name)
+	if state == nil {
 		return false
 	}
+	if state.Final() || slices.Contains(seen, name) {
+		return true
+	}
+	if state.WaitsFor != procedure.WaitsForApplicant {
+		return false
+	}
+
 	seen = append(seen, name)
-	for _, move := range s.Moves {
+	for _, move := range state.Moves {
 		for i := range move.Branches {
 			if to := move.Branches[i].To; to != "" && !settles(m, to, seen) {
 				return false
@@ -296,7 +378,7 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 	return true
 }
 
-// Observation is a highWaterMark of a case in another system: a row of its list or an event
+// Observation is one record of a case in another system: a row of its list or an event
 // in its log. It shows who has the case, but not why.
 type Observation struct {
 	At     time.Time // not earlier than the previous observation
@@ -310,29 +392,42 @@ type Observation struct {
 // Observe appends the next observation of a case that has no procedure. A history has
 // either observations or journal entries, never both. A case that goes straight back to
 // the previous unit counts as returned. Errors come from casefile.Apply.
-func (h *History) Observe(o Observation) error {
-	e := &casefile.Entry{Seq: h.Case.Seq + 1, At: o.At, Kind: casefile.Observed, To: cmp.Or(o.State, "?"), Holder: o.Holder}
-	if o.WaitsForApplicant {
-		e.Wait = procedure.WaitsForApplicant
+func (h *History) Observe(observed Observation) error {
+	entry := &casefile.Entry{
+		Seq:    h.Case.Seq + 1,
+		At:     observed.At,
+		Kind:   casefile.Observed,
+		To:     cmp.Or(observed.State, "?"),
+		Holder: observed.Holder,
 	}
+	if observed.WaitsForApplicant {
+		entry.Wait = procedure.WaitsForApplicant
+	}
+
 	switch {
-	case e.Seq == 1:
-		e.Kind, e.Opening = casefile.Opened, &casefile.Opening{}
-	case h.Case.Wait != "" && !o.WaitsForApplicant:
-		e.Actor = casefile.Applicant
+	case entry.Seq == 1:
+		entry.Kind = casefile.Opened
+		entry.Opening = &casefile.Opening{}
+	case h.Case.Wait != "" && !observed.WaitsForApplicant:
+		entry.Actor = casefile.Applicant
 	}
-	if periods := h.HoldingPeriods[Units]; len(periods) > 1 && periods[len(periods)-2].Holder == o.Holder.Unit {
-		e.Handover = casefile.Handover{From: periods[len(periods)-1].Holder, To: o.Holder.Unit}
-		e.Handover.ReturnNumber = returnCount(periods, e.Handover) + 1
+
+	periods := h.HoldingPeriods[Units]
+	goesStraightBack := len(periods) > 1 && periods[len(periods)-2].Holder == observed.Holder.Unit
+	if goesStraightBack {
+		entry.Handover = casefile.Handover{From: periods[len(periods)-1].Holder, To: observed.Holder.Unit}
+		entry.Handover.ReturnNumber = returnCount(periods, entry.Handover) + 1
 	}
-	return h.Append(e)
+	return h.Append(entry)
 }
 
 // returnCount returns the number of returns between two units so far.
 func returnCount(periods []HoldingPeriod, between casefile.Handover) int {
 	for i := len(periods) - 1; i > 0; i-- {
 		from, to := periods[i-1].Holder, periods[i].Holder
-		if periods[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
+		isSameWay := from == between.From && to == between.To
+		isOtherWay := from == between.To && to == between.From
+		if periods[i].Return > 0 && (isSameWay || isOtherWay) {
 			return periods[i].Return
 		}
 	}

@@ -24,12 +24,15 @@ type Recount struct {
 // noteRecounts updates Recounts for an entry.
 func (h *History) noteRecounts(e *casefile.Entry) {
 	for i := range e.TimerChanges {
-		if x := &e.TimerChanges[i]; x.Kind == casefile.TimerRecount && e.Kind == casefile.Recomputed {
-			h.Recounts = append(h.Recounts, Recount{Timer: x.Timer, Run: x.Run, OldDue: x.OldDue, Due: x.Due, Entry: e})
+		change := &e.TimerChanges[i]
+		if change.Kind == casefile.TimerRecount && e.Kind == casefile.Recomputed {
+			recount := Recount{Timer: change.Timer, Run: change.Run, OldDue: change.OldDue, Due: change.Due, Entry: e}
+			h.Recounts = append(h.Recounts, recount)
 		}
 	}
-	if r := h.recountLiftedBy(e); r != nil {
-		r.Lifted = e
+
+	if recount := h.recountLiftedBy(e); recount != nil {
+		recount.Lifted = e
 	}
 }
 
@@ -38,9 +41,12 @@ func (h *History) recountLiftedBy(e *casefile.Entry) *Recount {
 	if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 		return nil
 	}
+
 	for i := range h.Recounts {
-		if r := &h.Recounts[i]; r.Entry.At.Equal(e.At) && r.Timer == e.Deadline.Timer && r.Run == e.Deadline.Run {
-			return r
+		recount := &h.Recounts[i]
+		isSameRun := recount.Timer == e.Deadline.Timer && recount.Run == e.Deadline.Run
+		if isSameRun && recount.Entry.At.Equal(e.At) {
+			return recount
 		}
 	}
 	return nil
@@ -57,10 +63,12 @@ func (h *History) WasLateAt(t *casefile.Timer, at time.Time) bool {
 	return t.Expired && (due.Equal(t.Due) || at.After(due))
 }
 
+// recountedDue returns what has become of a due date of a run. Each recount may move the date that an earlier one set.
 func (h *History) recountedDue(timer string, run int, due time.Time) time.Time {
 	for i := range h.Recounts {
-		if r := &h.Recounts[i]; r.Timer == timer && r.Run == run && r.OldDue.Equal(due) {
-			due = r.Due
+		recount := &h.Recounts[i]
+		if recount.Timer == timer && recount.Run == run && recount.OldDue.Equal(due) {
+			due = recount.Due
 		}
 	}
 	return due
@@ -74,27 +82,35 @@ func (h *History) Expiry(e *Entry) *Entry {
 	if due.Equal(e.Deadline.Due) {
 		return e
 	}
-	x := *e
-	x.Entry = new(*e.Entry)
-	x.Deadline.Due = due
-	x.At = calendar.Later(e.At, due.Add(calendar.Tick))
-	x.Effective = time.Time{}
-	for i := int(e.Seq); i <= len(h.Entries); i++ {
-		c := h.Case
-		if i < len(h.Entries) {
-			if !h.Entries[i].EffectiveAt().After(due) {
-				continue
-			}
-			c = h.Entries[i].Before
-		}
-		if isRunning(c, &e.Deadline) {
-			x.Seq = int64(i) + 1
-			x.Before = c
-			x.Holder = c.Holder
-		}
-		break
+
+	recounted := *e
+	recounted.Entry = new(*e.Entry) // the journal's own entry must not change
+	recounted.Deadline.Due = due
+	recounted.At = calendar.Later(e.At, due.Add(calendar.Tick))
+	recounted.Effective = time.Time{}
+
+	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
+		recounted.Seq = nextSeq
+		recounted.Before = atDue
+		recounted.Holder = atDue.Holder
 	}
-	return &x
+	return &recounted
+}
+
+// caseAt returns the case as it stood at an instant, and the sequence number of the entry that came next. It looks only
+// at the entries after afterSeq, and returns nil if the history does not reach that entry.
+func (h *History) caseAt(at time.Time, afterSeq int64) (c *casefile.Case, nextSeq int64) {
+	lastSeq := int64(len(h.Entries))
+	if afterSeq > lastSeq {
+		return nil, 0
+	}
+
+	for seq := afterSeq + 1; seq <= lastSeq; seq++ {
+		if next := &h.Entries[seq-1]; next.EffectiveAt().After(at) {
+			return next.Before, seq
+		}
+	}
+	return h.Case, lastSeq + 1
 }
 
 // isRunning reports whether the run of a deadline is active in a case.
@@ -110,17 +126,22 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 	for _, e := range later {
 		h.noteRecounts(e)
 		h.noteRecomputed(e)
+
+		lifted := e.Deadline.Lifts
+		isInHistory := 0 < lifted && lifted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)
-		if seq := e.Deadline.Lifts; isFinished && h.recountLiftedBy(e) != nil && 0 < seq && seq <= int64(len(h.Entries)) {
-			h.Entries[seq-1].Refuted = true
+		if isInHistory && isFinished && h.recountLiftedBy(e) != nil {
+			h.Entries[lifted-1].Refuted = true
 		}
 	}
+
 	// A timer that was running at Until was not late then if its new due date had not passed.
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.Kind == casefile.Expired && h.Expiry(e).At.After(h.Until) {
 			e.Refuted = true
 		}
 	}
+
 	h.correctTimer(&h.Case.Visit)
 	for i := range h.Case.Clocks {
 		h.correctTimer(&h.Case.Clocks[i])
@@ -130,10 +151,16 @@ func (h *History) CorrectInHindsight(later []*casefile.Entry) {
 // noteRecomputed adds to Recounts the timers that were running at Until, and to which a later entry gives more time.
 func (h *History) noteRecomputed(e *casefile.Entry) {
 	for i := range e.TimerChanges {
-		x := &e.TimerChanges[i]
-		t := h.Case.Timer(x.Timer)
-		if x.Kind == casefile.TimerRecompute && x.Due.After(x.OldDue) && t != nil && t.Active && t.Expired {
-			h.Recounts = append(h.Recounts, Recount{Timer: x.Timer, Run: t.Run, OldDue: x.OldDue, Due: x.Due, Entry: e})
+		change := &e.TimerChanges[i]
+		givesMoreTime := change.Kind == casefile.TimerRecompute && change.Due.After(change.OldDue)
+		if !givesMoreTime {
+			continue
+		}
+
+		timer := h.Case.Timer(change.Timer)
+		if timer != nil && timer.Active && timer.Expired {
+			recount := Recount{Timer: change.Timer, Run: timer.Run, OldDue: change.OldDue, Due: change.Due, Entry: e}
+			h.Recounts = append(h.Recounts, recount)
 		}
 	}
 }
@@ -146,6 +173,7 @@ func (h *History) correctTimer(t *casefile.Timer) {
 	}
 	t.Expired = h.WasLateAt(t, end)
 	t.Due = h.DueOf(t)
+
 	t.Past = slices.Clone(t.Past)
 	for i := range t.Past {
 		past := &t.Past[i]
