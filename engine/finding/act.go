@@ -14,17 +14,29 @@ import (
 // actor returns who answers for what an entry does (law 4): the officer who made it, or who asked for the correction
 // that it carries out. If no officer of the district did, it is the unit that had the case.
 func (s *search) actor(e *history.Entry) Party {
-	officer, onBehalfOf, at := e.Actor, e.For, e.At
-	if c := e.Correction; c != nil {
-		officer, onBehalfOf = c.By, c.For
-		at = s.Entries[cmp.Or(c.Request, e.Seq)-1].At
+	officer := e.Actor
+	onBehalfOf := e.For
+	at := e.At
+	if correction := e.Correction; correction != nil {
+		officer = correction.By
+		onBehalfOf = correction.For
+		at = s.requestOf(e).At
 	}
-	holding := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
-	unit := cmp.Or(unitOfOfficer(s.Register, onBehalfOf, at, holding), unitOfOfficer(s.Register, officer, at, holding))
+
+	holdingUnit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
+	unit := cmp.Or(
+		unitOfOfficer(s.Register, onBehalfOf, at, holdingUnit),
+		unitOfOfficer(s.Register, officer, at, holdingUnit),
+	)
 	if unit == "" {
-		return Party{Part: Held, Unit: holding}
+		return Party{Part: Held, Unit: holdingUnit}
 	}
 	return Party{Part: Held, Unit: unit, Officer: officer}
+}
+
+// requestOf returns the entry that asked for a correction. That is the correction itself if it needed no request.
+func (s *search) requestOf(correction *history.Entry) *history.Entry {
+	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
 }
 
 // unitOfOfficer returns the unit in which an officer served at a time, or "". For an officer with several units it is
@@ -33,6 +45,7 @@ func unitOfOfficer(r history.Register, officer string, at time.Time, preferred s
 	if officer == "" || r.Organisation() == nil {
 		return ""
 	}
+
 	for _, u := range r.Organisation().At(at).Units() {
 		if u.ListsOfficer(officer) && (unit == "" || u.ID == preferred) {
 			unit = u.ID
@@ -61,22 +74,25 @@ func (s *search) mergeEpisode(shared i18n.Text) {
 		return
 	}
 	gravest := parts[0]
+
 	slices.SortStableFunc(parts, func(a, b Finding) int { return a.At.Compare(b.At) })
 	whole := Finding{Condition: shared, Since: parts[0].Since}
-	for _, f := range parts {
-		whole.At = f.At
-		whole.From = calendar.Sooner(whole.From, f.From)
-		whole.To = calendar.Later(whole.To, f.To)
-		whole.Cites = append(whole.Cites, f.Cites...)
-		if !slices.Contains(whole.Parties, f.Parties[0]) {
-			whole.Parties = append(whole.Parties, f.Parties[0])
+	for _, part := range parts {
+		whole.At = part.At
+		whole.From = calendar.Sooner(whole.From, part.From)
+		whole.To = calendar.Later(whole.To, part.To)
+		whole.Cites = append(whole.Cites, part.Cites...)
+		if !slices.Contains(whole.Parties, part.Parties[0]) {
+			whole.Parties = append(whole.Parties, part.Parties[0])
 		}
 	}
+
 	s.found = s.found[:s.first]
 	if len(whole.Parties) > 1 {
 		s.add(whole.At, whole)
 		return
 	}
+
 	gravest.Cites = whole.Cites
 	gravest.Since = whole.Since
 	s.add(whole.At, gravest)

@@ -36,14 +36,16 @@ func formatID(indicator string, cites []int64) string {
 // IndexByID returns the index of the finding that has or once had an id, or -1.
 func IndexByID(found []Finding, id string) int {
 	indicator, list, _ := strings.Cut(id, ":")
+
 	var cites []int64
-	for s := range strings.SplitSeq(list, ",") {
-		seq, err := strconv.ParseInt(s, 10, 64)
+	for digits := range strings.SplitSeq(list, ",") {
+		seq, err := strconv.ParseInt(digits, 10, 64)
 		if err != nil {
 			return -1
 		}
 		cites = append(cites, seq)
 	}
+
 	return indexOfEpisode(found, indicator, cites)
 }
 
@@ -54,6 +56,8 @@ func indexOfEpisode(found []Finding, indicator string, cites []int64) int {
 	if i >= 0 {
 		return i
 	}
+
+	// The finding may have grown into another indicator of its family.
 	return indexByCites(found, cites, func(f *Finding) bool { return f.Family == FamilyOf(indicator) })
 }
 
@@ -62,12 +66,24 @@ func indexByCites(found []Finding, cites []int64, isEligible func(*Finding) bool
 	best := -1
 	for i := range found {
 		f := &found[i]
-		continues := isEligible(f) && !slices.ContainsFunc(cites, func(seq int64) bool { return !slices.Contains(f.Cites, seq) })
-		if continues && (best < 0 || len(f.Cites) < len(found[best].Cites)) {
+		if !isEligible(f) || !f.citesAll(cites) {
+			continue
+		}
+		if best < 0 || len(f.Cites) < len(found[best].Cites) {
 			best = i
 		}
 	}
 	return best
+}
+
+// citesAll reports whether the finding cites each of these entries.
+func (f *Finding) citesAll(seqs []int64) bool {
+	for _, seq := range seqs {
+		if !slices.Contains(f.Cites, seq) {
+			return false
+		}
+	}
+	return true
 }
 
 // AnswerEntries returns the answers to findings that were given in a case, except those that a
@@ -112,6 +128,7 @@ func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
 	return false
 }
 
+// isQuestionAbout reports whether found[i] continues the finding that a question names.
 func isQuestionAbout(found []Finding, i int, q casefile.Question) bool {
 	at := indexOfEpisode(found, q.Indicator, q.Cites)
 	return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)

@@ -40,39 +40,52 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
 		return
 	}
+
 	expiry := s.Expiry(e)
-	t := e.Before.Clock(e.Deadline.Timer)
-	if hasApologised(s.lastApology(expiry), t) || !couldApologise(expiry) {
+	clock := e.Before.Clock(e.Deadline.Timer)
+	if hasApologised(s.lastApology(expiry), clock) || !couldApologise(expiry) {
 		return
 	}
-	cal, due := s.correctedDue(e, t.Name, e.Deadline.Due)
-	by := apologyDeadline(cal, t, due)
-	if p, ok := s.owedApology(t.Name, by, expiry); ok {
-		s.report(e, Finding{Condition: apologyOmitted, From: by, To: due, Timer: t.Name, Parties: []Party{p}})
+
+	cal, due := s.correctedDue(e, clock.Name, e.Deadline.Due)
+	deadline := apologyDeadline(cal, clock, due)
+	if owing, isOwed := s.owedApology(clock.Name, deadline, expiry); isOwed {
+		s.report(e, Finding{Condition: apologyOmitted, From: deadline, To: due, Timer: clock.Name, Parties: []Party{owing}})
 	}
 }
 
 // findRepeated finds a second promised date within one run of a clock.
-func (missingApology) findRepeated(s *search, e *history.Entry, u *casefile.TimerChange) {
-	last := s.lastApology(e)
-	if hasApologised(last, e.Before.Clock(u.Timer)) {
-		s.report(e, Finding{Condition: apologyRepeated, Cites: []int64{last.Seq}, From: last.EffectiveAt(), Timer: u.Timer, Parties: []Party{s.actor(e)}})
+func (missingApology) findRepeated(s *search, e *history.Entry, promise *casefile.TimerChange) {
+	previous := s.lastApology(e)
+	if !hasApologised(previous, e.Before.Clock(promise.Timer)) {
+		return
 	}
+
+	s.report(e, Finding{
+		Condition: apologyRepeated,
+		Cites:     []int64{previous.Seq},
+		From:      previous.EffectiveAt(),
+		Timer:     promise.Timer,
+		Parties:   []Party{s.actor(e)},
+	})
 }
 
 // findLate finds a first apology that came too late. Whoever owed it is answerable, and not whoever made up for that.
-func (missingApology) findLate(s *search, e *history.Entry, u *casefile.TimerChange) {
-	t := e.Before.Clock(u.Timer)
-	if u.Timely || hasApologised(s.lastApology(e), t) {
+func (missingApology) findLate(s *search, e *history.Entry, promise *casefile.TimerChange) {
+	clock := e.Before.Clock(promise.Timer)
+	if promise.Timely || hasApologised(s.lastApology(e), clock) {
 		return
 	}
-	cal, due := s.correctedDue(e, u.Timer, u.Due)
+
+	// A day that was closed afterwards may have made the apology timely.
+	cal, due := s.correctedDue(e, promise.Timer, promise.Due)
 	if cal.DateOf(e.At) < cal.DueDate(due) {
 		return
 	}
-	by := apologyDeadline(cal, t, due)
-	if p, ok := s.owedApology(u.Timer, by, e); ok {
-		s.report(e, Finding{Condition: apologyLate, From: by, Timer: u.Timer, Parties: []Party{p}})
+
+	deadline := apologyDeadline(cal, clock, due)
+	if owing, isOwed := s.owedApology(promise.Timer, deadline, e); isOwed {
+		s.report(e, Finding{Condition: apologyLate, From: deadline, Timer: promise.Timer, Parties: []Party{owing}})
 	}
 }
 
@@ -81,30 +94,35 @@ func (missingApology) findLate(s *search, e *history.Entry, u *casefile.TimerCha
 func (s *search) correctedDue(e *history.Entry, clock string, due time.Time) (*calendar.Calendar, time.Time) {
 	cal := e.DayCalendar
 	for _, later := range s.Entries[e.Seq:] {
+		if later.Kind != casefile.Recomputed {
+			continue
+		}
 		for i := range later.TimerChanges {
-			u := &later.TimerChanges[i]
-			if later.Kind == casefile.Recomputed && u.Timer == clock && u.OldDue.Equal(due) && u.Due.After(due) {
+			change := &later.TimerChanges[i]
+			if change.Timer == clock && change.OldDue.Equal(due) && change.Due.After(due) {
 				cal = later.DayCalendar
-				due = u.Due
+				due = change.Due
 			}
 		}
 	}
-	for _, r := range s.Recounts { // a survey also knows of closures that were entered after its period
-		if r.Entry.At.After(s.Until) && r.Timer == clock && r.OldDue.Equal(due) {
-			cal = s.Register.Calendar(r.Entry.Calendar)
-			due = r.Due
+
+	// A survey also knows of closures that were entered after its period.
+	for _, recount := range s.Recounts {
+		if recount.Entry.At.After(s.Until) && recount.Timer == clock && recount.OldDue.Equal(due) {
+			cal = s.Register.Calendar(recount.Entry.Calendar)
+			due = recount.Due
 		}
 	}
 	return cal, due
 }
 
-// eachPromise calls look for each promised date.
-func (s *search) eachPromise(look func(*search, *history.Entry, *casefile.TimerChange)) {
+// eachPromise calls visit for each promised date.
+func (s *search) eachPromise(visit func(*search, *history.Entry, *casefile.TimerChange)) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
-			if u := &e.TimerChanges[j]; u.Kind == casefile.TimerPromise {
-				look(s, e, u)
+			if change := &e.TimerChanges[j]; change.Kind == casefile.TimerPromise {
+				visit(s, e, change)
 			}
 		}
 	}
@@ -113,51 +131,60 @@ func (s *search) eachPromise(look func(*search, *history.Entry, *casefile.TimerC
 // owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. That is
 // whoever could have done so for longest on the last day or, if no holder owed work then, the holder at the deadline.
 // While the case had ended by mistake, it is whoever is charged with that time. An absent officer is not named.
-func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Party, bool) {
-	t := e.Before.Clock(clock)
-	if s.hasApologisedBeforeVoid(t) {
+func (s *search) owedApology(clock string, deadline time.Time, e *history.Entry) (Party, bool) {
+	timer := e.Before.Clock(clock)
+	if s.hasApologisedBeforeVoid(timer) {
 		return Party{}, false
 	}
-	if !by.After(s.Case.Opened) {
-		return s.owedApologyBeforeVoid(t, by)
+	if !deadline.After(s.Case.Opened) { // this includes a zero deadline, for which nobody owes an apology
+		return s.owedApologyBeforeVoid(timer, deadline)
 	}
-	if s.wasShortened(clock, by, e) {
+	if s.wasShortened(clock, deadline, e) {
 		return Party{}, false
 	}
-	next := e // the first entry after the deadline
+
+	// Walk back from e, to a gap that contains the deadline or else to the first entry after the deadline.
+	afterDeadline := e
 	for i := e.Seq - 2; i > 0; i-- {
-		x := &s.Entries[i]
-		isInGap := x.Gap.From.Before(by) && by.Before(x.Gap.To)
-		if isInGap && x.HasGapAtOtherDesk() {
+		earlier := &s.Entries[i]
+		isInGap := earlier.Gap.From.Before(deadline) && deadline.Before(earlier.Gap.To)
+		if isInGap && earlier.HasGapAtOtherDesk() {
 			return Party{}, false
 		}
-		if isInGap && !x.Gap.Holder.IsZero() {
-			return gapHolder(x), x.Gap.Wait == ""
+		if isInGap && !earlier.Gap.Holder.IsZero() {
+			return gapHolder(earlier), earlier.Gap.Wait == ""
 		}
-		if !x.EffectiveAt().Before(by) {
-			next = x
+		if !earlier.EffectiveAt().Before(deadline) {
+			afterDeadline = earlier
 		}
 	}
-	if steps := s.timeToApologise(by); len(steps) > 0 {
+
+	if steps := s.timeToApologise(deadline); len(steps) > 0 {
 		return longestUnit(steps).party(), true
 	}
-	if !couldApologise(next) {
+
+	// No holder owed work on the last day, so it falls to the holder at the deadline.
+	if !couldApologise(afterDeadline) {
 		return Party{}, false
 	}
-	p := holder(Held, next)
-	if len(s.Register.Organisation().Absences(p.Officer, by.Add(-time.Minute), by)) > 0 {
-		p.Officer = ""
+	owing := holder(Held, afterDeadline)
+	absences := s.Register.Organisation().Absences(owing.Officer, deadline.Add(-time.Minute), deadline)
+	if len(absences) > 0 {
+		owing.Officer = ""
 	}
-	return p, p.Unit != ""
+	return owing, owing.Unit != ""
 }
 
 // timeToApologise returns the time that holders spent, on the day of a deadline, in steps that let them apologise.
-func (s *search) timeToApologise(by time.Time) []*stepTime {
+func (s *search) timeToApologise(deadline time.Time) []*stepTime {
 	able := slices.DeleteFunc(s.stints(), func(x stint) bool {
-		return x.debt != owedByHolder || int(x.seq) == len(s.Entries) || !couldApologise(&s.Entries[x.seq])
+		// couldApologise needs the entry after the one that began the stint.
+		hasNextEntry := int(x.seq) != len(s.Entries)
+		return x.debt != owedByHolder || !hasNextEntry || !couldApologise(&s.Entries[x.seq])
 	})
-	day := s.Calendar.DateOf(by.Add(-calendar.Tick))
-	return s.timeUsed(able, s.Calendar.Midnight(day), by, nil)
+
+	day := s.Calendar.DateOf(deadline.Add(-calendar.Tick))
+	return s.timeUsed(able, s.Calendar.Midnight(day), deadline, nil)
 }
 
 // couldApologise reports whether the procedure offered an apology just before an entry.
@@ -168,23 +195,31 @@ func couldApologise(e *history.Entry) bool {
 
 // apologyDeadline returns the close of the last day on which an apology for a clock with
 // that due is in time. It is zero if no apology is owed.
-func apologyDeadline(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Time {
+func apologyDeadline(cal *calendar.Calendar, clock *casefile.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return due
 	}
-	last, err := cal.BeforeDue(calendar.Limit{N: 1, Unit: calendar.WorkingDay}, due.Add(-calendar.Tick))
-	if err != nil || cal.DateOf(last) <= cal.DateOf(t.Started) {
+
+	oneDay := calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+	deadline, err := cal.BeforeDue(oneDay, due.Add(-calendar.Tick))
+	if err != nil {
 		return time.Time{}
 	}
-	return last
+	if cal.DateOf(deadline) <= cal.DateOf(clock.Started) { // no whole day lies between the start and the due date
+		return time.Time{}
+	}
+	return deadline
 }
 
 // wasShortened reports whether a migration brought the due of a clock forward between an instant and an
 // entry. At that instant nobody knew that an apology was owed.
 func (s *search) wasShortened(clock string, since time.Time, e *history.Entry) bool {
-	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool {
-		return x.Kind == casefile.Migrated && x.At.After(since) &&
-			slices.ContainsFunc(x.TimerChanges, func(u casefile.TimerChange) bool { return u.Timer == clock && u.Due.Before(u.OldDue) })
+	shortens := func(change casefile.TimerChange) bool {
+		return change.Timer == clock && change.Due.Before(change.OldDue)
+	}
+	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(earlier history.Entry) bool {
+		isMigration := earlier.Kind == casefile.Migrated
+		return isMigration && earlier.At.After(since) && slices.ContainsFunc(earlier.TimerChanges, shortens)
 	})
 }
 
@@ -204,9 +239,12 @@ func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 }
 
 // offers reports whether a person can issue the document in a state.
-func offers(state *procedure.State, slip procedure.IssuedDocument) bool {
-	return slices.ContainsFunc(state.Moves, func(m *procedure.Move) bool {
-		return !m.Automatic() && (slices.Contains(m.Issues, slip) ||
-			slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, slip) }))
+func offers(state *procedure.State, document procedure.IssuedDocument) bool {
+	branchIssues := func(b procedure.Branch) bool { return slices.Contains(b.Issues, document) }
+	return slices.ContainsFunc(state.Moves, func(move *procedure.Move) bool {
+		if move.Automatic() {
+			return false
+		}
+		return slices.Contains(move.Issues, document) || slices.ContainsFunc(move.Branches, branchIssues)
 	})
 }

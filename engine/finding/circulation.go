@@ -29,75 +29,98 @@ type passedOn struct {
 }
 
 func buildPassedOn(p *params) any {
-	return passedOn{units: p.times("units"), within: optional(p, "within", p.limit), refused: optional(p, "refused", p.limit)}
+	return passedOn{
+		units:   p.times("units"),
+		within:  optional(p, "within", p.limit),
+		refused: optional(p, "refused", p.limit),
+	}
 }
 
 func (d passedOn) find(s *search) {
-	list := s.eachHandover(history.Units, func(h chain, _ bool) (f Finding, found bool) {
-		end := len(h) - 1
-		n := d.runLength(s, h)
-		switch {
-		case n >= d.units:
-			f = h.passedOn(end - n)
+	list := s.eachHandover(history.Units, func(periods chain, _ bool) (Finding, bool) {
+		end := len(periods) - 1
+		if length := d.runLength(s, periods); length >= d.units {
+			f := periods.passedOn(end - length)
 			f.Condition = i18n.T("{sender} passed the case on in turn with no work recorded since {from}, most recently to {receiver}")
-		case s.isPushedUpTo(h, end):
-			f = h.passedOn(end - 1)
-			f.Condition = i18n.T("{sender} passed the case up to {receiver} on {to} with no work recorded")
-		default:
-			return f, false
+			return f, true
 		}
-		return f, true
+
+		if s.isPushedUpTo(periods, end) {
+			f := periods.passedOn(end - 1)
+			f.Condition = i18n.T("{sender} passed the case up to {receiver} on {to} with no work recorded")
+			return f, true
+		}
+		return Finding{}, false
 	})
+
 	s.reportEpisodes(append(list, d.refusals(s)...))
 }
 
 // runLength counts the holders, directly before the last, that passed the case on without work.
-func (d passedOn) runLength(s *search, h chain) (n int) {
-	end := len(h) - 1
+func (d passedOn) runLength(s *search, periods chain) int {
+	end := len(periods) - 1
 	if d.within.N > 0 {
-		n = d.hastyRunLength(s, h)
-		if n <= d.hastyRunLength(s, h[:end]) {
+		length := d.hastyRunLength(s, periods)
+		if length <= d.hastyRunLength(s, periods[:end]) {
 			return 0 // the case goes round the same units
 		}
-		return n
+		return length
 	}
-	for i := end; i > 0 && h.isDeflectedTo(i) && !s.undoesPushUp(h, i); i-- {
-		if h[i].Route == history.Forwarded {
-			n = end - i + 1
+
+	// The run begins with its earliest forward. Returns alone only take the case back to where it came from.
+	length := 0
+	for i := end; i > 0 && periods.isDeflectedTo(i) && !s.undoesPushUp(periods, i); i-- {
+		if periods[i].Route == history.Forwarded {
+			length = end - i + 1
 		}
 	}
-	return n
+	return length
 }
 
 // hastyRunLength counts the different units, directly before the last holder, that passed the case on at once.
-func (d passedOn) hastyRunLength(s *search, h chain) int {
-	end := len(h) - 1
-	i := end
-	for i > 0 && h.isDeflectedTo(i) && !h[i:end].has(h[i-1].Holder) &&
-		isWithin(s.entryOf(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
-		i--
+func (d passedOn) hastyRunLength(s *search, periods chain) int {
+	end := len(periods) - 1
+	first := end
+	for first > 0 && periods.isDeflectedTo(first) {
+		sender, receiver := &periods[first-1], &periods[first]
+		isCounted := periods[first:end].has(sender.Holder)
+		if isCounted || !isWithin(s.entryOf(receiver).DayCalendar, d.within, sender.At, receiver.At) {
+			break
+		}
+		first--
 	}
-	return end - i
+	return end - first
 }
 
 // refusals finds that the case and its predecessor were turned away by different units.
 func (d passedOn) refusals(s *search) []evidence {
-	e := s.FinalEntry()
-	before := &s.Case.Predecessor
-	if d.refused.N == 0 || e == nil || !turnsAway(e.Outcome) || !turnsAway(before.Outcome) {
+	ending := s.FinalEntry()
+	earlier := &s.Case.Predecessor
+	if d.refused.N == 0 || ending == nil || !turnsAway(ending.Outcome) || !turnsAway(earlier.Outcome) {
 		return nil
 	}
-	if before.Namesake != "" || before.Unit == "" || before.Unit == e.Before.Holder.Unit {
+
+	// A case that was matched by the applicant's name alone may be another person's.
+	isOtherUnit := earlier.Unit != "" && earlier.Unit != ending.Before.Holder.Unit
+	if earlier.Namesake != "" || !isOtherUnit {
 		return nil
 	}
-	if !isWithin(e.DayCalendar, d.refused, before.FirstOpened, before.Ended) || !isWithin(e.DayCalendar, d.refused, s.Case.Opened, e.EffectiveAt()) {
+
+	wasQuick := func(received, refused time.Time) bool {
+		return isWithin(ending.DayCalendar, d.refused, received, refused)
+	}
+	if !wasQuick(earlier.FirstOpened, earlier.Ended) || !wasQuick(s.Case.Opened, ending.EffectiveAt()) {
 		return nil
 	}
+
 	f := Finding{
 		Condition: i18n.T("{returner} refused the same matter one after the other between {from} and {to}, so nobody is handling it"),
-		Seq:       e.Seq,
-		From:      before.FirstOpened,
-		Parties:   []Party{{Part: Returned, Unit: before.Unit, Officer: before.Officer}, actingHolder(Returned, e)},
+		Seq:       ending.Seq,
+		From:      earlier.FirstOpened,
+		Parties: []Party{
+			{Part: Returned, Unit: earlier.Unit, Officer: earlier.Officer},
+			actingHolder(Returned, ending),
+		},
 	}
 	return []evidence{{f, history.Units}}
 }
@@ -105,27 +128,29 @@ func (d passedOn) refusals(s *search) []evidence {
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
 
-// isPushedUpTo reports whether hold i began with a forward from a lower level, where no work was done.
-func (s *search) isPushedUpTo(h chain, i int) bool {
-	return i > 0 && h[i].Route == history.Forwarded && h.isIdle(i-1) && s.rise(h, i) > 0
+// isPushedUpTo reports whether period i began with a forward from a lower level, where no work was done.
+func (s *search) isPushedUpTo(periods chain, i int) bool {
+	return i > 0 && periods[i].Route == history.Forwarded && periods.isIdle(i-1) && s.rise(periods, i) > 0
 }
 
-// undoesPushUp reports whether hold i began when a higher unit sent the case back to the unit that had pushed it up.
+// undoesPushUp reports whether period i began when a higher unit sent the case back to the unit that had pushed it up.
 // That does not apply to a higher unit that first got the case in another way, because the matter may be its own.
-func (s *search) undoesPushUp(h chain, i int) bool {
-	if !s.isPushedUpTo(h, i-1) || h[i].Holder != h[i-2].Holder {
+func (s *search) undoesPushUp(periods chain, i int) bool {
+	if !s.isPushedUpTo(periods, i-1) || periods[i].Holder != periods[i-2].Holder {
 		return false
 	}
-	first := slices.IndexFunc(h, func(x history.HoldingPeriod) bool { return x.Holder == h[i-1].Holder })
-	return s.isPushedUpTo(h, first)
+
+	higherUnit := periods[i-1].Holder
+	first := slices.IndexFunc(periods, func(p history.HoldingPeriod) bool { return p.Holder == higherUnit })
+	return s.isPushedUpTo(periods, first)
 }
 
 // rise returns how many levels holder i is above the previous holder. It is 0 if the
 // framework does not list both levels.
-func (s *search) rise(h chain, i int) int {
+func (s *search) rise(periods chain, i int) int {
 	levels := s.framework.data.Levels
-	from := slices.Index(levels, h[i-1].UnitLevel)
-	to := slices.Index(levels, h[i].UnitLevel)
+	from := slices.Index(levels, periods[i-1].UnitLevel)
+	to := slices.Index(levels, periods[i].UnitLevel)
 	if from < 0 || to < 0 {
 		return 0
 	}
@@ -146,40 +171,58 @@ func (d repeatedConsultation) find(s *search) {
 	var previous Finding // of the current episode
 	for e := range s.reportable() {
 		f := d.repetition(s, e)
-		if f.Count > 0 {
-			if previous.Count > 0 && previous.Parties[0].Unit == f.Parties[0].Unit {
-				f.Cites = append(f.Cites, previous.Cites...)
+		if f.Count == 0 {
+			// A reason to ask again ends the episode. The answers to the repeated requests do not.
+			if e.Kind != casefile.ChildEnded && justifiesConsultation(*e) {
+				previous = Finding{}
 			}
-			s.reportOngoing(e, f)
-			previous = s.found[len(s.found)-1]
-		} else if e.Kind != casefile.ChildEnded && justifiesConsultation(*e) {
-			previous = Finding{}
+			continue
 		}
+
+		// By citing the entries of the previous finding, f replaces it.
+		if previous.Count > 0 && previous.Parties[0].Unit == f.Parties[0].Unit {
+			f.Cites = append(f.Cites, previous.Cites...)
+		}
+		s.reportOngoing(e, f)
+		previous = s.found[len(s.found)-1]
 	}
 }
 
 // repetition returns the finding about the units that an entry consults again. Its Count is 0 if there are none.
-func (repeatedConsultation) repetition(s *search, e *history.Entry) (f Finding) {
-	for _, request := range e.ChildRequests {
-		var answers []int64
-		var answered time.Time
-		for _, c := range s.Case.Children {
-			hasAnswered := !c.Open() && !c.IsDropped && c.EndedSeq <= e.Seq && c.Outcome != procedure.Cancelled
-			if hasAnswered && c.Name == request.Name && c.Unit == request.Unit && c.District == request.District {
-				answers = append(answers, c.EndedSeq)
-				answered = calendar.Later(answered, c.EndedAt)
-			}
-		}
-		if len(answers) < max(1, atMost(e)) || slices.ContainsFunc(s.Entries[slices.Max(answers):e.Seq-1], justifiesConsultation) {
+func (repeatedConsultation) repetition(s *search, e *history.Entry) Finding {
+	var f Finding
+	for i := range e.ChildRequests {
+		request := &e.ChildRequests[i]
+		answers, lastAnswered := s.earlierAnswers(e, request)
+		if len(answers) < max(1, atMost(e)) {
 			continue
 		}
+		sinceLastAnswer := s.Entries[slices.Max(answers) : e.Seq-1]
+		if slices.ContainsFunc(sinceLastAnswer, justifiesConsultation) {
+			continue
+		}
+
 		f.Count = max(f.Count, len(answers)+1)
-		f.From = calendar.Later(f.From, answered)
+		f.From = calendar.Later(f.From, lastAnswered)
 		f.Cites = append(f.Cites, answers...)
 		f.Parties = []Party{actingHolder(Held, e)}
 		f.Receivers = append(f.Receivers, request.Unit)
 	}
 	return f
+}
+
+// earlierAnswers returns the entries, up to e, that record an answer of the same unit to a request of the same name,
+// and the time of the last answer.
+func (s *search) earlierAnswers(e *history.Entry, request *casefile.ChildRequest) (seqs []int64, last time.Time) {
+	for _, child := range s.Case.Children {
+		hasAnswered := !child.Open() && !child.IsDropped && child.EndedSeq <= e.Seq && child.Outcome != procedure.Cancelled
+		isSameRequest := child.Name == request.Name && child.Unit == request.Unit && child.District == request.District
+		if hasAnswered && isSameRequest {
+			seqs = append(seqs, child.EndedSeq)
+			last = calendar.Later(last, child.EndedAt)
+		}
+	}
+	return seqs, last
 }
 
 // justifiesConsultation reports whether an entry is a reason to ask again.

@@ -9,20 +9,22 @@ import (
 )
 
 // addLiftings adds a case to the finding of each calendar correction that made it punctual after it had become overdue.
-// One correction is one act, so it has one finding, which names whoever entered it. A closure that was recorded in advance
-// lifts nothing. The survey cannot know when a closure was decided, only when it was recorded.
+// One correction is one act, so it has one finding, which names whoever entered it. A closure that was recorded in
+// advance lifts nothing. The survey cannot know when a closure was decided, only when it was recorded.
 func (s *Survey) addLiftings(h *history.History) {
+	isThisCase := func(c Citation) bool { return c.Case == h.Case.ID }
 	for i := range h.Entries {
 		e := &h.Entries[i]
 		if !liftsLateness(h, e) {
 			continue
 		}
 		f := s.closureFinding(h.Case.District, e)
-		if f == nil || slices.ContainsFunc(f.Cites, func(c Citation) bool { return c.Case == h.Case.ID }) {
+		if f == nil || slices.ContainsFunc(f.Cites, isThisCase) {
 			continue
 		}
+
 		f.Count++
-		f.Cites = append(f.Cites, Citation{h.Case.ID, e.Seq})
+		f.Cites = append(f.Cites, Citation{Case: h.Case.ID, Seq: e.Seq})
 		f.From = calendar.Sooner(f.From, e.Deadline.Due)
 	}
 }
@@ -30,30 +32,48 @@ func (s *Survey) addLiftings(h *history.History) {
 // closureFinding returns the finding about the calendar correction that caused e, and starts one if needed. It returns
 // nil if the framework does not look for moved due dates.
 func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFinding {
-	by, at := s.Register.CalendarAuthor(e.At)
+	author, recorded := s.Register.CalendarAuthor(e.At)
 	for _, f := range s.closures {
-		if f.At.Equal(at) {
+		if f.At.Equal(recorded) {
 			return f
 		}
 	}
+
 	framework := s.Register.Framework(e.Register)
 	if framework == nil {
 		return nil
 	}
-	for _, c := range framework.cases {
-		if _, ok := c.detector.(dueMoved); !ok {
-			continue
+	indicator := framework.dueMovedIndicator()
+	if indicator == nil {
+		return nil
+	}
+
+	f := &OfficeFinding{
+		Indicator:  indicator.ID,
+		Framework:  framework.version,
+		Parameters: indicator.Parameters,
+		Condition:  liftedByCalendar,
+		At:         recorded,
+		To:         recorded,
+		District:   district,
+		CasesOf:    district,
+		Unit:       unitOfOfficer(s.Register, author, recorded, ""),
+		OtherActor: outsider(author),
+	}
+	if f.OtherActor.IsZero() {
+		f.Officer = author
+	}
+
+	s.closures = append(s.closures, f)
+	return f
+}
+
+// dueMovedIndicator returns the first indicator that looks for moved due dates, or nil.
+func (f *Framework) dueMovedIndicator() *Indicator {
+	for _, c := range f.cases {
+		if _, ok := c.detector.(dueMoved); ok {
+			return c.indicator
 		}
-		f := &OfficeFinding{
-			Indicator: c.indicator.ID, Framework: framework.version, Parameters: c.indicator.Parameters,
-			Condition: liftedByCalendar, At: at, To: at, District: district, CasesOf: district, Unit: unitOfOfficer(s.Register, by, at, ""),
-		}
-		f.OtherActor = outsider(by)
-		if f.OtherActor.IsZero() {
-			f.Officer = by
-		}
-		s.closures = append(s.closures, f)
-		return f
 	}
 	return nil
 }
@@ -64,16 +84,19 @@ func liftsLateness(h *history.History, e *history.Entry) bool {
 	if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 		return false
 	}
-	t := e.Before.Clock(e.Deadline.Timer)
-	if t == nil || wasLiftedBefore(h, e) {
+	clock := e.Before.Clock(e.Deadline.Timer)
+	if clock == nil || wasLiftedBefore(h, e) {
 		return false
 	}
-	if slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Lifted == e.Entry }) {
-		return !h.IsLate(t.Name, e.Deadline.Run)
+
+	isByRecount := slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Lifted == e.Entry })
+	if isByRecount {
+		return !h.IsLate(clock.Name, e.Deadline.Run)
 	}
+
 	// A record is also lifted when a child's end is reported late, or a value is corrected.
-	isCause := func(x history.Entry) bool { return x.Kind == casefile.Recomputed && x.At.Equal(e.At) }
-	return t.Due.After(e.EffectiveAt()) && slices.ContainsFunc(h.Entries[:e.Seq], isCause)
+	isCause := func(other history.Entry) bool { return other.Kind == casefile.Recomputed && other.At.Equal(e.At) }
+	return clock.Due.After(e.EffectiveAt()) && slices.ContainsFunc(h.Entries[:e.Seq], isCause)
 }
 
 // wasLiftedBefore reports whether a recount had lifted the same record as e, before a reopening brought it back.

@@ -23,43 +23,50 @@ type Corrections struct {
 
 // countCorrections adds the corrections of a case that fall in the period.
 func (s *Sum) countCorrections(h *history.History) {
-	unit := ""
+	lastUnit := "" // an ended case has no holder
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		unit = cmp.Or(e.Holder.Unit, unit)
+		lastUnit = cmp.Or(e.Holder.Unit, lastUnit)
 		if e.Correction != nil {
-			s.countCorrection(e.Entry, unitKey{districtAt(h, e.At), unit})
+			s.countCorrection(e.Entry, unitKey{districtAt(h, e.At), lastUnit})
 		}
 	}
 }
 
-// countCorrection counts an entry for a unit, if it carries out its correction in the period. One
-// that a relative passed on is counted there.
+// countCorrection counts an entry for a unit, if it carries out its correction in the period. A correction
+// that a parent or child passed on is counted in that case.
 func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
 	if e.Kind.IsAnnotation() || e.Child.ID != "" || e.At.Before(s.From) {
 		return
 	}
+
+	counts := s.correctionsOf(unit)
+	switch e.Kind {
+	case casefile.Corrected:
+		counts.Corrected++
+	case casefile.Voided:
+		counts.Voided++
+	case casefile.Reopened:
+		counts.Reopened++
+	case casefile.ReceivedEarlier:
+		counts.ReceivedEarlier++
+	}
+
+	if e.Correction.Alone {
+		counts.Alone++
+	}
+}
+
+// correctionsOf returns the counts of a unit, adding them if needed. The pointer is valid until the next call.
+func (s *Sum) correctionsOf(unit unitKey) *Corrections {
 	key := Corrections{District: unit.district, Unit: unit.unit}
-	at, known := slices.BinarySearchFunc(s.Corrections, key, func(a, b Corrections) int {
+	i, known := slices.BinarySearchFunc(s.Corrections, key, func(a, b Corrections) int {
 		return cmp.Or(strings.Compare(a.Unit, b.Unit), strings.Compare(a.District, b.District))
 	})
 	if !known {
-		s.Corrections = slices.Insert(s.Corrections, at, key)
+		s.Corrections = slices.Insert(s.Corrections, i, key)
 	}
-	x := &s.Corrections[at]
-	switch e.Kind {
-	case casefile.Corrected:
-		x.Corrected++
-	case casefile.Voided:
-		x.Voided++
-	case casefile.Reopened:
-		x.Reopened++
-	case casefile.ReceivedEarlier:
-		x.ReceivedEarlier++
-	}
-	if e.Correction.Alone {
-		x.Alone++
-	}
+	return &s.Corrections[i]
 }
 
 // Replaced returns the findings that remain of a voided case once another case counts from its
@@ -78,17 +85,20 @@ func (waivedStep) find(s *search) {
 		if e.Migration == nil || len(e.Migration.Waived) == 0 {
 			continue
 		}
+
 		f := Finding{From: e.At, Count: len(e.Migration.Waived), OtherActor: outsider(e.Migration.By)}
 		if f.OtherActor.IsZero() { // otherwise nobody of this district can be asked
 			f.Parties = []Party{{Part: Held, Officer: e.Migration.By}}
 		}
+
 		var titles []i18n.Text
 		for _, name := range e.Migration.Waived {
 			if step := e.Machine.State(name); step != nil {
 				titles = append(titles, step.Title)
 			}
 		}
-		f.Steps = i18n.Join(titles, "», «")
+		f.Steps = i18n.Join(titles, "», «") // the message has the outer quotation marks
+
 		s.report(e, f)
 	}
 }

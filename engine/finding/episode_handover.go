@@ -14,19 +14,21 @@ type evidence struct {
 	level history.Level // of its parties
 }
 
-// eachHandover calls look for each handover at a level, with the chain up to the receiver, and collects what it
-// finds. If the search includes designed rounds and look finds nothing, it is called again with all set.
-func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) (list []evidence) {
-	h := chain(s.HoldingPeriods[l])
-	for end := 1; end < len(h); end++ {
-		f, found := look(h[:end+1], false)
+// eachHandover calls check for each handover at a level, with the chain up to the receiver, and collects what it
+// finds. If the search includes designed rounds and check finds nothing without them, it is called again.
+func (s *search) eachHandover(level history.Level, check handoverCheck) []evidence {
+	var list []evidence
+	periods := chain(s.HoldingPeriods[level])
+	for end := 1; end < len(periods); end++ {
+		f, found := check(periods[:end+1], false)
 		if !found && s.designed {
-			f, found = look(h[:end+1], true)
+			f, found = check(periods[:end+1], true)
 			f.Designed = true
 		}
+
 		if found {
-			f.Seq = h[end].Seq
-			list = append(list, evidence{f, l})
+			f.Seq = periods[end].Seq
+			list = append(list, evidence{f, level})
 		}
 	}
 	return list
@@ -40,14 +42,17 @@ func (s *search) showsProgress() bool { return s.Machine != nil }
 // of the widest level, unless an earlier indicator has reported the run. A history that shows no progress has no such
 // runs, so its findings are not joined.
 func (s *search) reportEpisodes(list []evidence) {
-	slices.SortStableFunc(list, func(a, b evidence) int { return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(a.Seq, b.Seq)) })
-	for _, x := range list {
-		e := &s.Entries[x.Seq-1]
+	slices.SortStableFunc(list, func(a, b evidence) int {
+		return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(a.Seq, b.Seq))
+	})
+
+	for _, item := range list {
+		e := &s.Entries[item.Seq-1]
 		if !s.showsProgress() {
-			s.reportOngoing(e, x.Finding)
+			s.reportOngoing(e, item.Finding)
 			continue
 		}
-		s.report(e, x.Finding)
+		s.report(e, item.Finding)
 		s.joinLastFinding()
 	}
 }
@@ -55,19 +60,21 @@ func (s *search) reportEpisodes(list []evidence) {
 // joinLastFinding joins the finding that was reported last with the others of its run of handovers.
 func (s *search) joinLastFinding() {
 	last := len(s.found) - 1
-	f := s.found[last]
+	joined := s.found[last]
+
 	others := s.found[:0]
 	for _, earlier := range s.found[:last] {
 		switch {
-		case !s.isOneRun(&earlier, &f):
+		case !s.isOneRun(&earlier, &joined):
 			others = append(others, earlier)
-		case earlier.Indicator == s.indicator.ID:
-			f = s.absorb(f, earlier)
-		default:
-			f = s.absorb(earlier, f)
+		case earlier.Indicator == s.indicator.ID: // within one indicator, the later evidence is stated
+			joined = s.absorb(joined, earlier)
+		default: // the run stays with the indicator that reported it first
+			joined = s.absorb(earlier, joined)
 		}
 	}
-	s.found = append(others, f)
+
+	s.found = append(others, joined)
 }
 
 // isOneRun reports whether two findings overlap, or the case made no progress between them.
@@ -75,6 +82,7 @@ func (s *search) isOneRun(a, b *Finding) bool {
 	if a.Designed != b.Designed {
 		return false
 	}
+
 	ended := min(a.Seq, b.Seq)
 	begun := max(a.Cites[0], b.Cites[0])
 	for i := ended; i < begun; i++ {
@@ -92,6 +100,7 @@ func (s *search) absorb(f, other Finding) Finding {
 	slices.Sort(f.Cites)
 	f.Cites = slices.Compact(f.Cites)
 	f.Seq = max(f.Seq, other.Seq)
+
 	f.At = calendar.Later(f.At, other.At)
 	f.From = calendar.Sooner(f.From, other.From)
 	f.To = calendar.Later(f.To, other.To)
@@ -99,6 +108,7 @@ func (s *search) absorb(f, other Finding) Finding {
 	if f.Indicator == other.Indicator {
 		f.Since = calendar.Sooner(f.Since, other.Since)
 	}
+
 	for _, p := range other.Answerable() {
 		isNamed := slices.ContainsFunc(f.Answerable(), func(named Party) bool { return named.Unit == p.Unit })
 		if !isNamed {
@@ -107,3 +117,7 @@ func (s *search) absorb(f, other Finding) Finding {
 	}
 	return f
 }
+
+// handoverCheck looks at the last handover of a chain, and returns the finding that it proves, if any. With
+// withDesigned, the rounds that are part of the procedure's design count too.
+type handoverCheck func(periods chain, withDesigned bool) (f Finding, found bool)

@@ -12,7 +12,10 @@ import (
 )
 
 // placeholders are the names that an indicator's message may use in braces.
-var placeholders = []string{"condition", "holder", "sender", "returner", "receiver", "hub", "units", "count", "lost", "from", "to", "timer", "steps"}
+var placeholders = []string{
+	"condition", "holder", "sender", "returner", "receiver", "hub", "units",
+	"count", "lost", "from", "to", "timer", "steps",
+}
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
@@ -30,23 +33,30 @@ type Names interface {
 	Zone() calendar.Zone
 }
 
-// Explain describes the finding in one sentence, by filling in the message of x, its indicator.
-func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
-	at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(lang) }
-	text := strings.ReplaceAll(x.Message.In(lang), "{condition}", f.Condition.In(lang))
+// Explain describes the finding in one sentence, by filling in the message of its indicator.
+func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) string {
+	valueOf := func(placeholder string) string {
+		return f.placeholderText(strings.Trim(placeholder, "{}"), names).In(lang)
+	}
+	isEmpty := func(placeholder string) bool { return valueOf(placeholder) == "" }
+
+	// The condition goes in first, because it has placeholders and optional parts of its own.
+	text := strings.ReplaceAll(indicator.Message.In(lang), "{condition}", f.Condition.In(lang))
+
 	text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {
-		if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
+		if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), isEmpty) {
 			return ""
 		}
 		return strings.Trim(part, "[]")
 	})
-	return placeholderPattern.ReplaceAllStringFunc(text, at)
+	return placeholderPattern.ReplaceAllStringFunc(text, valueOf)
 }
 
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is
 // absent and so names all parties.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "hub": Routed}
 
+// placeholderText returns what stands for the placeholder with that name in the finding's message.
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
 	case "count":
@@ -71,12 +81,16 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	case "timer":
 		return names.Timer(f.Timer)
 	}
+
+	// The other placeholders name parties.
 	if name == "holder" && !f.OtherActor.IsZero() {
 		return f.OtherActor
 	}
+
+	part := partByPlaceholder[name]
 	var parties []i18n.Text
 	for _, p := range f.Parties {
-		if part := partByPlaceholder[name]; part == "" || part == p.Part {
+		if part == "" || part == p.Part {
 			parties = append(parties, names.Party(p))
 		}
 	}
@@ -87,20 +101,24 @@ const instantLayout = "{date} 15:04"
 
 // FormatWorkingTime formats a duration in hours and minutes, truncated to the minute.
 func FormatWorkingTime(d time.Duration) i18n.Text {
-	h, m := int(d/time.Hour), int(d%time.Hour/time.Minute)
+	hours := int(d / time.Hour)
+	minutes := int(d % time.Hour / time.Minute)
+
 	switch {
-	case m == 0:
-		return i18n.T("%d h", h)
-	case h == 0:
-		return i18n.T("%d min", m)
+	case minutes == 0:
+		return i18n.T("%d h", hours)
+	case hours == 0:
+		return i18n.T("%d min", minutes)
 	}
-	return i18n.T("%d h %d min", h, m)
+	return i18n.T("%d h %d min", hours, minutes)
 }
 
 // dueText formats a time that may be a due, as view.FormatDue does: midnight is 24:00 of the day before.
 func dueText(t time.Time, zone calendar.Zone) i18n.Text {
-	if before := t.Add(-time.Nanosecond); zone.Local(before).Day() != zone.Local(t).Day() {
-		return i18n.Verbatim(zone.Format(before, "{date}") + " 24:00")
+	justBefore := t.Add(-time.Nanosecond)
+	isMidnight := zone.Local(justBefore).Day() != zone.Local(t).Day()
+	if isMidnight {
+		return i18n.Verbatim(zone.Format(justBefore, "{date}") + " 24:00")
 	}
 	return i18n.Verbatim(zone.Format(t, instantLayout))
 }

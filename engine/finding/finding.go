@@ -94,12 +94,15 @@ type Register interface {
 // Of returns the findings that a case's journal proves up to a given time, in the order in which
 // they became true. It uses the indicators in force at the last entry until then. former are the
 // versions in casefile.Case.Former. Errors come from history.Of.
-func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) ([]Finding, error) {
-	h, err := history.Of(r, m, entries, until, former...)
+func Of(
+	register Register, machine *procedure.Machine, entries []casefile.Entry, until time.Time,
+	former ...*procedure.Machine,
+) ([]Finding, error) {
+	h, err := history.Of(register, machine, entries, until, former...)
 	if err != nil {
 		return nil, err
 	}
-	return Find(r, h, false), nil
+	return Find(register, h, false), nil
 }
 
 // Find is like [Of] for a history whose due timers have already fired. If designed is set, rounds
@@ -115,14 +118,18 @@ func Find(r Register, h *History, designed bool) []Finding {
 func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
 	found = s.run(r, false)
-	if !h.Case.Ended() || h.Case.HasLateWork() { // a closure also reaches work that ended late
-		s.next = calendar.Sooner(s.next, h.Wake())
-		// A record takes effect a tick after its instant, and a detector may look at the organisation a tick before the end.
-		if at := r.Organisation().NextChange(h.Until.Add(-calendar.Tick)); !at.IsZero() {
-			s.next = calendar.Sooner(s.next, calendar.Later(at, h.Until).Add(calendar.Tick))
-		}
+
+	// Only a closure of the calendar can change an ended case, and only if some of its work ended late.
+	if h.Case.Ended() && !h.Case.HasLateWork() {
+		return found, s.next
 	}
-	return found, s.next
+	next = calendar.Sooner(s.next, h.Wake())
+
+	// A record takes effect a tick after its instant, and a detector may look at the organisation a tick before the end.
+	if change := r.Organisation().NextChange(h.Until.Add(-calendar.Tick)); !change.IsZero() {
+		next = calendar.Sooner(next, calendar.Later(change, h.Until).Add(calendar.Tick))
+	}
+	return found, next
 }
 
 // FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
@@ -134,7 +141,10 @@ func FindLatest(r Register, h *History) []Finding {
 // keepsIndicators reports whether a case is judged by the same indicators after an entry as before it. Neither an
 // answer nor the recount of an ended case brings in later ones.
 func keepsIndicators(e *history.Entry) bool {
-	return e.Kind.IsAnnotation() || e.Before.Ended() && isCalendarCorrection(e.Entry)
+	if e.Kind.IsAnnotation() {
+		return true
+	}
+	return e.Before.Ended() && isCalendarCorrection(e.Entry)
 }
 
 // isCalendarCorrection reports whether an entry is of a kind that a corrected calendar causes.
@@ -142,35 +152,42 @@ func isCalendarCorrection(e *casefile.Entry) bool {
 	return e.Kind == casefile.Recomputed || e.Kind == casefile.Lifted
 }
 
-// run runs all case detectors that are in force, and returns their findings.
-func (s *search) run(r Register, onlyLatest bool) []Finding {
-	h := s.History
-	if len(h.Entries) == 0 {
+// run runs all case detectors that are in force, and returns their findings. onlyLatest is as in [FindLatest].
+func (s *search) run(register Register, onlyLatest bool) []Finding {
+	s.framework = frameworkOfCase(register, s.History)
+	if s.framework == nil {
 		return nil
 	}
-	last := len(h.Entries) - 1
-	for last > 0 && keepsIndicators(&h.Entries[last]) {
-		last--
-	}
-	f := r.Framework(h.Entries[last].Register)
-	if f == nil {
-		return nil
-	}
-	s.framework = f
-	for i := range f.cases {
-		s.indicator, s.first = f.cases[i].indicator, len(s.found)
-		d := f.cases[i].detector
+
+	for _, c := range s.framework.cases {
+		s.indicator = c.indicator
+		s.first = len(s.found)
 		if onlyLatest {
-			s.findLatest(d)
+			s.findLatest(c.detector)
 		} else {
-			d.find(s)
+			c.detector.find(s)
 		}
 	}
-	if !s.showsProgress() { // the findings of a log or list that arise together are ordered by indicator id
+
+	// The findings of a log or list that arise together are ordered by indicator id.
+	if !s.showsProgress() {
 		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}
 	slices.SortStableFunc(s.found, func(a, b Finding) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) })
 	return s.found
+}
+
+// frameworkOfCase returns the indicators by which a history is judged, or nil if there are none.
+func frameworkOfCase(register Register, h *History) *Framework {
+	if len(h.Entries) == 0 {
+		return nil
+	}
+
+	last := len(h.Entries) - 1
+	for last > 0 && keepsIndicators(&h.Entries[last]) {
+		last--
+	}
+	return register.Framework(h.Entries[last].Register)
 }
 
 // ForeignSystem is the [Register] and the [Names] of a system whose cases are only

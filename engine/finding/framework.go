@@ -33,49 +33,55 @@ type configured[D any] struct {
 
 // NewFramework checks the data and builds its detectors. If there are errors, it returns no
 // framework; the errors of indicators come first, by id.
-func NewFramework(d FrameworkData) (*Framework, []Fault) {
-	d.Indicators = slices.Clone(d.Indicators)
-	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
-	f := &Framework{data: d}
-	c := checker{data: &d}
-	for i := range d.Indicators {
-		x := &d.Indicators[i]
-		switch built := c.buildIndicator(x).(type) {
+func NewFramework(data FrameworkData) (*Framework, []Fault) {
+	data.Indicators = slices.Clone(data.Indicators)
+	slices.SortFunc(data.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
+
+	framework := &Framework{data: data}
+	check := checker{data: &data}
+	for i := range data.Indicators {
+		ind := &data.Indicators[i]
+		switch built := check.buildIndicator(ind).(type) {
 		case caseDetector:
-			f.cases = append(f.cases, configured[caseDetector]{x, built})
+			framework.cases = append(framework.cases, configured[caseDetector]{ind, built})
 		case officeDetector:
-			f.offices = append(f.offices, configured[officeDetector]{x, built})
+			framework.offices = append(framework.offices, configured[officeDetector]{ind, built})
 		case statistic:
-			f.readings = append(f.readings, configured[statistic]{x, built})
+			framework.readings = append(framework.readings, configured[statistic]{ind, built})
 		}
 	}
-	sortByRank(f.cases)
-	sortByRank(f.offices)
-	slices.SortStableFunc(f.readings, func(a, b configured[statistic]) int {
+
+	sortByRank(framework.cases)
+	sortByRank(framework.offices)
+	slices.SortStableFunc(framework.readings, func(a, b configured[statistic]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
-	c.checkManifestations()
-	if len(c.faults) > 0 {
-		return nil, c.faults
+
+	check.checkManifestations()
+	if len(check.faults) > 0 {
+		return nil, check.faults
 	}
-	f.identify()
-	return f, nil
+
+	framework.identify()
+	return framework, nil
 }
 
 func sortByRank[D any](list []configured[D]) {
-	slices.SortStableFunc(list, func(a, b configured[D]) int { return Rank(a.indicator.Detector) - Rank(b.indicator.Detector) })
+	slices.SortStableFunc(list, func(a, b configured[D]) int {
+		return Rank(a.indicator.Detector) - Rank(b.indicator.Detector)
+	})
 }
 
 // identify sets the JSON and the version of the framework from its data.
 func (f *Framework) identify() {
-	d := f.data
-	canonical, err := json.Marshal(d)
+	canonical, err := json.Marshal(f.data)
 	if err != nil {
-		panic(err) // cannot happen: d has only strings, numbers and booleans
+		panic(err) // cannot happen: the data has only strings, numbers and booleans
 	}
+
 	sum := sha256.Sum256(canonical)
 	f.json = string(canonical)
-	f.version = d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
+	f.version = f.data.Name + "@" + f.data.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 }
 
 // Version identifies the framework in findings: name@edition#, then the first
@@ -91,7 +97,8 @@ func (f *Framework) JSON() string { return f.json }
 
 // Indicator returns the indicator with an id, or nil. The caller must not change it.
 func (f *Framework) Indicator(id string) *Indicator {
-	i, found := slices.BinarySearchFunc(f.data.Indicators, id, func(x indicator.Indicator, id string) int { return strings.Compare(x.ID, id) })
+	compareID := func(ind indicator.Indicator, id string) int { return strings.Compare(ind.ID, id) }
+	i, found := slices.BinarySearchFunc(f.data.Indicators, id, compareID)
 	if !found {
 		return nil
 	}
@@ -131,15 +138,16 @@ func (f *Framework) Readings(sum *Sum) (readings []Reading) {
 func (f *Framework) MainReadings(sum *Sum) (readings []Reading) {
 	for _, r := range f.readings {
 		values := r.detector.Values(sum)
-		switch x := r.detector.(type) {
+		switch reading := r.detector.(type) {
 		case progressReading, oneStopReading:
 			continue
 		case onTimeReading:
-			if x.Among != amongDue {
+			if reading.Among != amongDue {
 				continue
 			}
 			values = slices.DeleteFunc(values, func(v Value) bool { return v.Name == "promised" })
 		}
+
 		readings = append(readings, Reading{r.indicator, values})
 	}
 	return readings
@@ -160,75 +168,90 @@ var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // buildIndicator checks an indicator and builds its detector or reading. It returns nil
 // if the indicator names neither, or an unknown one.
-func (c *checker) buildIndicator(x *indicator.Indicator) any {
-	path := "indicators." + x.ID
-	if !idPattern.MatchString(x.ID) {
+func (c *checker) buildIndicator(ind *indicator.Indicator) any {
+	path := "indicators." + ind.ID
+	if !idPattern.MatchString(ind.ID) {
 		c.fault(path, "an indicator id must be lower-case letters and digits, joined by hyphens")
 	}
-	for _, id := range x.Measures {
-		switch i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id }); {
-		case i < 0:
-			c.fault(path+".measures", "there is no manifestation «%s»; declare it under manifestations", id)
-		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.fault(path+".measures", "«%s» is declared as never measurable; change its measured key, or remove it here", id)
-		}
+	c.checkMeasures(path+".measures", ind.Measures)
+
+	if ind.Reading != "" {
+		return c.buildReading(ind, path)
 	}
-	if x.Reading != "" {
-		return c.buildReading(x, path)
-	}
-	if x.Detector == "" {
+	if ind.Detector == "" {
 		c.fault(path, "specify a detector (what to look for) or a reading (what to count)")
 		return nil
 	}
-	switch x.Severity {
+
+	switch ind.Severity {
 	case indicator.Serious, indicator.Warning, indicator.Note:
 	default:
 		c.fault(path+".severity", "severity must be serious, warning or note")
 	}
-	c.checkMessage(path+".says", x.Message)
-	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
-		i18n.T("detector"))
+	c.checkMessage(path+".says", ind.Message)
+
+	return c.build(detectorKinds, ind.Detector, path+".detector", path+".with", ind.Parameters, i18n.T("detector"))
+}
+
+// checkMeasures checks that the manifestations which an indicator measures are declared, and measurable.
+func (c *checker) checkMeasures(path string, ids []string) {
+	for _, id := range ids {
+		i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id })
+		switch {
+		case i < 0:
+			c.fault(path, "there is no manifestation «%s»; declare it under manifestations", id)
+		case c.data.Manifestations[i].Measured == indicator.Never:
+			c.fault(path, "«%s» is declared as never measurable; change its measured key, or remove it here", id)
+		}
+	}
 }
 
 // buildReading checks an indicator that counts and builds its reading.
-func (c *checker) buildReading(x *indicator.Indicator, path string) any {
-	if x.Detector != "" {
+func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
+	if ind.Detector != "" {
 		c.fault(path+".reading", "specify a detector or a reading, not both")
 	}
-	if x.Severity != "" {
+	if ind.Severity != "" {
 		c.fault(path+".severity", "a reading has no severity; remove it")
 	}
-	if placeholderPattern.MatchString(x.Message.String()) {
+
+	if placeholderPattern.MatchString(ind.Message.String()) {
 		c.fault(path+".says", "the message of a reading cannot have placeholders «{…}»")
 	} else {
-		c.checkMessage(path+".says", x.Message)
+		c.checkMessage(path+".says", ind.Message)
 	}
-	return c.build(readingKinds, x.Reading, path+".reading", path+".with", x.Parameters,
-		i18n.T("reading"))
+
+	return c.build(readingKinds, ind.Reading, path+".reading", path+".with", ind.Parameters, i18n.T("reading"))
 }
 
-// build builds the kind with that name from the given parameters. at and with are the
-// paths of the name and of the parameters in faults, and what is the word for the kind.
-func (c *checker) build(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
+// build builds the kind with that name from the given parameters, or returns nil if the name is unknown. namePath and
+// paramsPath locate the faults, and noun is the word for the kind in their messages.
+func (c *checker) build(
+	known []kind, name, namePath, paramsPath string, given []indicator.Parameter, noun i18n.Text,
+) any {
 	i := kindIndex(known, name)
 	if i < 0 {
-		c.fault(at, "there is no %s «%s»; indicators.schema.json lists them", what, name)
-		last := &c.faults[len(c.faults)-1]
-		last.Name, last.Known = name, kindNames(known)
+		c.fault(namePath, "there is no %s «%s»; indicators.schema.json lists them", noun, name)
+		added := &c.faults[len(c.faults)-1]
+		added.Name = name
+		added.Known = kindNames(known)
 		return nil
 	}
-	p := params{checker: c, path: with, given: given}
-	d := known[i].build(&p)
+
+	p := params{checker: c, path: paramsPath, given: given}
+	built := known[i].build(&p)
 	p.checkUnknown()
-	return d
+	return built
 }
 
 func (c *checker) checkManifestations() {
 	for i, m := range c.data.Manifestations {
 		path := "manifestations." + m.ID
-		if slices.ContainsFunc(c.data.Manifestations[:i], func(o indicator.Manifestation) bool { return o.ID == m.ID }) {
+		hasSameID := func(earlier indicator.Manifestation) bool { return earlier.ID == m.ID }
+		if slices.ContainsFunc(c.data.Manifestations[:i], hasSameID) {
 			c.fault(path, "«%s» appears twice; keep one", m.ID)
 		}
+
 		if m.Measured != indicator.Fully && m.Measured != indicator.Partly && m.Measured != indicator.Never {
 			c.fault(path+".measured", "write fully, partly or never")
 		}
@@ -236,15 +259,16 @@ func (c *checker) checkManifestations() {
 }
 
 // checkMessage checks that an indicator has a message and that its placeholders exist.
-func (c *checker) checkMessage(path string, t i18n.Text) {
-	if t.IsZero() {
+func (c *checker) checkMessage(path string, message i18n.Text) {
+	if message.IsZero() {
 		c.fault(path, "the message that explains a finding is missing")
 	}
-	for _, text := range []string{t.VI, t.EN} {
-		for _, p := range placeholderPattern.FindAllString(text, -1) {
-			if !slices.Contains(placeholders, strings.Trim(p, "{}")) {
-				list := strings.Join(placeholders, ", ")
-				c.fault(path, "there is no placeholder «%s»; available: %s", p, list)
+
+	for _, text := range []string{message.VI, message.EN} {
+		for _, placeholder := range placeholderPattern.FindAllString(text, -1) {
+			if !slices.Contains(placeholders, strings.Trim(placeholder, "{}")) {
+				available := strings.Join(placeholders, ", ")
+				c.fault(path, "there is no placeholder «%s»; available: %s", placeholder, available)
 			}
 		}
 	}

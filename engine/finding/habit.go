@@ -67,25 +67,36 @@ func (d *closingBatch) observe(s *officeScan) {
 			batches[i].closings.dropReopened(s)
 		}
 	}
+
 	e := s.entry
-	if !e.Settles || !e.ByOfficer() || isByOtherDesk(e.Entry) || !d.isLastMinute(s) {
+	isClosing := e.Settles && e.ByOfficer() && !isByOtherDesk(e.Entry)
+	if !isClosing || !d.isLastMinute(s) {
 		return
 	}
+
 	i := slices.IndexFunc(d.open, func(b batch) bool { return b.officer == e.Actor })
 	if i < 0 {
 		i = len(d.open)
 		d.open = append(d.open, batch{unit: e.Before.Holder.Unit, officer: e.Actor})
 	}
-	b := &d.open[i]
-	b.closings.add(s, true, math.MaxInt)
-	b.ends = s.dueAfter(d.apart, s.now)
+
+	current := &d.open[i]
+	current.closings.add(s, true, math.MaxInt) // every closing is suspect, and a batch has no greatest size
+	current.ends = s.dueAfter(d.apart, s.now)
 }
 
 // isLastMinute reports whether the current case is settled just before it is due, and
 // not within the limit of its step.
 func (d *closingBatch) isLastMinute(s *officeScan) bool {
-	visit, k := &s.entry.Before.Visit, lastClock(s.entry.Before)
-	return k != nil && !s.now.After(k.Due) && !s.dueAfter(d.left, s.now).Before(k.Due) && (visit.Expired || visit.Due.IsZero())
+	clock := lastClock(s.entry.Before)
+	if clock == nil || s.now.After(clock.Due) {
+		return false
+	}
+
+	isNearlyDue := !s.dueAfter(d.left, s.now).Before(clock.Due)
+	visit := &s.entry.Before.Visit
+	isWithinStepLimit := !visit.Expired && !visit.Due.IsZero()
+	return isNearlyDue && !isWithinStepLimit
 }
 
 // endBatches ends the batches that can no longer continue.
@@ -104,13 +115,18 @@ func (d *closingBatch) endBatches(s *officeScan) {
 // finish reports the batches that have ended and are still long enough.
 func (d *closingBatch) finish(s *officeScan) {
 	d.endBatches(s)
+
 	for _, b := range d.full {
-		if n := len(b.closings); n >= d.cases {
-			f := b.closings.finding(b.closings[n-1].at)
-			f.Condition = closedInBatch
-			f.Unit, f.Officer = b.unit, b.officer
-			s.report(f)
+		size := len(b.closings)
+		if size < d.cases { // a reopening has shortened it
+			continue
 		}
+
+		f := b.closings.finding(b.closings[size-1].at)
+		f.Condition = closedInBatch
+		f.Unit = b.unit
+		f.Officer = b.officer
+		s.report(f)
 	}
 }
 
@@ -127,27 +143,33 @@ type crowdedSeries struct {
 	settled int    // all cases that it has looked at
 }
 
-func (d *crowdedSeries) observe(s *officeScan) {
-	d.series.dropReopened(s)
-	k := lastClock(s.entry.Before)
-	if !s.entry.Settles || !s.entry.ByOfficer() || k == nil {
+func (d *crowdedSeries) observe(scan *officeScan) {
+	d.series.dropReopened(scan)
+
+	clock := lastClock(scan.entry.Before)
+	if !scan.entry.Settles || !scan.entry.ByOfficer() || clock == nil {
 		return
 	}
-	if u := k.Limit.Unit; u == calendar.SameDay || u == calendar.WorkingMinute || u == calendar.Minute {
-		return
+	switch clock.Limit.Unit {
+	case calendar.SameDay, calendar.WorkingMinute, calendar.Minute:
+		return // such work always ends near its limit
 	}
+
 	d.settled++
-	if k.Expired {
+	if clock.Expired { // a late case breaks the series
 		d.series = nil
 		return
 	}
-	d.series.add(s, s.isNearlyOut(k, d.last), d.cases)
+	d.series.add(scan, scan.isNearlyOut(clock, d.last), d.cases)
 	if len(d.series) < d.cases {
 		return
 	}
-	if f := d.series.finding(s.now); f.Count*100 >= d.cases*d.crowd {
+
+	f := d.series.finding(scan.now)
+	isCrowded := f.Count*100 >= d.cases*d.crowd
+	if isCrowded {
 		f.Condition = crowdedAtDeadline
-		s.report(f)
+		scan.report(f)
 		d.series = nil
 	}
 }
@@ -185,20 +207,24 @@ func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Holder.Unit, e.Holder.Unit
 	if e.Settles {
-		to = ""
+		to = "" // a case that awaits collection still has a holder, but is in nobody's queue
 	}
+
 	queue := d.queues[from]
-	i := slices.IndexFunc(queue, func(q *queuedCase) bool { return q.history == s.history })
+	place := slices.IndexFunc(queue, func(q *queuedCase) bool { return q.history == s.history })
+	isQueued := place >= 0
 	switch {
-	case i >= 0 && from != to:
+	case isQueued && from != to:
 		if advances(e) {
 			d.finished[from]++
-			d.overtake(s, queue[:i])
+			d.overtake(s, queue[:place])
 		}
-		d.queues[from] = slices.Delete(queue, i, i+1)
-	case i >= 0 && (e.ByOfficer() || e.Kind.ChangesState()):
-		queue[i].touched, queue[i].overtaken = s.now, 0
+		d.queues[from] = slices.Delete(queue, place, place+1)
+	case isQueued && (e.ByOfficer() || e.Kind.ChangesState()):
+		queue[place].touched = s.now
+		queue[place].overtaken = 0
 	}
+
 	if to != "" && to != from {
 		d.queues[to] = append(d.queues[to], &queuedCase{history: s.history, arrival: s.citation(), touched: s.now})
 	}
@@ -215,60 +241,88 @@ func (d *easyFirst) finish(s *officeScan) {
 // advances reports whether an officer moves the case forward with an entry: to another
 // unit or to its result, but not back.
 func advances(e *history.Entry) bool {
-	return e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0 && (e.Settles || e.Handover.From != e.Handover.To)
+	isReturn := e.Handover.ReturnNumber != 0
+	if e.Kind != casefile.Moved || !e.ByOfficer() || isReturn {
+		return false
+	}
+	return e.Settles || e.Handover.From != e.Handover.To
 }
 
-// overtake records that the current case was finished before the earlier ones.
-func (d *easyFirst) overtake(s *officeScan, earlier []*queuedCase) {
-	easy := s.difficulty(s.entry.Before)
-	if easy == 0 {
+// overtake records that the current case was finished before the earlier ones, and reports those that are neglected if
+// there are enough of them.
+func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
+	finishedDifficulty := scan.difficulty(scan.entry.Before)
+	if finishedDifficulty == 0 { // the case waited or had no limit, so it cannot be compared
 		return
 	}
+
 	var neglected []*queuedCase
-	for _, q := range earlier {
-		if s.difficulty(q.history.Case) <= easy {
+	for _, queued := range earlier {
+		if scan.difficulty(queued.history.Case) <= finishedDifficulty {
 			continue
 		}
-		q.overtaken++
-		if q.overtaken >= d.easy && !q.reported && s.cal.Between(q.touched, s.now)*100 >= s.allowance(q.history.Case)*time.Duration(d.rest) {
-			neglected = append(neglected, q)
+		queued.overtaken++
+		if !queued.reported && d.isNeglected(scan, queued) {
+			neglected = append(neglected, queued)
 		}
 	}
 	if len(neglected) < d.hard {
 		return
 	}
-	f := OfficeFinding{At: s.now, From: s.now, To: s.now, Count: len(neglected), Unit: s.entry.Before.Holder.Unit}
-	for _, q := range neglected {
-		q.reported = true
-		f.Cites = append(f.Cites, q.arrival)
-		if q.touched.Before(f.From) {
-			f.From = q.touched
+
+	f := OfficeFinding{
+		At:    scan.now,
+		From:  scan.now,
+		To:    scan.now,
+		Count: len(neglected),
+		Unit:  scan.entry.Before.Holder.Unit,
+	}
+	for _, queued := range neglected {
+		queued.reported = true
+		f.Cites = append(f.Cites, queued.arrival)
+		if queued.touched.Before(f.From) {
+			f.From = queued.touched
 		}
 	}
-	s.report(f)
+	scan.report(f)
+}
+
+// isNeglected reports whether enough easier cases have overtaken a case, and it has been untouched for long enough.
+func (d *easyFirst) isNeglected(s *officeScan, queued *queuedCase) bool {
+	if queued.overtaken < d.easy {
+		return false
+	}
+	untouched := s.cal.Between(queued.touched, s.now)
+	return untouched*100 >= s.allowance(queued.history.Case)*time.Duration(d.rest)
 }
 
 // allowance returns the total working time that a case's last clock allows. It is 0
 // if the case waits or has no limit.
 func (s *officeScan) allowance(c *casefile.Case) time.Duration {
-	if k := lastClock(c); k != nil && c.Wait == "" && !c.Suspended() {
-		return s.cal.Between(k.Started, k.Due)
+	clock := lastClock(c)
+	if clock == nil || c.Wait != "" || c.Suspended() {
+		return 0
 	}
-	return 0
+	return s.cal.Between(clock.Started, clock.Due)
 }
 
 // difficulty returns the working time that the limit of a case's last clock would
 // allow from now on, or 0 where allowance does. Cases with the same limit are thus
 // equally hard, whenever they arrived and however they were paused.
 func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
-	all := s.allowance(c)
-	if k := lastClock(c); all > 0 && k.Limit.Until == "" {
-		return s.cal.Between(s.now, s.dueAfter(k.Limit.Limit, s.now))
+	allowed := s.allowance(c)
+	if allowed <= 0 {
+		return allowed
 	}
-	return all
+
+	limit := lastClock(c).Limit
+	if limit.Until != "" { // a limit that ends on a given date has no length to count from now
+		return allowed
+	}
+	return s.cal.Between(s.now, s.dueAfter(limit.Limit, s.now))
 }
 
-// afterCutOff finds a desk that holds people's papers back until after a cut-off, so
+// afterCutOff finds a desk that holds people's applications back until after a cut-off, so
 // that the limit counts from the next day. The control group is what the desk receives
 // at the same hours without a cut-off: a desk that is busy in the afternoon is busy
 // with both kinds. A desk that receives only one kind cannot be judged, and cases that
@@ -304,16 +358,19 @@ func (d *afterCutOff) observe(s *officeScan) {
 	if s.entry.Opening == nil || !s.entry.ByOfficer() || isByOtherDesk(s.entry.Entry) {
 		return
 	}
+
 	unit := s.actorUnit(s.entry.Holder.Unit)
 	minute := cutOffOf(s.entry)
-	if minute != 0 && !slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute }) {
+	isKnown := slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute })
+	if minute != 0 && !isKnown {
 		d.desks[unit] = append(d.desks[unit], &cutOff{unit: unit, minute: minute})
 	}
+
 	for _, c := range d.desks[unit] {
 		switch minute {
 		case c.minute:
 			d.receive(s, c, &c.subject)
-		case 0:
+		case 0: // a case without a cut-off is in the control group of each cut-off of the desk
 			d.receive(s, c, &c.control)
 		}
 	}
@@ -322,22 +379,36 @@ func (d *afterCutOff) observe(s *officeScan) {
 // receive adds the current case to one series of c if it came near the cut-off, and
 // compares the two series once both are full.
 func (d *afterCutOff) receive(s *officeScan, c *cutOff, series *window) {
-	cut := s.cal.Zone().At(s.cal.DateOf(s.now), max(c.minute, 0))
-	late := !s.now.Before(cut)
-	if late && !s.now.Before(s.dueAfter(d.span, cut)) || !late && s.dueAfter(d.span, s.now).Before(cut) {
+	minute := max(c.minute, 0) // calendar.CutOffMidnight is negative
+	cutOffAt := s.cal.Zone().At(s.cal.DateOf(s.now), minute)
+	if !d.isNear(s, cutOffAt) {
 		return
 	}
-	series.add(s, late, d.cases)
+
+	isAfterCutOff := !s.now.Before(cutOffAt)
+	series.add(s, isAfterCutOff, d.cases)
 	if len(c.subject) < d.cases || len(c.control) < d.cases {
 		return
 	}
+
 	f := c.subject.finding(s.now)
-	if (f.Count-c.control.finding(s.now).Count)*100 >= d.cases*d.share {
+	excess := f.Count - c.control.finding(s.now).Count
+	if excess*100 >= d.cases*d.share {
 		f.Unit = c.unit
 		s.report(f)
 	}
-	c.subject, c.control = nil, nil
+
+	c.subject = nil
+	c.control = nil
 	c.isJudged = true
+}
+
+// isNear reports whether the current case came within d.span of a cut-off, before or after it.
+func (d *afterCutOff) isNear(s *officeScan, cutOffAt time.Time) bool {
+	if s.now.Before(cutOffAt) {
+		return !s.dueAfter(d.span, s.now).Before(cutOffAt)
+	}
+	return s.now.Before(s.dueAfter(d.span, cutOffAt))
 }
 
 func (d *afterCutOff) finish(s *officeScan) {
@@ -351,8 +422,9 @@ func (d *afterCutOff) finish(s *officeScan) {
 // cutOffOf returns the first cut-off among the clocks that an entry starts, or 0.
 func cutOffOf(e *history.Entry) int {
 	for i := range e.TimerChanges {
-		if u := &e.TimerChanges[i]; u.Kind == casefile.TimerStart && u.Limit.CutOff != 0 {
-			return u.Limit.CutOff
+		change := &e.TimerChanges[i]
+		if change.Kind == casefile.TimerStart && change.Limit.CutOff != 0 {
+			return change.Limit.CutOff
 		}
 	}
 	return 0

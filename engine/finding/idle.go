@@ -36,15 +36,17 @@ type stall struct {
 func (d idle) find(s *search) {
 	stalls := d.stalls(s)
 	if s.Machine == nil { // an observed case has no clocks that could divide it into episodes
-		for _, x := range stalls {
-			s.add(x.At, x.Finding)
+		for _, stall := range stalls {
+			s.add(stall.At, stall.Finding)
 		}
 		return
 	}
+
+	// The longest comes first, because an episode states the first finding that is added to it.
 	slices.SortStableFunc(stalls, func(a, b stall) int { return cmp.Compare(b.Lost, a.Lost) })
-	for _, x := range stalls {
-		if !s.isInLoop(x.Parties[0].Unit, x.Since, x.To) {
-			s.addDelay(x.Finding, x.state)
+	for _, stall := range stalls {
+		if !s.isInLoop(stall.Parties[0].Unit, stall.Since, stall.To) {
+			s.addDelay(stall.Finding, stall.state)
 		}
 	}
 }
@@ -52,39 +54,61 @@ func (d idle) find(s *search) {
 // stalls returns the periods that meet a condition. They may overlap.
 func (d idle) stalls(s *search) []stall {
 	var stalls []stall
-	check := func(condition i18n.Text, x span, l calendar.Limit, allowedUntil time.Time) {
-		if l.N == 0 {
-			return
-		}
-		if f, isLong := s.longSpan(x, l, allowedUntil, x.pauses()); isLong {
-			f.Condition = condition
-			if x.to == nil && s.Machine != nil {
-				f.Condition = i18n.T("%v. That is still so", condition)
-			}
-			stalls = append(stalls, stall{f, x.state})
+	check := func(condition i18n.Text, period span, limit calendar.Limit, allowedUntil time.Time) {
+		if found, isLong := s.stallIn(period, condition, limit, allowedUntil); isLong {
+			stalls = append(stalls, found)
 		}
 	}
-	s.eachSpan(isTouch, func(x span) {
-		if !isWorkOwed(x.state) {
+
+	s.eachSpan(isTouch, func(period span) {
+		if !isWorkOwed(period.state) {
 			return
 		}
-		if x.followsSupply() {
-			check(idleSupplied, x, cmp.Or(d.urgent, d.after), time.Time{})
+
+		if period.followsSupply() {
+			check(idleSupplied, period, cmp.Or(d.urgent, d.after), time.Time{})
 		} else {
-			check(idleOverdueStep, x, d.after, s.allowedUntil(&x))
+			check(idleOverdueStep, period, d.after, s.allowedUntil(&period))
 		}
-		if reminder := s.firstReminder(&x); reminder != nil {
-			x.from = reminder
-			check(idleReminded, x, d.urgent, s.allowedUntil(&x))
+		if reminder := s.firstReminder(&period); reminder != nil {
+			period.from = reminder
+			check(idleReminded, period, d.urgent, s.allowedUntil(&period))
 		}
 	})
+
+	return append(stalls, d.unassignedStalls(s)...)
+}
+
+// unassignedStalls returns the periods in which the case had no officer for too long.
+func (d idle) unassignedStalls(s *search) []stall {
+	var stalls []stall
 	isArrival := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
-	s.eachSpan(isArrival, func(x span) {
-		if !x.followsSupply() && s.isUnassigned(&x) {
-			check(idleUnassigned, x, d.urgent, time.Time{})
+	s.eachSpan(isArrival, func(period span) {
+		if period.followsSupply() || !s.isUnassigned(&period) {
+			return
+		}
+		if found, isLong := s.stallIn(period, idleUnassigned, d.urgent, time.Time{}); isLong {
+			stalls = append(stalls, found)
 		}
 	})
 	return stalls
+}
+
+// stallIn returns a stall with that condition, if a span lasts as long as a limit and beyond allowedUntil.
+func (s *search) stallIn(period span, condition i18n.Text, limit calendar.Limit, allowedUntil time.Time) (stall, bool) {
+	if limit.N == 0 { // the framework leaves this limit out
+		return stall{}, false
+	}
+	f, isLong := s.longSpan(period, limit, allowedUntil, period.pauses())
+	if !isLong {
+		return stall{}, false
+	}
+
+	f.Condition = condition
+	if period.to == nil && s.Machine != nil {
+		f.Condition = i18n.T("%v. That is still so", condition)
+	}
+	return stall{f, period.state}, true
 }
 
 // followsSupply reports whether the span began with the last requested document.

@@ -26,7 +26,10 @@ type Inherited struct {
 func InheritedLateness(h *History) *Inherited {
 	s := search{History: h}
 	clock, step := s.missedLimits()
-	if clock == nil && step == nil || clock != nil && s.wasLateInBacklog(clock) {
+	if clock == nil && step == nil {
+		return nil
+	}
+	if clock != nil && s.wasLateInBacklog(clock) {
 		return nil
 	}
 	came := s.lastHandover()
@@ -74,7 +77,8 @@ func (s *search) lastHandover() *history.Entry {
 		e := &s.Entries[i]
 		was, is := &e.Before.Holder, &e.Holder
 		isTaken := !was.IsLocked() && !e.Assigns() && (was.Officer == "" || e.Kind == casefile.Claimed)
-		if is.Unit != was.Unit || is.Role != was.Role || is.Officer != was.Officer && !isTaken {
+		isGivenToOfficer := is.Officer != was.Officer && !isTaken
+		if is.Unit != was.Unit || is.Role != was.Role || isGivenToOfficer {
 			return e
 		}
 	}

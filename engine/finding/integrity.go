@@ -30,17 +30,18 @@ var (
 
 func (d dueMoved) find(s *search) {
 	d.findLateEntry(s)
-	moved := map[string][]int64{} // by clock, the entries that postponed its current run
+
+	postponements := map[string][]int64{} // by clock, the entries that postponed its current run
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
-			u := &e.TimerChanges[j]
-			if u.Kind == casefile.TimerStart {
-				delete(moved, u.Timer)
+			change := &e.TimerChanges[j]
+			if change.Kind == casefile.TimerStart {
+				delete(postponements, change.Timer)
 			}
-			if postpones(e, u) {
-				d.findPostponement(s, e, u, moved[u.Timer])
-				moved[u.Timer] = append(moved[u.Timer], e.Seq)
+			if postpones(e, change) {
+				d.findPostponement(s, e, change, postponements[change.Timer])
+				postponements[change.Timer] = append(postponements[change.Timer], e.Seq)
 			}
 		}
 	}
@@ -59,31 +60,42 @@ func decidingFields(e *history.Entry) i18n.Text {
 
 // findPostponement finds a postponement by a correction, after the due date, too often, or without a ground where the
 // procedure asks for one. earlier are the entries that postponed the same run. It cannot know whether a ground is good.
-func (d dueMoved) findPostponement(s *search, e *history.Entry, u *casefile.TimerChange, earlier []int64) {
-	if s.isActReported(e) {
+func (d dueMoved) findPostponement(
+	search *search, entry *history.Entry, change *casefile.TimerChange, earlier []int64,
+) {
+	if search.isActReported(entry) {
 		return
 	}
-	f := Finding{Count: len(earlier) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{s.actor(e)}}
+
+	found := Finding{
+		Count:   len(earlier) + 1,
+		From:    change.OldDue,
+		To:      change.Due,
+		Timer:   change.Timer,
+		Parties: []Party{search.actor(entry)},
+	}
 	switch {
-	case u.Later:
-		f.Condition = postponedByCorrection
-		f.Steps = decidingFields(e)
-	case e.Before.Clock(u.Timer).Expired:
-		f.Condition = postponedAfterExpiry
-	case f.Count > max(d.times, atMost(e)):
-		f.Condition = postponedRepeatedly
-	case lacksGround(e):
-		f.Condition = postponedWithoutGround
+	case change.Later:
+		found.Condition = postponedByCorrection
+		found.Steps = decidingFields(entry)
+	case entry.Before.Clock(change.Timer).Expired:
+		found.Condition = postponedAfterExpiry
+	case found.Count > max(d.times, atMost(entry)):
+		found.Condition = postponedRepeatedly
+	case lacksGround(entry):
+		found.Condition = postponedWithoutGround
 	default:
 		return
 	}
+
 	if len(earlier) > 0 {
-		f.Cites = []int64{earlier[len(earlier)-1]}
+		found.Cites = []int64{earlier[len(earlier)-1]}
 	}
-	if f.From.IsZero() || f.To.IsZero() { // the clock is paused
-		f.From, f.To = e.EffectiveAt(), e.EffectiveAt()
+	if found.From.IsZero() || found.To.IsZero() { // the clock is paused
+		found.From = entry.EffectiveAt()
+		found.To = entry.EffectiveAt()
 	}
-	s.report(e, f)
+	search.report(entry, found)
 }
 
 // isActReported reports whether what an entry does to the figures has a finding already: of the current indicator, or
@@ -100,34 +112,54 @@ func (s *search) isActReported(e *history.Entry) bool {
 // postpones reports whether a timer change gives a clock a later due, by an extension or
 // a later date. A date set while the case waited only makes up for the time that the
 // office lost. A migration is not the holder's doing; the audit reports it.
-func postpones(e *history.Entry, u *casefile.TimerChange) bool {
-	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
+func postpones(e *history.Entry, change *casefile.TimerChange) bool {
+	if change.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded || e.Kind == casefile.Migrated {
 		return false
 	}
-	return u.Later || u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
+	if change.Later || change.Kind == casefile.TimerExtend {
+		return true
+	}
+
+	setsLaterDate := change.Kind == casefile.TimerMove && !change.OldDue.IsZero() && change.Due.After(change.OldDue)
+	return setsLaterDate && e.Before.Wait == ""
 }
 
 // lacksGround reports whether a move could have carried a ground but did not.
 func lacksGround(e *history.Entry) bool {
-	return e.Move != nil && len(e.Move.Needs) > 0 && e.Reason.IsZero() && len(e.Documents)+len(e.Data) == 0
+	needsGround := e.Move != nil && len(e.Move.Needs) > 0
+	hasGround := !e.Reason.IsZero() || len(e.Documents) > 0 || len(e.Data) > 0
+	return needsGround && !hasGround
 }
 
 // findLateEntry finds an application that was entered later than a limit allows after its receipt on paper.
 // The clocks count the time in between, and the unit that received the application is answerable for
-// it. One working day is lawful: papers that come as the desk closes or on a closed day are entered
+// it. One working day is lawful: documents that come as the desk closes or on a closed day are entered
 // on the next open day. It cannot know why an application was entered late: a system may have been down
 // for days. The backlog that a district enters when it begins to use a procedure is not reported.
 func (d dueMoved) findLateEntry(s *search) {
-	from, to := s.Case.Arrived, s.Case.Opened
-	if !from.Before(to) || s.isBacklog() {
+	received, entered := s.Case.Arrived, s.Case.Opened
+	if !received.Before(entered) || s.isBacklog() {
 		return
 	}
-	if full, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(from)), nil); err != nil || s.Calendar.DueDate(full) >= s.Calendar.DateOf(to) {
+
+	// The limit is counted in whole days, from the end of the day of receipt.
+	due, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(received)), nil)
+	if err != nil {
 		return
 	}
+	if s.Calendar.DateOf(entered) <= s.Calendar.DueDate(due) {
+		return
+	}
+
 	for _, e := range slices.Backward(s.Entries) {
 		if e.Kind == casefile.ReceivedEarlier {
-			s.report(&e, Finding{Condition: enteredLate, Cites: []int64{1}, From: from, To: to, Parties: []Party{gapHolder(&e)}})
+			s.report(&e, Finding{
+				Condition: enteredLate,
+				Cites:     []int64{openingSeq},
+				From:      received,
+				To:        entered,
+				Parties:   []Party{gapHolder(&e)},
+			})
 			return
 		}
 	}
@@ -168,28 +200,35 @@ var (
 )
 
 func (d refiled) find(s *search) {
-	switch b := s.predecessor(d.within); {
-	case b == nil:
-	case b.Outcome == procedure.Done:
-		s.report(&s.Entries[0], Finding{Condition: continuedAfterResult, From: b.Ended, Parties: lastHolder(b)})
-	case b.Outcome == procedure.Withdrawn || b.Outcome == procedure.Refused:
-		d.findRestart(s, b)
+	if earlier := s.predecessor(d.within); earlier != nil {
+		switch earlier.Outcome {
+		case procedure.Done:
+			f := Finding{Condition: continuedAfterResult, From: earlier.Ended, Parties: lastHolder(earlier)}
+			s.report(&s.Entries[0], f)
+		case procedure.Withdrawn, procedure.Refused:
+			d.findRestart(s, earlier)
+		}
 	}
+
 	for e := range s.reportable() {
 		d.findReopening(s, e)
 	}
 }
 
-// findReopening finds an ending that was undone, other than a hand-over. It names the officer who made the ending or, if
-// none did, whoever asked for the reopening.
+// findReopening finds an ending that was undone, other than a hand-over. It names the officer who made the ending or,
+// if none did, whoever asked for the reopening.
 func (refiled) findReopening(s *search, e *history.Entry) {
-	if e.Kind != casefile.Reopened || e.Child.ID != "" || s.UndoesHandOver(e) { // a relative's mistake is reported there
+	// The mistake of a parent or child is reported in that case.
+	isCausedByRelative := e.Child.ID != ""
+	if e.Kind != casefile.Reopened || isCausedByRelative || s.UndoesHandOver(e) {
 		return
 	}
+
 	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
 	if ending := e.Machine.State(e.Before.State); ending != nil {
 		f.Steps = ending.Title
 	}
+
 	if e.At.Sub(e.Gap.From) < time.Hour {
 		f.Condition = i18n.T("%v. Hardly any time was lost; every reopening is listed, because the applicant may have been told that the case had ended", f.Condition)
 	}
@@ -203,61 +242,89 @@ func (refiled) findReopening(s *search, e *history.Entry) {
 // findRestart finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
 // reported if the earlier case ended when its time was nearly out. However much was left, it is also reported if an
 // officer ended it, it came back at once, and the new case runs past the earlier due date. The finding covers the time
-// since the first receipt. It names the officer who ended the earlier case or, if none did, whoever last owed work on it.
-func (d refiled) findRestart(s *search, b *casefile.Predecessor) {
-	if b.Due.IsZero() {
+// since the first receipt.
+func (d refiled) findRestart(s *search, earlier *casefile.Predecessor) {
+	if earlier.Due.IsZero() { // no clock was running
 		return
 	}
+
 	opening := &s.Entries[0]
-	f := Finding{Condition: filedAgainUnfinished, From: b.FirstOpened, Parties: lastHolder(b)}
-	if unit := unitOfOfficer(s.Register, b.EndedBy, b.Ended, b.Unit); unit != "" {
-		f.Condition = filedAgain
-		f.Parties = []Party{{Part: Held, Unit: unit, Officer: b.EndedBy}}
-	}
-	if b.Namesake != "" {
-		f.Condition = i18n.T("%v. The two cases were matched by the applicant's name alone, so they may belong to different people", f.Condition)
-	}
 	cal := opening.DayCalendar
-	if isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
+	f := s.restartFinding(earlier)
+	left := cal.Between(earlier.Ended, earlier.Due)
+	if isSpent(left, cal.Between(earlier.Since, earlier.Due), d.left) {
 		s.report(opening, f)
 		return
 	}
-	x := s.firstRun(b.Clock)
-	k := x.state.Clock(b.Clock)
-	if k == nil || !k.FirstDue.After(b.Due) || !b.IsRestarted(cal, opening.At) {
-		return
-	}
-	left := calendar.Limit{N: int64(cal.Between(k.Started, b.Due)/time.Minute) + 1, Unit: calendar.WorkingMinute}
-	if at := s.expiry(left, k.Started, &x, k.Pauses); !at.IsZero() {
-		f.Cites = []int64{1}
+
+	if passedAt := s.whenPastEarlierDue(earlier); !passedAt.IsZero() {
+		f.Cites = []int64{openingSeq}
 		f.To = opening.At
-		f.Lost = s.Calendar.Between(f.From, at)
-		s.add(calendar.Later(at, opening.At), f)
+		f.Lost = s.Calendar.Between(f.From, passedAt)
+		s.add(calendar.Later(passedAt, opening.At), f)
 	}
+}
+
+// restartFinding begins the finding of a case that was filed again. It names the officer who ended the earlier case
+// or, if none did, whoever last owed work on it.
+func (s *search) restartFinding(earlier *casefile.Predecessor) Finding {
+	f := Finding{Condition: filedAgainUnfinished, From: earlier.FirstOpened, Parties: lastHolder(earlier)}
+	if unit := unitOfOfficer(s.Register, earlier.EndedBy, earlier.Ended, earlier.Unit); unit != "" {
+		f.Condition = filedAgain
+		f.Parties = []Party{{Part: Held, Unit: unit, Officer: earlier.EndedBy}}
+	}
+
+	if earlier.Namesake != "" {
+		f.Condition = i18n.T("%v. The two cases were matched by the applicant's name alone, so they may belong to different people", f.Condition)
+	}
+	return f
+}
+
+// whenPastEarlierDue returns when the first run of a restarted clock outlasted the due date of the earlier case. It is
+// zero if that has not happened, if the restart gained no time, or if [casefile.Predecessor.IsRestarted] is false.
+func (s *search) whenPastEarlierDue(earlier *casefile.Predecessor) time.Time {
+	opening := &s.Entries[0]
+	cal := opening.DayCalendar
+	run := s.firstRun(earlier.Clock)
+	clock := run.state.Clock(earlier.Clock)
+	if clock == nil || !clock.FirstDue.After(earlier.Due) || !earlier.IsRestarted(cal, opening.At) {
+		return time.Time{}
+	}
+
+	// The time that was left becomes a limit, so that the pauses of the new case do not use it up.
+	minutesLeft := int64(cal.Between(clock.Started, earlier.Due) / time.Minute)
+	limit := calendar.Limit{N: minutesLeft + 1, Unit: calendar.WorkingMinute}
+	return s.expiry(limit, clock.Started, &run, clock.Pauses)
 }
 
 // firstRun returns the span from the opening until a clock is first stopped or extended.
 func (s *search) firstRun(clock string) span {
-	ends := func(u casefile.TimerChange) bool {
-		return u.Timer == clock && (u.Kind == casefile.TimerStop || u.Kind == casefile.TimerExtend)
+	endsRun := func(change casefile.TimerChange) bool {
+		return change.Timer == clock && (change.Kind == casefile.TimerStop || change.Kind == casefile.TimerExtend)
 	}
-	return s.spanUntil(&s.Entries[0], func(e *history.Entry) bool { return slices.ContainsFunc(e.TimerChanges, ends) })
+	return s.spanUntil(&s.Entries[0], func(e *history.Entry) bool { return slices.ContainsFunc(e.TimerChanges, endsRun) })
 }
 
 // predecessor returns the case of the same procedure that this one follows, if it ended
 // within the limit before the opening, and otherwise nil.
 func (s *search) predecessor(within calendar.Limit) *casefile.Predecessor {
-	b, e := &s.Case.Predecessor, &s.Entries[0]
-	if b.Ended.IsZero() {
+	earlier := &s.Case.Predecessor
+	if earlier.Ended.IsZero() {
 		return nil
 	}
-	if until, _, err := e.DayCalendar.Due(within, b.Ended, nil); err != nil || e.EffectiveAt().After(until) {
+
+	opening := &s.Entries[0]
+	until, _, err := opening.DayCalendar.Due(within, earlier.Ended, nil)
+	if err != nil {
 		return nil
 	}
-	return b
+	if opening.EffectiveAt().After(until) {
+		return nil
+	}
+	return earlier
 }
 
 // lastHolder returns the last holder who owed work on an earlier case.
-func lastHolder(b *casefile.Predecessor) []Party {
-	return []Party{{Part: Held, Unit: b.Unit, Officer: b.Officer}}
+func lastHolder(earlier *casefile.Predecessor) []Party {
+	return []Party{{Part: Held, Unit: earlier.Unit, Officer: earlier.Officer}}
 }

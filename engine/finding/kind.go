@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,7 +37,12 @@ var detectorKinds = []kind{
 
 	// Figures.
 	{"clock-stopped", func(p *params) any {
-		return clockStopped{left: p.percent("left"), voidLeft: p.percent("void_left"), times: p.count("times"), longest: p.limit("longest")}
+		return clockStopped{
+			left:     p.percent("left"),
+			voidLeft: p.percent("void_left"),
+			times:    p.count("times"),
+			longest:  p.limit("longest"),
+		}
 	}},
 	{"due-moved", func(p *params) any { return dueMoved{p.count("times"), p.limit("apart")} }},
 	{"refiled", func(p *params) any { return refiled{p.limit("within"), p.percent("left")} }},
@@ -57,8 +63,7 @@ var detectorKinds = []kind{
 	}},
 }
 
-// readingKinds lists all readings in the order in which reports show them. Package
-// measure describes them.
+// readingKinds lists all readings in the order in which reports show them. Each is described at its type.
 var readingKinds = []kind{
 	{"flow", func(*params) any { return flowReading{} }},
 	{"on-time", func(p *params) any {
@@ -102,77 +107,92 @@ type params struct {
 // value returns the text of a parameter and whether it is given.
 func (p *params) value(name string) (string, bool) {
 	p.known = append(p.known, name)
-	for _, g := range p.given {
-		if g.Name == name {
-			return g.Value, true
+	for _, given := range p.given {
+		if given.Name == name {
+			return given.Value, true
 		}
 	}
+
 	p.fault(p.path, "the parameter «%s» is missing", name)
 	return "", false
 }
 
 // count reads a whole number of at least 1.
 func (p *params) count(name string) int {
-	return p.number(name, 1, 1_000_000, i18n.T("a whole number of at least 1"))
+	return p.number(name, "", 1, 1_000_000, i18n.T("a whole number of at least 1"))
 }
 
 // percent reads a share such as "80%".
 func (p *params) percent(name string) int {
-	return p.number(name, 0, 100, i18n.T("a percentage such as «80%»"))
+	return p.number(name, "%", 0, 100, i18n.T("a percentage such as «80%»"))
 }
 
-func (p *params) number(name string, least, most int, text i18n.Text) int {
-	s, ok := p.value(name)
+// number reads a whole number from least to most, which the suffix must follow. expected describes it in a fault.
+func (p *params) number(name, suffix string, least, most int, expected i18n.Text) int {
+	text, ok := p.value(name)
 	if !ok {
 		return least
 	}
-	if least == 0 {
-		digits, found := strings.CutSuffix(s, "%")
-		s, ok = digits, found
-	}
-	n, err := strconv.Atoi(s)
-	if !ok || err != nil || n < least || n > most {
-		p.fault(p.path+"."+name, "must be %s", text)
+
+	digits, hasSuffix := strings.CutSuffix(text, suffix)
+	n, isValid := parseInRange(digits, least, most)
+	if !hasSuffix || !isValid {
+		p.fault(p.path+"."+name, "must be %s", expected)
 		return least
 	}
 	return n
 }
 
+// parseInRange parses a whole number, and reports whether it is one from least to most.
+func parseInRange(digits string, least, most int) (n int, ok bool) {
+	n, err := strconv.Atoi(digits)
+	if err != nil {
+		return 0, false
+	}
+	return n, least <= n && n <= most
+}
+
 // counts reads ascending whole numbers, such as "5, 10, 20".
-func (p *params) counts(name string) (list []int) {
-	s, ok := p.value(name)
-	for word := range strings.SplitSeq(s, ",") {
-		n, err := strconv.Atoi(strings.TrimSpace(word))
-		if ok && (err != nil || n < 1 || len(list) > 0 && n <= list[len(list)-1]) {
+func (p *params) counts(name string) []int {
+	text, ok := p.value(name)
+	if !ok {
+		return nil
+	}
+
+	var list []int
+	previous := 0
+	for word := range strings.SplitSeq(text, ",") {
+		n, isValid := parseInRange(strings.TrimSpace(word), 1, math.MaxInt)
+		if !isValid || n <= previous {
 			p.fault(p.path+"."+name, "must be whole numbers in ascending order, such as «5, 10, 20»")
 			return nil
 		}
 		list = append(list, n)
+		previous = n
 	}
 	return list
 }
 
 // limit reads a time limit such as "8 working hours".
 func (p *params) limit(name string) calendar.Limit {
-	s, ok := p.value(name)
+	text, ok := p.value(name)
 	if !ok {
 		return calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 	}
-	l, err := calendar.ParseLimit(s)
+
+	limit, err := calendar.ParseLimit(text)
 	if err != nil {
-		text := i18n.ErrorText(err)
-		p.fault(p.path+"."+name, "%s", text)
+		p.fault(p.path+"."+name, "%s", i18n.ErrorText(err))
 	}
-	return l
+	return limit
 }
 
 // choice reads one of several words and returns its index.
 func (p *params) choice(name string, words ...string) int {
-	s, ok := p.value(name)
-	i := slices.Index(words, s)
+	text, ok := p.value(name)
+	i := slices.Index(words, text)
 	if ok && i < 0 {
-		list := strings.Join(words, ", ")
-		p.fault(p.path+"."+name, "choose one of: %s", list)
+		p.fault(p.path+"."+name, "choose one of: %s", strings.Join(words, ", "))
 	}
 	return max(i, 0)
 }
@@ -206,7 +226,7 @@ func optional[T any](p *params, name string, read func(name string) T) (value T)
 // times reads a small number of repetitions.
 func (p *params) times(name string) int {
 	const most = 7
-	return p.number(name, 1, most, i18n.T("a whole number from 1 to %s", strconv.Itoa(most)))
+	return p.number(name, "", 1, most, i18n.T("a whole number from 1 to %s", strconv.Itoa(most)))
 }
 
 // checkUnknown reports the parameters that were given but not read.

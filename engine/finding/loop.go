@@ -51,12 +51,13 @@ func buildPingPong(p *params) any {
 
 func (d pingPong) find(s *search) {
 	var list []evidence
-	for _, l := range d.levels {
-		list = append(list, d.comebacks(s, l)...)
-		if l != history.Divisions {
-			list = append(list, d.rallies(s, l)...)
+	for _, level := range d.levels {
+		list = append(list, d.comebacks(s, level)...)
+		if level != history.Divisions {
+			list = append(list, d.rallies(s, level)...)
 		}
 	}
+
 	s.reportEpisodes(slices.Concat(list, d.cycles(s), s.blockedReturns()))
 }
 
@@ -64,79 +65,93 @@ var backAndForth = i18n.T("{returner} and {sender} passed the case back and fort
 
 // comebacks finds a party to which the case is deflected repeatedly, by anybody. A unit that only gets back what it
 // pushed up is left to passedOn, which does not name the higher unit.
-func (d pingPong) comebacks(s *search, l history.Level) []evidence {
+func (d pingPong) comebacks(s *search, level history.Level) []evidence {
 	if d.returns == 0 || !s.showsProgress() {
 		return nil
 	}
-	return s.eachHandover(l, func(h chain, _ bool) (f Finding, found bool) {
-		returns := h.idleReturns(l)
-		isDeflected := slices.ContainsFunc(returns, func(i int) bool { return !s.undoesPushUp(h, i) })
+
+	return s.eachHandover(level, func(periods chain, _ bool) (Finding, bool) {
+		returns := periods.idleReturns(level)
+		isDeflected := slices.ContainsFunc(returns, func(i int) bool { return !s.undoesPushUp(periods, i) })
 		if len(returns) < d.returns || !isDeflected {
-			return f, false
+			return Finding{}, false
 		}
-		if l == history.Divisions && !h.changesUnits(returns) {
-			return f, false
+
+		// A case that always comes back to the same unit is reported for that unit, and not for its division.
+		if level == history.Divisions && !periods.changesUnits(returns) {
+			return Finding{}, false
 		}
-		return h.cameBack(l, returns), true
+		return periods.cameBack(level, returns), true
 	})
 }
 
-// idleReturns returns the holds with which the case came back to its last holder since it last made progress, in
-// order. There are none unless the last hold is one of them.
-func (h chain) idleReturns(l history.Level) (returns []int) {
-	end := len(h) - 1
-	for i := end; i > 0 && h[end].ProgressSeq <= h[i-1].Seq; i-- {
-		isReturn := h[i].Holder == h[end].Holder && h[i].Route.IsDeflection() && h[:i].has(h[i].Holder)
-		if isReturn && (l != history.Officers || h[i-1].Unit == h[i].Unit) {
+// idleReturns returns the indexes of the periods with which the case came back to its last holder since it last made
+// progress, in order. There are none unless the last period is one of them.
+func (c chain) idleReturns(level history.Level) []int {
+	var returns []int
+	end := len(c) - 1
+	for i := end; i > 0 && c[end].ProgressSeq <= c[i-1].Seq; i-- {
+		isReturn := c[i].Holder == c[end].Holder && c[i].Route.IsDeflection() && c[:i].has(c[i].Holder)
+		// A return between officers of different units is reported for their units.
+		belongsToLevel := level != history.Officers || c[i-1].Unit == c[i].Unit
+		if isReturn && belongsToLevel {
 			returns = append(returns, i)
 		} else if i == end {
 			return nil
 		}
 	}
+
 	slices.Reverse(returns)
 	return returns
 }
 
-// changesUnits reports whether some holds of a division began in different units.
-func (h chain) changesUnits(holds []int) bool {
-	return slices.ContainsFunc(holds, func(i int) bool { return h[i].Unit != h[holds[0]].Unit })
+// changesUnits reports whether the periods of a division with these indexes began in different units.
+func (c chain) changesUnits(indexes []int) bool {
+	return slices.ContainsFunc(indexes, func(i int) bool { return c[i].Unit != c[indexes[0]].Unit })
 }
 
 // cameBack builds the finding of the returns to the last holder. A hub that tried another unit each time is not
 // responsible.
-func (h chain) cameBack(l history.Level, returns []int) Finding {
-	end := len(h) - 1
+func (c chain) cameBack(level history.Level, returns []int) Finding {
+	end := len(c) - 1
 	first := returns[0] - 1
-	f := Finding{Condition: backAndForth, Count: len(returns), From: h[first].At, Cites: h.cites(first)}
-	part := Routed
+	f := Finding{Condition: backAndForth, Count: len(returns), From: c[first].At, Cites: c.cites(first)}
+
+	lastHoldersPart := Routed
 	for n, i := range returns {
-		returner := party(l, Returned, &h[i-1])
+		returner := party(level, Returned, &c[i-1])
 		if !slices.Contains(f.Parties, returner) {
 			f.Parties = append(f.Parties, returner)
 		}
-		isRetry := n > 0 && h[returns[n-1]-1].Holder == h[i-1].Holder
-		if isRetry || i < end && !h.isHub(i, false) {
-			part = Sent
+
+		triedSameAgain := n > 0 && c[returns[n-1]-1].Holder == c[i-1].Holder
+		leftDesignedPath := i < end && !c.isHub(i, false)
+		if triedSameAgain || leftDesignedPath {
+			lastHoldersPart = Sent
 		}
 	}
-	if part == Routed {
+
+	if lastHoldersPart == Routed {
 		f.Condition = i18n.T("{returner} each sent the case back to {hub} with no work recorded, taking {lost} of working time since {from}")
 	}
-	f.Parties = append(f.Parties, party(l, part, &h[end]))
+	f.Parties = append(f.Parties, party(level, lastHoldersPart, &c[end]))
 	return f
 }
 
-// blockedReturns finds the returns that the loop policy refused. Each entry names the two units and the earlier returns.
-func (s *search) blockedReturns() (list []evidence) {
+// blockedReturns finds the returns that the loop policy refused. Each entry names the two units and the earlier
+// returns.
+func (s *search) blockedReturns() []evidence {
+	var list []evidence
 	for e := range s.reportable() {
 		if e.Kind != casefile.RefusedByPolicy {
 			continue
 		}
+
 		f := Finding{
 			Condition: i18n.T("{returner} tried to return the case to {sender} again, but the procedure blocked it (earlier returns: {count})"),
 			Seq:       e.Seq,
-			Count:     len(e.Entry.Cites),
-			Cites:     slices.Clone(e.Entry.Cites),
+			Count:     len(e.Cites),
+			Cites:     slices.Clone(e.Cites),
 			From:      e.EffectiveAt(),
 			Parties:   []Party{{Part: Returned, Unit: e.Handover.From}, {Part: Sent, Unit: e.Handover.To}},
 		}
@@ -158,117 +173,161 @@ type rally struct {
 // rallies finds two holders who throw a case back and forth (A-B-A, or strict ping-pong in the literature on ticket
 // routing): the case goes out once more after "returns" returns in a row, or is returned for the "worked"-th time.
 // Unlike comebacks, it also applies to logs, lists and designed rounds.
-func (d pingPong) rallies(s *search, l history.Level) []evidence {
-	var rallies [2][]rally // by handover: without and with designed rounds
-	return s.eachHandover(l, func(h chain, all bool) (f Finding, found bool) {
-		last := d.rallyAt(l, h, all)
+func (d pingPong) rallies(s *search, level history.Level) []evidence {
+	// These cache the rally that ends with each handover, without and with designed rounds.
+	var plainRallies, designedRallies []rally
+
+	return s.eachHandover(level, func(periods chain, withDesigned bool) (Finding, bool) {
+		last := d.rallyAt(level, periods, withDesigned)
 		if last.count == 0 {
-			return f, false
+			return Finding{}, false
 		}
-		known, end := &rallies[0], len(h)-1
-		if all {
-			known = &rallies[1]
-		}
-		for len(*known) < end {
-			*known = append(*known, d.rallyAt(l, h[:len(*known)+1], all))
-		}
-		returner, sender := &h[end-1], &h[end]
+
+		end := len(periods) - 1
+		returner, sender := &periods[end-1], &periods[end]
 		if last.sentOut {
 			returner, sender = sender, returner
 		}
-		if l == history.Officers && returner.Unit != sender.Unit {
-			return f, false
+		if level == history.Officers && returner.Unit != sender.Unit { // that is reported for their units
+			return Finding{}, false
 		}
-		// Merge with earlier rallies of the same two holders that overlap this one.
-		first := last.first
-		for i := end - 1; i >= first; i-- {
-			if before := (*known)[i]; before.count > 0 && h.isBetweenLastTwo(i) {
-				first = min(first, before.first)
-				last.count = max(last.count, before.count)
-			}
+
+		earlier := &plainRallies
+		if withDesigned {
+			earlier = &designedRallies
 		}
-		f = Finding{Condition: backAndForth, Count: last.count, From: h[first].At, Parties: []Party{party(l, Returned, returner), party(l, Sent, sender)}}
-		for i := first; i < end; i++ {
-			if h.isBetweenLastTwo(i) {
-				f.Cites = append(f.Cites, h[i].HandoverSeq)
-			}
+		for i := len(*earlier); i < end; i++ {
+			*earlier = append(*earlier, d.rallyAt(level, periods[:i+1], withDesigned))
 		}
-		f.Cites = append(f.Cites, h[end].HandoverSeq)
-		return f, true
+		whole := periods.mergeRallies(last, *earlier)
+
+		return Finding{
+			Condition: backAndForth,
+			Count:     whole.count,
+			Cites:     periods.citesOfRally(whole),
+			From:      periods[whole.first].At,
+			Parties:   []Party{party(level, Returned, returner), party(level, Sent, sender)},
+		}, true
 	})
 }
 
+// mergeRallies extends the rally that ends the chain by the earlier rallies of the same two holders that overlap it.
+// earlier[i] is the rally that ends with the handover to period i.
+func (c chain) mergeRallies(last rally, earlier []rally) rally {
+	whole := last
+	for i := len(c) - 2; i >= whole.first; i-- {
+		if earlier[i].count > 0 && c.isBetweenLastTwo(i) {
+			whole.first = min(whole.first, earlier[i].first)
+			whole.count = max(whole.count, earlier[i].count)
+		}
+	}
+	return whole
+}
+
+// citesOfRally returns the entries of the handovers between the last two holders, from the start of their rally.
+func (c chain) citesOfRally(r rally) []int64 {
+	var seqs []int64
+	end := len(c) - 1
+	for i := r.first; i < end; i++ {
+		if c.isBetweenLastTwo(i) {
+			seqs = append(seqs, c[i].HandoverSeq)
+		}
+	}
+	return append(seqs, c[end].HandoverSeq)
+}
+
 // rallyAt returns the rally that the last handover of a chain proves.
-func (d pingPong) rallyAt(l history.Level, h chain, all bool) rally {
-	if len(h) < 3 || d.returns+d.worked == 0 {
+func (d pingPong) rallyAt(level history.Level, periods chain, withDesigned bool) rally {
+	if len(periods) < 3 || d.returns+d.worked == 0 {
 		return rally{}
 	}
-	if n := max(h.rallyLength(false, all), h.rallyLength(true, all)); d.returns > 0 && n > 2*d.returns {
-		return rally{n / 2, len(h) - n, n%2 == 1}
+
+	// The condition "returns". Every second handover of a rally is a return.
+	length := max(periods.rallyLength(false, withDesigned), periods.rallyLength(true, withDesigned))
+	if d.returns > 0 && length > 2*d.returns {
+		return rally{count: length / 2, first: len(periods) - length, sentOut: length%2 == 1}
 	}
-	count, first := h.countReturns()
-	if l == history.Units {
-		count = h[len(h)-1].Return
+
+	// The condition "worked". Between units, it uses the count that the loop policy reads.
+	count, first := periods.countReturns()
+	if level == history.Units {
+		count = periods[len(periods)-1].Return
 	}
 	if first == 0 || d.worked == 0 || count < d.worked {
 		return rally{}
 	}
-	return rally{count, first, false}
+	return rally{count: count, first: first}
 }
 
-// rallyLength counts the consecutive handovers between the last two holders, back from
-// the end, with no progress since the first return. back says whether to take the last
-// handover as a return; a forward may be either. If all is set, every round counts.
-func (h chain) rallyLength(back, all bool) (n int) {
-	end := len(h) - 1
+// rallyLength counts the consecutive handovers between the last two holders, back from the end, with no progress since
+// the first return. endsWithReturn says whether to take the last handover as a return; a forward may be either. With
+// withDesigned, every round counts.
+func (c chain) rallyLength(endsWithReturn, withDesigned bool) int {
+	end := len(c) - 1
+	length := 0
+	isReturn := endsWithReturn // whether the handover to period i is taken as a return
+
 	for i := end; i > 0; i-- {
-		if i < end && h[i-1].Holder != h[i+1].Holder ||
-			back && !all && (!h[i].Route.IsDeflection() || h[end].ProgressSeq > h[i].Seq) {
+		involvesThirdHolder := i < end && c[i-1].Holder != c[i+1].Holder
+		if involvesThirdHolder {
 			break
 		}
-		n++
-		back = !back
+		isIdleDeflection := c[i].Route.IsDeflection() && c[end].ProgressSeq <= c[i].Seq
+		if isReturn && !withDesigned && !isIdleDeflection {
+			break
+		}
+		length++
+		isReturn = !isReturn
 	}
-	if !back && n > 0 {
-		n-- // a rally begins with a return, not with sending out
+
+	// A rally begins with sending the case out, so drop the earliest handover if it was taken as a return.
+	if !isReturn && length > 0 {
+		length--
 	}
-	return n
+	return length
 }
 
 // countReturns returns the number of the return that ends the chain, or 0 if it does not
 // end with one. A return is a move marked sends_back between two holders whose previous
 // handover went the other way. first is the index of the holding period from which the first
 // return came.
-func (h chain) countReturns() (n, first int) {
-	if !h[len(h)-1].Route.IsReturn() {
+func (c chain) countReturns() (count, first int) {
+	end := len(c) - 1
+	if !c[end].Route.IsReturn() {
 		return 0, 0
 	}
-	last := 0 // the latest handover between the two
-	for i := 1; i < len(h); i++ {
-		if !h.isBetweenLastTwo(i) {
+
+	previous := 0 // the latest handover between the two
+	for i := 1; i <= end; i++ {
+		if !c.isBetweenLastTwo(i) {
 			continue
 		}
-		back := last > 0 && h[last].Holder == h[i-1].Holder && h[i].Route.IsReturn()
-		if back {
-			if n++; n == 1 {
-				first = last
+
+		goesOtherWay := previous > 0 && c[previous].Holder == c[i-1].Holder
+		switch {
+		case goesOtherWay && c[i].Route.IsReturn():
+			if count == 0 {
+				first = previous
 			}
-		} else if i == len(h)-1 {
+			count++
+		case i == end:
 			return 0, 0
 		}
-		last = i
+		previous = i
 	}
-	return n, first
+	return count, first
 }
 
-// isBetweenLastTwo reports whether the handover that began hold i was between the
+// isBetweenLastTwo reports whether the handover that began period i was between the
 // chain's last two holders, in either direction.
-func (h chain) isBetweenLastTwo(i int) bool {
+func (c chain) isBetweenLastTwo(i int) bool {
 	if i == 0 {
 		return false
 	}
-	a, b := h[len(h)-2].Holder, h[len(h)-1].Holder
-	return h[i-1].Holder == a && h[i].Holder == b || h[i-1].Holder == b && h[i].Holder == a
+
+	a, b := c[len(c)-2].Holder, c[len(c)-1].Holder
+	from, to := c[i-1].Holder, c[i].Holder
+	return (from == a && to == b) || (from == b && to == a)
 }
 
 // cycles finds a case that comes back to a unit that had passed it on, after others have
@@ -289,54 +348,75 @@ func (d pingPong) cycles(s *search) []evidence {
 	if d.turns == 0 {
 		return nil
 	}
-	return s.eachHandover(history.Units, func(h chain, all bool) (f Finding, found bool) {
-		passed, k := d.cycleAt(h, all)
-		if k == 0 {
-			return f, false
+
+	return s.eachHandover(history.Units, func(periods chain, withDesigned bool) (Finding, bool) {
+		passers, size := d.cycleAt(periods, withDesigned)
+		if size == 0 {
+			return Finding{}, false
 		}
-		first := passed[len(passed)-1]
-		f = Finding{Count: (len(passed) - 1) / k, From: h[first].At, Cites: h.cites(first + 1)}
-		f.Condition = i18n.T("The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time")
-		if !h.isIdle(first) {
-			f.From = h[first+1].At
+
+		first := passers[len(passers)-1]
+		f := Finding{
+			Condition: i18n.T("The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time"),
+			Count:     (len(passers) - 1) / size,
+			Cites:     periods.cites(first + 1),
+			From:      periods[first].At,
+			Parties:   periods.partiesOfCycle(passers, size),
 		}
-		var hubs []Party
-		for at := k; at > 0; at-- { // earlier turns have the same units
-			i := passed[at]
-			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[i].Holder})
-			if hub := (Party{Part: Routed, Unit: h[i+1].Holder}); passed[at-1] > i+1 && !slices.Contains(hubs, hub) {
-				hubs = append(hubs, hub)
-			}
+		if !periods.isIdle(first) { // the first unit worked on the case, so its time was not lost
+			f.From = periods[first+1].At
 		}
-		f.Parties = append(rotateToFirst(f.Parties), hubs...)
 		return f, true
 	})
 }
 
-// cycleAt returns the passers that form a cycle of k different units. k is 0 if there is
+// partiesOfCycle returns the units of a cycle of that size, followed by its hubs. It looks only at the last turn,
+// because earlier turns have the same units.
+func (c chain) partiesOfCycle(passers []int, size int) []Party {
+	var senders, hubs []Party
+	for at := size; at > 0; at-- {
+		passer, nextPasser := passers[at], passers[at-1]
+		senders = append(senders, Party{Part: Sent, Unit: c[passer].Holder})
+
+		wentThroughHub := nextPasser > passer+1
+		hub := Party{Part: Routed, Unit: c[passer+1].Holder}
+		if wentThroughHub && !slices.Contains(hubs, hub) {
+			hubs = append(hubs, hub)
+		}
+	}
+	return append(rotateToFirst(senders), hubs...)
+}
+
+// cycleAt returns the [chain.passers] that form a cycle, and the number of different units in it. size is 0 if there is
 // no cycle with enough turns.
-func (d pingPong) cycleAt(h chain, all bool) (passed []int, k int) {
-	if len(h) < 4 {
+func (d pingPong) cycleAt(periods chain, withDesigned bool) (passers []int, size int) {
+	if len(periods) < 4 { // the shortest cycle is A-B-C-A
 		return nil, 0
 	}
-	passed = h.passers(all)
-	k, closed := h.findCycle(passed, all)
-	if closed == 0 || (closed-1)/k+1 < d.turns {
+
+	passers = periods.passers(withDesigned)
+	size, closings := periods.findCycle(passers, withDesigned)
+	if closings == 0 {
 		return nil, 0
 	}
-	return passed[:closed+k], k
+
+	turns := (closings-1)/size + 1
+	if turns < d.turns {
+		return nil, 0
+	}
+	return passers[:closings+size], size
 }
 
 // passers returns the index of the last holder and then, going backwards, those of the
 // holders who passed the case on, directly or through a hub.
-func (h chain) passers(all bool) []int {
-	i := len(h) - 1
+func (c chain) passers(withDesigned bool) []int {
+	i := len(c) - 1
 	list := []int{i}
 	for i > 0 {
 		switch {
-		case h.isHub(i-1, all):
+		case c.isHub(i-1, withDesigned):
 			i -= 2
-		case all || h[i].Route.IsDeflection():
+		case withDesigned || c[i].Route.IsDeflection():
 			i--
 		default:
 			return list
@@ -346,40 +426,50 @@ func (h chain) passers(all bool) []int {
 	return list
 }
 
-// isHub reports whether holder i got the case back and sent it out again as the
-// procedure prescribes.
-func (h chain) isHub(i int, all bool) bool {
-	return i > 0 && !all && h[i].Route == history.SentBack && !h[i+1].Route.IsDetour()
+// isHub reports whether holder i got the case back and sent it out again as the procedure prescribes. If designed
+// rounds count, no holder is a hub.
+func (c chain) isHub(i int, withDesigned bool) bool {
+	return i > 0 && !withDesigned && c[i].Route == history.SentBack && !c[i+1].Route.IsDetour()
 }
 
-// findCycle returns k, the number of different units after which the last holder recurs,
-// and how many consecutive handovers have closed such a cycle (0 for none).
-func (h chain) findCycle(passed []int, all bool) (k, closed int) {
-	who := func(i int) string { return h[passed[i]].Holder }
-	end, last := passed[0], len(passed)-1
-	for k = 1; k <= last && who(k) != who(0); k++ {
-		for i := 1; i < k; i++ {
-			if who(i) == who(k) {
+// findCycle returns the number of different units after which the last holder recurs among the passers, and how many
+// consecutive handovers have closed such a cycle (0 for none).
+func (c chain) findCycle(passers []int, withDesigned bool) (size, closings int) {
+	unit := func(i int) string { return c[passers[i]].Holder }
+	end := passers[0]
+
+	for size = 1; size < len(passers) && unit(size) != unit(0); size++ {
+		for i := 1; i < size; i++ {
+			if unit(i) == unit(size) {
 				return 0, 0 // it contains a smaller cycle
 			}
 		}
 	}
-	if k > last || end-passed[k] < 3 {
+	if size >= len(passers) { // the last holder does not recur
 		return 0, 0
 	}
-	for closed+k <= last && who(closed) == who(closed+k) && (all || h[end].ProgressSeq <= h[passed[closed+k]+1].Seq) {
-		closed++
+	if handovers := end - passers[size]; handovers < 3 { // A-B-A is a rally
+		return 0, 0
 	}
-	return k, closed
+
+	// Follow the cycle back for as long as it repeats, and the case has made no progress since.
+	for closings+size < len(passers) && unit(closings) == unit(closings+size) {
+		receiver := &c[passers[closings+size]+1]
+		if !withDesigned && c[end].ProgressSeq > receiver.Seq {
+			break
+		}
+		closings++
+	}
+	return size, closings
 }
 
 // rotateToFirst rotates a cycle of parties so that the alphabetically first unit leads.
-func rotateToFirst(p []Party) []Party {
+func rotateToFirst(parties []Party) []Party {
 	first := 0
-	for i := range p {
-		if p[i].Unit < p[first].Unit {
+	for i := range parties {
+		if parties[i].Unit < parties[first].Unit {
 			first = i
 		}
 	}
-	return slices.Concat(p[first:], p[:first])
+	return slices.Concat(parties[first:], parties[:first])
 }

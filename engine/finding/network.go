@@ -60,20 +60,22 @@ func (n *Network) Reciprocated() (both, all int) {
 func (n *Network) Components(minCount int) [][]UnitIndex {
 	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
 	var starts []UnitIndex
-	for _, e := range n.Edges() {
-		if e.Count < minCount {
+	for _, edge := range n.Edges() {
+		if edge.Count < minCount {
 			continue
 		}
-		if t.next[e.From] == nil {
-			starts = append(starts, e.From)
+		if t.next[edge.From] == nil {
+			starts = append(starts, edge.From)
 		}
-		t.next[e.From] = append(t.next[e.From], e.To)
+		t.next[edge.From] = append(t.next[edge.From], edge.To)
 	}
-	for _, u := range starts {
-		if t.nodes[u] == nil {
-			t.search(u)
+
+	for _, unit := range starts {
+		if t.nodes[unit] == nil {
+			t.search(unit)
 		}
 	}
+
 	slices.SortFunc(t.found, func(a, b []UnitIndex) int { return cmp.Compare(a[0], b[0]) })
 	return t.found
 }
@@ -91,17 +93,18 @@ func (t Dyad) Reciprocity() int { return 100 * min(t.There, t.Back) / max(t.Ther
 
 // Dyads returns all pairs with a handover, sorted by A, then B.
 func (n *Network) Dyads() []Dyad {
-	var ties []Dyad
-	for _, e := range n.Edges() {
-		back := n.counts[Pair{e.To, e.From}]
-		if e.From < e.To {
-			ties = append(ties, Dyad{e.From, e.To, e.Count, back})
-		} else if back == 0 {
-			ties = append(ties, Dyad{e.To, e.From, 0, e.Count})
+	var dyads []Dyad
+	for _, edge := range n.Edges() {
+		back := n.counts[Pair{edge.To, edge.From}]
+		if edge.From < edge.To {
+			dyads = append(dyads, Dyad{A: edge.From, B: edge.To, There: edge.Count, Back: back})
+		} else if back == 0 { // otherwise the opposite edge gives the dyad
+			dyads = append(dyads, Dyad{A: edge.To, B: edge.From, Back: edge.Count})
 		}
 	}
-	slices.SortFunc(ties, func(a, b Dyad) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
-	return ties
+
+	slices.SortFunc(dyads, func(a, b Dyad) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
+	return dyads
 }
 
 // FanOut describes how predictable the next holder after a unit is.
@@ -117,23 +120,36 @@ type FanOut struct {
 
 // FanOuts returns the fan-out of every unit that handed work over, sorted by unit.
 func (n *Network) FanOuts() []FanOut {
-	var spreads []FanOut
+	var fanOuts []FanOut
 	edges := n.Edges()
 	for len(edges) > 0 {
-		s := FanOut{Unit: edges[0].From}
-		var sum uint64 // of c log c
-		for s.Receivers < len(edges) && edges[s.Receivers].From == s.Unit {
-			c := edges[s.Receivers].Count
-			s.Handovers += c
-			s.Receivers++
-			sum += uint64(c) * log2(uint64(c))
+		end := 1
+		for end < len(edges) && edges[end].From == edges[0].From {
+			end++
 		}
-		// With p = c/n, the sum of p log(1/p) is (n log n - sum of c log c) / n.
-		whole := uint64(s.Handovers) * log2(uint64(s.Handovers))
-		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handovers)*1000 + logScale/2) / logScale)
-		spreads, edges = append(spreads, s), edges[s.Receivers:]
+
+		fanOuts = append(fanOuts, fanOutOf(edges[:end]))
+		edges = edges[end:]
 	}
-	return spreads
+	return fanOuts
+}
+
+// fanOutOf returns the fan-out of a unit, given all the edges that leave it.
+func fanOutOf(edges []Edge) FanOut {
+	fanOut := FanOut{Unit: edges[0].From, Receivers: len(edges)}
+	var sum uint64 // of c log c, where c is the count of an edge
+	for _, edge := range edges {
+		fanOut.Handovers += edge.Count
+		sum += uint64(edge.Count) * log2(uint64(edge.Count))
+	}
+
+	// With p = c/n, the sum of p log(1/p) is (n log n - sum of c log c) / n.
+	n := uint64(fanOut.Handovers)
+	whole := n * log2(n)
+	entropy := (whole - min(sum, whole)) / n
+
+	fanOut.Entropy = int((entropy*1000 + logScale/2) / logScale) // rounded to thousandths
+	return fanOut
 }
 
 // logScale is the fixed-point 1 of log2. Floating point would differ between machines.
@@ -143,13 +159,17 @@ const logScale = 1 << 20
 func log2(x uint64) uint64 {
 	whole := bits.Len64(x) - 1
 	log := uint64(whole) * logScale
-	for m, bit := x<<(63-whole), uint64(logScale/2); bit > 0; bit /= 2 { // m is the mantissa, in [1, 2)
-		high, low := bits.Mul64(m, m)
+
+	// The mantissa is in [1, 2), with 63 bits after the point. Squaring it doubles its logarithm, and so shows the
+	// next bit of the fraction.
+	mantissa := x << (63 - whole)
+	for bit := uint64(logScale / 2); bit > 0; bit /= 2 {
+		high, low := bits.Mul64(mantissa, mantissa)
 		if high>>63 == 1 { // the square is 2 or more
 			log += bit
-			m = high
+			mantissa = high
 		} else {
-			m = high<<1 | low>>63
+			mantissa = high<<1 | low>>63
 		}
 	}
 	return log
@@ -179,44 +199,48 @@ func (t *tarjan) discover(u UnitIndex) *tarjanNode {
 	return n
 }
 
-// search finds all components reachable from u.
-func (t *tarjan) search(u UnitIndex) {
-	path := []*tarjanNode{t.discover(u)}
+// search finds all components reachable from a unit.
+func (t *tarjan) search(start UnitIndex) {
+	path := []*tarjanNode{t.discover(start)}
 	for len(path) > 0 {
-		n := path[len(path)-1]
-		if n.edge < len(t.next[n.unit]) {
-			to := t.next[n.unit][n.edge]
-			n.edge++
-			if m := t.nodes[to]; m == nil {
+		node := path[len(path)-1]
+		if edges := t.next[node.unit]; node.edge < len(edges) {
+			to := edges[node.edge]
+			node.edge++
+			if target := t.nodes[to]; target == nil {
 				path = append(path, t.discover(to))
-			} else if m.onStack {
-				n.low = min(n.low, m.index)
+			} else if target.onStack {
+				node.low = min(node.low, target.index)
 			}
 			continue
 		}
+
+		// All edges of the node have been followed. This is where the recursive algorithm returns.
 		path = path[:len(path)-1]
 		if len(path) > 0 {
-			above := path[len(path)-1]
-			above.low = min(above.low, n.low)
+			parent := path[len(path)-1]
+			parent.low = min(parent.low, node.low)
 		}
-		if n.low == n.index {
-			t.popComponent(n)
+		if node.low == node.index {
+			t.popComponent(node)
 		}
 	}
 }
 
-// popComponent pops the component whose root is n.
-func (t *tarjan) popComponent(n *tarjanNode) {
+// popComponent pops the component with that root, and keeps it if it has more than one unit.
+func (t *tarjan) popComponent(root *tarjanNode) {
 	from := len(t.stack) - 1
-	for t.stack[from] != n {
+	for t.stack[from] != root {
 		from--
 	}
+
 	var units []UnitIndex
-	for _, m := range t.stack[from:] {
-		m.onStack = false
-		units = append(units, m.unit)
+	for _, node := range t.stack[from:] {
+		node.onStack = false
+		units = append(units, node.unit)
 	}
 	t.stack = t.stack[:from]
+
 	if len(units) > 1 {
 		slices.Sort(units)
 		t.found = append(t.found, units)
@@ -240,34 +264,34 @@ type Centrality struct {
 // O(units × edges) time.
 func (n *Network) Centralities(minCount int, role func(UnitIndex) string) []Centrality {
 	b := newBrandes(n.Edges(), minCount)
-	for s := range b.units {
-		b.accumulate(s)
+	for start := range b.units {
+		b.accumulate(start)
 	}
-	brokers := make([]Centrality, len(b.units))
-	for i, u := range b.units {
-		brokers[i] = Centrality{Unit: u, Role: role(u)}
-		if others := uint64(len(b.units) - 1); others > 1 {
-			brokers[i].Betweenness = int((b.betweenness[i]/(others*(others-1)) + millionth/2) / millionth)
-		}
+
+	all := make([]Centrality, len(b.units))
+	for i, unit := range b.units {
+		all[i] = Centrality{Unit: unit, Role: role(unit), Betweenness: b.millionths(i)}
 	}
-	slices.SortFunc(brokers, func(a, b Centrality) int {
+	slices.SortFunc(all, func(a, b Centrality) int {
 		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(b.Betweenness, a.Betweenness), cmp.Compare(a.Unit, b.Unit))
 	})
-	for first := 0; first < len(brokers); {
+
+	for first := 0; first < len(all); {
 		end := first
-		for end < len(brokers) && brokers[end].Role == brokers[first].Role {
+		for end < len(all) && all[end].Role == all[first].Role {
 			end++
 		}
-		rankPeers(brokers[first:end])
+		rankPeers(all[first:end])
 		first = end
 	}
-	return brokers
+	return all
 }
 
 // rankPeers ranks the sorted units of one role.
 func rankPeers(peers []Centrality) {
 	for i := range peers {
-		peers[i].Rank, peers[i].Peers = i+1, len(peers)
+		peers[i].Peers = len(peers)
+		peers[i].Rank = i + 1
 		if i > 0 && peers[i].Betweenness == peers[i-1].Betweenness {
 			peers[i].Rank = peers[i-1].Rank
 		}
@@ -297,33 +321,62 @@ const (
 )
 
 func newBrandes(edges []Edge, minCount int) *brandes {
-	b := &brandes{}
-	for _, e := range edges {
-		b.units = append(b.units, e.From, e.To)
+	var units []UnitIndex
+	for _, edge := range edges {
+		units = append(units, edge.From, edge.To)
 	}
-	slices.Sort(b.units)
-	b.units = slices.Compact(b.units)
-	n := len(b.units)
-	b.next, b.betweenness = make([][]int, n), make([]uint64, n)
-	b.distance = make([]int, n)
-	b.paths = make([]uint64, n)
-	b.dependency = make([]uint64, n)
-	for _, e := range edges {
-		if e.Count >= minCount {
-			from, _ := slices.BinarySearch(b.units, e.From)
-			to, _ := slices.BinarySearch(b.units, e.To)
-			b.next[from] = append(b.next[from], to)
+	slices.Sort(units)
+	units = slices.Compact(units)
+
+	next := make([][]int, len(units))
+	for _, edge := range edges {
+		if edge.Count >= minCount {
+			from, _ := slices.BinarySearch(units, edge.From)
+			to, _ := slices.BinarySearch(units, edge.To)
+			next[from] = append(next[from], to)
 		}
 	}
-	return b
+
+	return &brandes{
+		units:       units,
+		next:        next,
+		betweenness: make([]uint64, len(units)),
+		distance:    make([]int, len(units)),
+		paths:       make([]uint64, len(units)),
+		dependency:  make([]uint64, len(units)),
+	}
 }
 
 // accumulate adds the contribution of the shortest paths from one unit.
 func (b *brandes) accumulate(start int) {
-	for i := range b.distance {
-		b.distance[i], b.paths[i], b.dependency[i] = -1, 0, 0
+	b.countPaths(start)
+
+	// The farthest units come first, so that the dependency of v is complete when u needs it.
+	clear(b.dependency)
+	for _, u := range slices.Backward(b.order) {
+		for _, v := range b.next[u] {
+			if b.distance[v] == b.distance[u]+1 {
+				high, low := bits.Mul64(b.paths[u], pairScale+b.dependency[v])
+				part, _ := bits.Div64(high, low, b.paths[v]) // cannot overflow: paths[u] <= paths[v]
+				b.dependency[u] += part
+			}
+		}
+
+		if u != start {
+			b.betweenness[u] += b.dependency[u]
+		}
 	}
-	b.distance[start], b.paths[start] = 0, 1
+}
+
+// countPaths searches breadth first from one unit, and fills in order, distance and paths.
+func (b *brandes) countPaths(start int) {
+	for i := range b.distance {
+		b.distance[i] = -1
+		b.paths[i] = 0
+	}
+	b.distance[start] = 0
+	b.paths[start] = 1
+
 	b.order = append(b.order[:0], start)
 	for at := 0; at < len(b.order); at++ {
 		u := b.order[at]
@@ -337,18 +390,17 @@ func (b *brandes) accumulate(start int) {
 			}
 		}
 	}
-	for _, u := range slices.Backward(b.order) {
-		for _, v := range b.next[u] {
-			if b.distance[v] == b.distance[u]+1 {
-				high, low := bits.Mul64(b.paths[u], pairScale+b.dependency[v])
-				part, _ := bits.Div64(high, low, b.paths[v]) // cannot overflow: paths[u] <= paths[v]
-				b.dependency[u] += part
-			}
-		}
-		if u != start {
-			b.betweenness[u] += b.dependency[u]
-		}
+}
+
+// millionths returns the betweenness of units[i] for each ordered pair of other units, rounded to millionths.
+func (b *brandes) millionths(i int) int {
+	others := uint64(len(b.units) - 1)
+	if others < 2 {
+		return 0
 	}
+
+	perPair := b.betweenness[i] / (others * (others - 1))
+	return int((perPair + millionth/2) / millionth)
 }
 
 // saturatingAdd returns a+b, or the largest uint64 on overflow.

@@ -85,16 +85,20 @@ type officeScan struct {
 }
 
 // newOfficeScan starts a scan for the quarter that contains an instant.
-func newOfficeScan(f *Framework, cal *calendar.Calendar, at time.Time) *officeScan {
-	s := &officeScan{framework: f, detectors: slices.Clone(f.offices)}
-	year, month, _ := cal.DateOf(at).Civil()
-	month -= (month - time.January) % 3
-	s.from = cal.Midnight(calendar.DateOf(year, month, 1))
-	s.until = cal.Midnight(calendar.DateOf(year, month+3, 1))
-	for i, d := range f.offices {
-		s.detectors[i].detector = d.detector.fresh()
+func newOfficeScan(framework *Framework, cal *calendar.Calendar, at time.Time) *officeScan {
+	detectors := slices.Clone(framework.offices)
+	for i := range detectors {
+		detectors[i].detector = detectors[i].detector.fresh()
 	}
-	return s
+
+	year, month, _ := cal.DateOf(at).Civil()
+	firstMonth := month - (month-time.January)%3
+	return &officeScan{
+		framework: framework,
+		detectors: detectors,
+		from:      cal.Midnight(calendar.DateOf(year, firstMonth, 1)),
+		until:     cal.Midnight(calendar.DateOf(year, firstMonth+3, 1)),
+	}
 }
 
 // add takes in the next entry of the log, which is the last entry of h.
@@ -104,6 +108,7 @@ func (s *officeScan) add(h *history.History) {
 	s.entry = e
 	s.cal = e.DayCalendar
 	s.now = e.EffectiveAt()
+
 	for _, d := range s.detectors {
 		s.indicator = d.indicator
 		d.detector.observe(s)
@@ -130,7 +135,12 @@ func (s *officeScan) report(f OfficeFinding) {
 
 // leaveUnjudged records that a unit, or for "" the district, had too few cases for the running detector.
 func (s *officeScan) leaveUnjudged(unit string) {
-	s.unjudged = append(s.unjudged, Unjudged{Indicator: s.indicator.ID, Framework: s.framework.version, Quarter: s.from, Unit: unit})
+	s.unjudged = append(s.unjudged, Unjudged{
+		Indicator: s.indicator.ID,
+		Framework: s.framework.version,
+		Quarter:   s.from,
+		Unit:      unit,
+	})
 }
 
 // citation identifies the current entry.
@@ -151,8 +161,8 @@ func (s *officeScan) actorUnit(preferred string) string {
 func isByOtherDesk(e *casefile.Entry) bool { return strings.Contains(e.Actor, ":") }
 
 // isNearlyOut reports whether at most percent of a clock's time is left.
-func (s *officeScan) isNearlyOut(k *casefile.Timer, percent int) bool {
-	return isSpent(s.cal.Between(s.now, k.Due), s.cal.Between(k.Started, k.Due), percent)
+func (s *officeScan) isNearlyOut(clock *casefile.Timer, percent int) bool {
+	return isSpent(s.cal.Between(s.now, clock.Due), s.cal.Between(clock.Started, clock.Due), percent)
 }
 
 // dueAfter returns when a limit that starts at from ends, or from itself if the
@@ -169,9 +179,12 @@ func (s *officeScan) dueAfter(l calendar.Limit, from time.Time) time.Time {
 func lastClock(c *casefile.Case) *casefile.Timer {
 	var last *casefile.Timer
 	for i := range c.Clocks {
-		k := &c.Clocks[i]
-		if k.Active && !k.Due.IsZero() && (last == nil || k.Due.After(last.Due)) {
-			last = k
+		clock := &c.Clocks[i]
+		if !clock.Active || clock.Due.IsZero() {
+			continue
+		}
+		if last == nil || clock.Due.After(last.Due) {
+			last = clock
 		}
 	}
 	return last
@@ -196,9 +209,12 @@ func (w *window) add(s *officeScan, suspect bool, size int) {
 
 // dropReopened removes the moves that the scan's current entry undoes, if it is a reopening.
 func (w *window) dropReopened(s *officeScan) {
-	if e := s.entry; e.Kind == casefile.Reopened {
-		*w = slices.DeleteFunc(*w, func(c windowCase) bool { return c.Case == s.history.Case.ID && c.Seq >= e.TakesBack })
+	if s.entry.Kind != casefile.Reopened {
+		return
 	}
+
+	isUndone := func(c windowCase) bool { return c.Case == s.history.Case.ID && c.Seq >= s.entry.TakesBack }
+	*w = slices.DeleteFunc(*w, isUndone)
 }
 
 // finding counts and cites the suspect cases. The window must not be empty.

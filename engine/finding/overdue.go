@@ -38,15 +38,23 @@ func (d overdue) find(s *search) {
 			d.report(s, e, e.Deadline.Timer, s.Expiry(e).Deadline.Due, s.delayOf(e))
 		}
 	}
-	if e := s.FinalEntry(); e != nil && s.isRequest() && endsInSilence(e) && !s.isPremature(e) {
-		due := e.EffectiveAt()
-		d.report(s, e, procedure.VisitClock, due, s.responsible(&e.Before.Visit, due))
+
+	// A request that a timeout ended has missed its limit too.
+	ending := s.FinalEntry()
+	if ending != nil && s.isRequest() && endsInSilence(ending) && !s.isPremature(ending) {
+		due := ending.EffectiveAt()
+		d.report(s, ending, procedure.VisitClock, due, s.responsible(&ending.Before.Visit, due))
 	}
 }
 
 // endsInSilence reports whether a timeout ends a step in which an office owed work.
 func endsInSilence(e *history.Entry) bool {
-	isTimeout := e.Move != nil && e.Move.After != nil && e.Move.After.Kind <= procedure.TriggerExpiryOf
+	if e.Move == nil || e.Move.After == nil {
+		return false
+	}
+
+	// The kinds up to TriggerExpiryOf are time limits. The later ones wait for children or for documents.
+	isTimeout := e.Move.After.Kind <= procedure.TriggerExpiryOf
 	return isTimeout && e.Actor == casefile.Engine && isWorkOwed(e.Before)
 }
 
@@ -57,69 +65,104 @@ func (s *search) isPremature(timeout *history.Entry) bool {
 }
 
 // wasSilencedEarly reports whether the limit that e records as overdue ran out while a request was closed, because
-// silence had ended it at a due date that a closure later postponed. Reopening the request does not forfeit that excuse.
+// silence had ended it at a due date that a closure later postponed. Reopening the request does not forfeit that
+// excuse.
 func (s *search) wasSilencedEarly(e *history.Entry) bool {
-	due := e.Deadline.Due
-	return s.isRequest() && slices.ContainsFunc(s.Entries, func(x history.Entry) bool {
-		if x.Kind != casefile.Reopened || x.TakesBack == 0 || due.Before(x.Gap.From) || !due.Before(x.Gap.To) {
+	if !s.isRequest() {
+		return false
+	}
+
+	return slices.ContainsFunc(s.Entries, func(reopening history.Entry) bool {
+		if reopening.Kind != casefile.Reopened || reopening.TakesBack == 0 || !gapContains(&reopening.Gap, e.Deadline.Due) {
 			return false
 		}
-		ending := &s.Entries[x.TakesBack-1]
-		t := ending.Before.Timer(e.Deadline.Timer)
-		return ending.Actor == casefile.Engine && t != nil && t.Expired
+		ending := &s.Entries[reopening.TakesBack-1]
+		timer := ending.Before.Timer(e.Deadline.Timer)
+		return ending.Actor == casefile.Engine && timer != nil && timer.Expired
 	})
 }
 
-// report adds the finding about a due date that e proves to have been missed.
-func (overdue) report(s *search, e *history.Entry, timer string, due time.Time, d delay) {
-	if !d.isAnswerable() || s.ranOutInVoidedCase(due) {
+// gapContains reports whether an instant lies in [gap.From, gap.To).
+func gapContains(gap *casefile.Gap, at time.Time) bool {
+	return !at.Before(gap.From) && at.Before(gap.To)
+}
+
+// report adds the finding about a due date that an entry proves to have been missed.
+func (d overdue) report(search *search, proof *history.Entry, timer string, due time.Time, cause delay) {
+	if !cause.isAnswerable() || search.ranOutInVoidedCase(due) {
 		return
 	}
-	f := Finding{Condition: overdueLongest, From: due, To: due, Lost: d.used, Timer: timer, Parties: []Party{d.party()}}
-	if d.isOver() {
-		f.Condition = overdueOverLimit
-		f.From = d.overAt
-		f.Lost = d.excess()
+
+	found := Finding{
+		Condition: d.condition(search, timer, due, cause),
+		Cites:     append(search.evidenceOf(cause), proof.Seq),
+		Since:     proof.At,
+		From:      due,
+		To:        due,
+		Lost:      cause.used,
+		Timer:     timer,
+		Parties:   []Party{cause.party()},
 	}
-	if f.From.After(due) {
-		f.Condition = overdueThenOverLimit
-		f.From = due
+	if cause.isOver() {
+		found.From = calendar.Sooner(due, cause.overAt)
+		found.Lost = cause.excess()
 	}
+
+	if cause.debt == owedByHolder && slices.ContainsFunc(cause.stints, stint.isInherited) {
+		found.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", found.Condition)
+	}
+	if search.wasBackdatedAfter(proof, timer, due) {
+		found.Condition = i18n.T("%v. This goes by the due date known at the time; an earlier receipt was recorded afterwards", found.Condition)
+	}
+
+	// If the step under way was followed to its own limit, the party is known only once that limit has passed.
+	if cause.until.After(proof.At) {
+		found.Since = cause.until.Add(calendar.Tick)
+	}
+
+	// A request that was answered late has lost at least the time from its due date to the answer.
+	if answer := search.FinalEntry(); answer != nil && search.isRequest() && answer.ByOfficer() {
+		found.Cites = append(found.Cites, answer.Seq)
+		found.Lost = max(found.Lost, search.Calendar.Between(due, answer.EffectiveAt()))
+	}
+
+	lastCited := &search.Entries[slices.Max(found.Cites)-1]
+	found.At = calendar.Later(found.Since, lastCited.At)
+	if !search.isInLoop(cause.unit, found.From, found.From) {
+		search.addDelay(found, proof.Before)
+	}
+}
+
+// condition chooses the sentence for a missed due date, by when the responsible party went over the limit of its step.
+func (overdue) condition(s *search, timer string, due time.Time, cause delay) i18n.Text {
+	ranOutTogether := cause.overAt.Equal(due)
 	switch {
-	case d.debt == owedInGap:
-		f.Condition = s.gapCondition(d.stints)
-	case s.isRequest() && (timer == procedure.VisitClock || d.overAt.Equal(due)):
-		f.Condition = overdueRequest
-	case d.overAt.Equal(due):
-		f.Condition = overdueAtLimit
-	case d.isOver() && d.overAt.Before(due) && d.stints[0].visit != d.stints[len(d.stints)-1].visit:
-		f.Condition = overdueOverVisits
+	case cause.debt == owedInGap:
+		return s.gapCondition(cause.stints)
+	case s.isRequest() && (timer == procedure.VisitClock || ranOutTogether):
+		return overdueRequest
+	case ranOutTogether:
+		return overdueAtLimit
+	case !cause.isOver():
+		return overdueLongest
+	case cause.overAt.After(due):
+		return overdueThenOverLimit
 	}
-	if d.debt == owedByHolder && slices.ContainsFunc(d.stints, stint.isInherited) {
-		f.Condition = i18n.T("%v. That includes its time in the voided case that this one replaces", f.Condition)
+
+	// The step's time was used up before the due date.
+	first, last := &cause.stints[0], &cause.stints[len(cause.stints)-1]
+	if first.visit != last.visit {
+		return overdueOverVisits
 	}
-	if s.wasBackdatedAfter(e, timer, due) {
-		f.Condition = i18n.T("%v. This goes by the due date known at the time; an earlier receipt was recorded afterwards", f.Condition)
-	}
-	f.Cites = append(s.evidenceOf(d), e.Seq)
-	f.Since = e.At
-	if d.until.After(e.At) {
-		f.Since = d.until.Add(calendar.Tick)
-	}
-	if answer := s.FinalEntry(); answer != nil && s.isRequest() && answer.ByOfficer() {
-		f.Cites = append(f.Cites, answer.Seq)
-		f.Lost = max(f.Lost, s.Calendar.Between(due, answer.EffectiveAt()))
-	}
-	f.At = calendar.Later(f.Since, s.Entries[slices.Max(f.Cites)-1].At)
-	if !s.isInLoop(d.unit, f.From, f.From) {
-		s.addDelay(f, e.Before)
-	}
+	return overdueOverLimit
 }
 
 // wasBackdatedAfter reports whether an earlier receipt shortened a limit that e had already recorded as overdue. The
 // finding keeps its due date, because a correction could otherwise pass a unit's delay to the desk.
 func (s *search) wasBackdatedAfter(e *history.Entry, timer string, due time.Time) bool {
-	shortens := func(x casefile.TimerChange) bool { return x.Timer == timer && x.OldDue.Equal(due) && x.Due.Before(due) }
+	shortens := func(change casefile.TimerChange) bool {
+		return change.Timer == timer && change.OldDue.Equal(due) && change.Due.Before(due)
+	}
 	return slices.ContainsFunc(s.Entries[e.Seq:], func(later history.Entry) bool {
 		return later.Kind == casefile.ReceivedEarlier && slices.ContainsFunc(later.TimerChanges, shortens)
 	})
@@ -130,29 +173,32 @@ func (s *search) gapCondition(gaps []stint) i18n.Text {
 	longest := slices.MaxFunc(gaps, func(a, b stint) int {
 		return cmp.Compare(s.Calendar.Between(a.from, a.to), s.Calendar.Between(b.from, b.to))
 	})
+
 	switch longest.gap {
 	case casefile.Voided:
 		return overdueReplacedLate
 	case casefile.ReceivedEarlier:
 		return overdueEnteredLate
-	case casefile.Moved:
+	case casefile.Moved: // a move has a gap if it states that the documents came earlier
 		return overdueSuppliedLate
 	}
 	return overdueInGap
 }
 
 // evidenceOf returns the entries that gave the responsible party the case, and those that record its late steps.
-func (s *search) evidenceOf(d delay) []int64 {
+func (s *search) evidenceOf(cause delay) []int64 {
 	var cites []int64
-	for _, x := range d.stints {
+	for _, x := range cause.stints {
 		cites = append(cites, x.seq)
 	}
+
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.IsOverdue() || e.Deadline.Timer != procedure.VisitClock || e.Deadline.Due.After(d.until) {
+		isLateStep := e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock
+		if !isLateStep || e.Deadline.Due.After(cause.until) {
 			continue
 		}
-		if slices.ContainsFunc(d.stints, func(x stint) bool { return x.visit == e.Before.Visits }) {
+		if slices.ContainsFunc(cause.stints, func(x stint) bool { return x.visit == e.Before.Visits }) {
 			cites = append(cites, e.Seq)
 		}
 	}
@@ -168,21 +214,31 @@ type delayEpisode struct {
 // addDelay adds a finding, which has its At and Since, about a delay that arose while the case stood as c. If the
 // episode has a finding already, that one grows by the evidence of f.
 func (s *search) addDelay(f Finding, c *casefile.Case) {
-	for _, episode := range s.delays {
-		known := &s.found[episode.index]
-		if known.Parties[0].Unit != f.Parties[0].Unit || !isSameRun(episode.state, c) {
-			continue
-		}
-		known.Cites = append(known.Cites, f.Cites...)
-		slices.Sort(known.Cites)
-		known.Cites = slices.Compact(known.Cites)
-		known.Seq = slices.Max(known.Cites)
-		known.At = calendar.Later(known.At, f.At)
-		known.Since = calendar.Sooner(known.Since, f.Since)
+	known := s.findingOfEpisode(f.Parties[0].Unit, c)
+	if known == nil {
+		s.delays = append(s.delays, delayEpisode{index: len(s.found), state: c})
+		s.add(f.At, f)
 		return
 	}
-	s.delays = append(s.delays, delayEpisode{len(s.found), c})
-	s.add(f.At, f)
+
+	known.Cites = append(known.Cites, f.Cites...)
+	slices.Sort(known.Cites)
+	known.Cites = slices.Compact(known.Cites)
+	known.Seq = slices.Max(known.Cites)
+
+	known.At = calendar.Later(known.At, f.At)
+	known.Since = calendar.Sooner(known.Since, f.Since)
+}
+
+// findingOfEpisode returns the finding about a unit's delay in the same run of a clock as c, or nil.
+func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
+	for _, episode := range s.delays {
+		f := &s.found[episode.index]
+		if f.Parties[0].Unit == unit && isSameRun(episode.state, c) {
+			return f
+		}
+	}
+	return nil
 }
 
 // isSameRun reports whether two states of a case lie in the same run of a clock, or both outside any.
@@ -190,9 +246,10 @@ func isSameRun(a, b *casefile.Case) bool {
 	if !hasRunningClock(a) {
 		return !hasRunningClock(b)
 	}
-	return slices.ContainsFunc(a.Clocks, func(k casefile.Timer) bool {
-		other := b.Clock(k.Name)
-		return k.Active && other != nil && other.Active && other.Run == k.Run
+
+	return slices.ContainsFunc(a.Clocks, func(clock casefile.Timer) bool {
+		other := b.Clock(clock.Name)
+		return clock.Active && other != nil && other.Active && other.Run == clock.Run
 	})
 }
 
@@ -202,7 +259,7 @@ var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
 // then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
-func (s *search) isInLoop(unit string, at, until time.Time) bool {
+func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	// The loops in s.found will not do: FindLatest leaves out earlier ones, and Find may add designed ones.
 	loops := search{History: s.History, framework: s.framework}
 	for _, c := range s.framework.cases {
@@ -211,9 +268,12 @@ func (s *search) isInLoop(unit string, at, until time.Time) bool {
 			c.detector.find(&loops)
 		}
 	}
+
+	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
 	return slices.ContainsFunc(loops.found, func(loop Finding) bool {
 		isParty := slices.ContainsFunc(loop.Answerable(), func(p Party) bool { return p.Unit == unit })
-		hasEnded := slices.ContainsFunc(s.Entries[loop.Seq:], func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(at) })
-		return isParty && !at.Before(loop.From) && !hasEnded && isWithin(s.Calendar, loopLife, loop.To, until)
+		hadBegun := !arose.Before(loop.From)
+		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
+		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLife, loop.To, until)
 	})
 }

@@ -19,6 +19,7 @@ func (s *search) stintsSinceReceipt() []stint {
 	if len(inherited) == 0 {
 		return own
 	}
+
 	// A receipt that is stated for the replacement adds only the time before the voided case.
 	earlier := cutStints(slices.Clone(own), inherited[0].from)
 	own = slices.DeleteFunc(own, func(x stint) bool { return !x.to.After(s.Case.Opened) })
@@ -30,44 +31,60 @@ func (s *search) inheritedStints() []stint {
 	var all []stint
 	recorded := s.Case.InheritedStints()
 	for i := range recorded {
-		x := s.inheritedStint(&recorded[i])
-		x.visit = -1 - slices.IndexFunc(recorded, func(r casefile.Stint) bool { return r.Started.Equal(recorded[i].Started) })
-		all = appendStint(all, x)
+		// The stints of one visit share their start, so the first of them gives the visit its number.
+		isSameVisit := func(other casefile.Stint) bool { return other.Started.Equal(recorded[i].Started) }
+		inherited := s.inheritedStint(&recorded[i])
+		inherited.visit = -1 - slices.IndexFunc(recorded, isSameVisit)
+		all = appendStint(all, inherited)
 	}
 	return all
 }
 
-func (s *search) inheritedStint(r *casefile.Stint) stint {
-	x := stint{debt: owedByHolder, state: s.latestName(r.State), gap: r.Gap, seq: 1, from: r.From, to: r.To}
+// inheritedStint converts a stint that the opening records. The result is zero for the time after a void that no
+// officer of the district asked for.
+func (s *search) inheritedStint(recorded *casefile.Stint) stint {
 	// The limits are counted again, because a day may have been closed since the void.
-	due := calendar.Later(s.dueAfter(r.Limit, r.Started, r.Pauses), s.dueAfter(r.Published, r.Started, r.Pauses))
-	x.limit = allowance{started: r.Started, due: calendar.Later(due, r.Due), pauses: r.Pauses}
-	party := r.Holder
+	stepDue := s.dueAfter(recorded.Limit, recorded.Started, recorded.Pauses)
+	publishedDue := s.dueAfter(recorded.Published, recorded.Started, recorded.Pauses)
+	due := calendar.Later(calendar.Later(stepDue, publishedDue), recorded.Due)
+
+	inherited := stint{
+		debt:  owedByHolder,
+		state: s.latestName(recorded.State),
+		gap:   recorded.Gap,
+		seq:   openingSeq,
+		from:  recorded.From,
+		to:    recorded.To,
+		limit: allowance{started: recorded.Started, due: due, pauses: recorded.Pauses},
+	}
+
+	party := recorded.Holder
 	switch {
-	case r.Gap == casefile.Voided:
-		party.Unit = unitOfOfficer(s.Register, party.Officer, r.From, s.Case.Predecessor.Unit)
+	case recorded.Gap == casefile.Voided: // from the void to the replacement; the record names only the officer
+		party.Unit = unitOfOfficer(s.Register, party.Officer, recorded.From, s.Case.Predecessor.Unit)
 		if party.Unit == "" {
 			return stint{}
 		}
-		x.debt = owedInGap
-		x.state = casefile.EventVoid // keeps its allowance from the other gaps
-		x.limit = allowance{started: r.From, due: s.dueAfter(replaceWithin, r.From, nil)}
-	case r.Gap != "":
+		inherited.debt = owedInGap
+		inherited.state = casefile.EventVoid // keeps its allowance from the other gaps
+		inherited.limit = allowance{started: recorded.From, due: s.dueAfter(replaceWithin, recorded.From, nil)}
+	case recorded.Gap != "": // no time is allowed for any other gap
 		party.Role = ""
-		x.debt = owedInGap
-		x.limit = allowance{started: r.From, due: r.From}
-	case r.IsOutside:
+		inherited.debt = owedInGap
+		inherited.limit = allowance{started: recorded.From, due: recorded.From}
+	case recorded.IsOutside:
 		party = casefile.Holder{}
-		x.debt = owedByOutsideBody
-	case r.IsAsked:
-		party = r.Asked
-		x.debt = owedByAskedOffice
-		x.askers = r.Askers
+		inherited.debt = owedByOutsideBody
+	case recorded.IsAsked:
+		party = recorded.Asked
+		inherited.debt = owedByAskedOffice
+		inherited.askers = recorded.Askers
 	}
-	x.unit = party.Unit
-	x.role = party.Role
-	x.officer = party.Officer
-	return x
+
+	inherited.unit = party.Unit
+	inherited.role = party.Role
+	inherited.officer = party.Officer
+	return inherited
 }
 
 // isInherited reports whether the stint belongs to a voided case.
@@ -84,11 +101,12 @@ func (s *search) latestName(state string) string {
 }
 
 // dueAfter returns when a limit is due, or zero if there is no limit or the calendar cannot tell.
-func (s *search) dueAfter(l calendar.Limit, from time.Time, pauses []calendar.Pause) time.Time {
-	if l == (calendar.Limit{}) {
+func (s *search) dueAfter(limit calendar.Limit, from time.Time, pauses []calendar.Pause) time.Time {
+	if limit == (calendar.Limit{}) {
 		return time.Time{}
 	}
-	due, _, err := s.Calendar.Due(l, from, pauses)
+
+	due, _, err := s.Calendar.Due(limit, from, pauses)
 	if err != nil {
 		return time.Time{}
 	}
@@ -110,8 +128,9 @@ func (s *search) backlogEnd() time.Time {
 // ranOutInVoidedCase reports whether a due date passed before the void, in a case that was late by its own clock. That
 // case has the findings, with their evidence and answers, so the replacement does not repeat them.
 func (s *search) ranOutInVoidedCase(due time.Time) bool {
-	p := &s.Case.Predecessor
-	return len(p.Stints) > 0 && due.Before(p.Ended) && !p.Due.IsZero() && p.Due.Before(p.Ended)
+	voided := &s.Case.Predecessor
+	wasLate := !voided.Due.IsZero() && voided.Due.Before(voided.Ended)
+	return len(voided.Stints) > 0 && wasLate && due.Before(voided.Ended)
 }
 
 // delayBeforeVoid returns who is responsible for a limit that had already ended late when the voided case handed its
@@ -120,18 +139,27 @@ func (s *search) delayBeforeVoid() (d delay, isLate bool) {
 	if len(s.Case.InheritedStints()) == 0 {
 		return delay{}, false
 	}
+
+	voidedAt := s.Case.Predecessor.Ended
 	for _, clock := range s.Case.Clocks {
-		var limits []casefile.Timer
-		for _, past := range clock.Past {
-			limits = append(limits, casefile.Timer{Started: past.Started, Stopped: past.Stopped, Pauses: past.Pauses, Due: past.Due})
-		}
-		for _, t := range append(limits, clock) {
-			if !t.Due.IsZero() && t.Stopped.After(t.Due) && !t.Stopped.After(s.Case.Predecessor.Ended) {
-				return s.delayOfRun(&t, t.Due), true
+		for _, limit := range pastAndCurrentLimits(clock) {
+			stoppedLate := !limit.Due.IsZero() && limit.Stopped.After(limit.Due)
+			if stoppedLate && !limit.Stopped.After(voidedAt) {
+				return s.delayOfRun(&limit, limit.Due), true
 			}
 		}
 	}
 	return delay{}, false
+}
+
+// pastAndCurrentLimits returns a timer for each past limit of a clock, followed by the clock itself.
+func pastAndCurrentLimits(clock casefile.Timer) []casefile.Timer {
+	var limits []casefile.Timer
+	for _, past := range clock.Past {
+		limit := casefile.Timer{Started: past.Started, Stopped: past.Stopped, Pauses: past.Pauses, Due: past.Due}
+		limits = append(limits, limit)
+	}
+	return append(limits, clock)
 }
 
 // inheritedRun returns the clock of the voided case if t continues its run, or else nil.
@@ -152,20 +180,24 @@ func (s *search) hasApologisedBeforeVoid(t *casefile.Timer) bool {
 
 // owedApologyBeforeVoid is [search.owedApology] for a deadline that passed before the case was opened. Nobody owed
 // one unless a voided case had the same due date.
-func (s *search) owedApologyBeforeVoid(t *casefile.Timer, by time.Time) (Party, bool) {
-	run := s.inheritedRun(t)
-	if run == nil || run.Limit != t.Limit || !run.Started.Equal(t.Started) || s.ranOutInVoidedCase(t.Due) {
+func (s *search) owedApologyBeforeVoid(clock *casefile.Timer, deadline time.Time) (Party, bool) {
+	run := s.inheritedRun(clock)
+	hadSameDue := run != nil && run.Limit == clock.Limit && run.Started.Equal(clock.Started)
+	if !hadSameDue || s.ranOutInVoidedCase(clock.Due) {
 		return Party{}, false
 	}
-	if by.IsZero() || by.After(s.Case.Predecessor.Ended) {
+
+	// Between the void and the opening, there was no case in which to apologise.
+	if deadline.IsZero() || deadline.After(s.Case.Predecessor.Ended) {
 		return Party{}, false
 	}
+
 	able := slices.DeleteFunc(s.inheritedStints(), func(x stint) bool {
 		state := s.Machine.State(x.state)
 		return x.debt != owedByHolder || state == nil || !offers(state, procedure.Apology)
 	})
-	day := s.Calendar.DateOf(by.Add(-calendar.Tick))
-	steps := s.timeUsed(able, s.Calendar.Midnight(day), by, nil)
+	day := s.Calendar.DateOf(deadline.Add(-calendar.Tick))
+	steps := s.timeUsed(able, s.Calendar.Midnight(day), deadline, nil)
 	if len(steps) == 0 {
 		return Party{}, false
 	}

@@ -179,7 +179,7 @@ func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
 	isHeldUp := underWay.debt == owedByOutsideBody || s.isVacantAt(&underWay, due)
 	for _, step := range steps {
 		isUnderWay := step.unit == underWay.unit && step.state == underWay.state
-		if isUnderWay && isHeldUp || s.wasHeldUp(step) {
+		if (isUnderWay && isHeldUp) || s.wasHeldUp(step) {
 			return delay{stepTime: step, isExcused: true, until: due}
 		}
 	}
@@ -302,7 +302,7 @@ func (s *search) makesCaseLate(e *history.Entry) bool {
 	if !e.IsOverdue() {
 		return false
 	}
-	return e.Deadline.Timer != procedure.VisitClock || s.isRequest() && !hasRunningClock(e.Before)
+	return e.Deadline.Timer != procedure.VisitClock || (s.isRequest() && !hasRunningClock(e.Before))
 }
 
 // isRequest reports whether another case opened this one.

@@ -44,20 +44,23 @@ func (f Flow) IsCounted() bool { return f.IsCarriedOver || f.IsNew }
 // result is zero if the case ended otherwise than by a result under a time limit.
 func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
 	isRemaining := ended.IsZero() || ended.After(to)
-	if isRemaining && received.After(to) || !isRemaining && ended.Before(from) {
+	cameAfterPeriod := isRemaining && received.After(to)
+	endedBeforePeriod := !isRemaining && ended.Before(from)
+	if cameAfterPeriod || endedBeforePeriod {
 		return Flow{}
 	}
-	f := Flow{IsCarriedOver: received.Before(from), IsNew: !received.Before(from)}
+
+	flow := Flow{IsCarriedOver: received.Before(from), IsNew: !received.Before(from)}
 	switch {
 	case isRemaining:
-		f.IsRemaining = true
+		flow.IsRemaining = true
 	case result.At.IsZero():
-		f.IsDropped = true
+		flow.IsDropped = true
 	default:
-		f.IsSettled = true
-		f.IsLate = result.IsLate
+		flow.IsSettled = true
+		flow.IsLate = result.IsLate
 	}
-	return f
+	return flow
 }
 
 // RowOf counts a case in the period between from and to, both inclusive. The history reaches up to the present, even if
@@ -66,30 +69,36 @@ func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Fl
 //
 // A voided case has the zero row unless it was already late. A late one has the zero row only if it duplicates another
 // case, or if its replacement counts in its place.
-func RowOf(h *History, replacement Replacement, from, to time.Time) Row {
-	c := h.Case
-	final := judge(h, dueInForce, h.Until)
-	if c.Voided && (final != endedLate || isDuplicate(h) || replacement == ReplacementCounts) {
+func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
+	final := judge(hist, dueInForce, hist.Until)
+	isLate := final == endedLate
+	if hist.Case.Voided && (!isLate || isDuplicate(hist) || replacement == ReplacementCounts) {
 		return Row{}
 	}
+
+	// A case that is abandoned when already late counts as a late result.
 	var result Settlement
-	if final == endedLate || final != unlimited && isAnswered(c) {
-		result = Settlement{At: h.Settled, IsLate: final == endedLate}
+	isAnsweredUnderLimit := final != unlimited && isAnswered(hist.Case)
+	if isLate || isAnsweredUnderLimit {
+		result = Settlement{At: hist.Settled, IsLate: isLate}
 	}
-	r := Row{
-		Flow:    FlowOf(c.CountsFrom(), h.Settled, result, from, to),
-		IsChild: c.Parent.Case != "", IsOverdue: c.IsOverdue(h.Machine),
+
+	row := Row{
+		Flow:      FlowOf(hist.Case.CountsFrom(), hist.Settled, result, from, to),
+		IsChild:   hist.Case.Parent.Case != "",
+		IsOverdue: hist.Case.IsOverdue(hist.Machine),
 	}
-	if r.IsSettled && !r.IsChild {
-		r.Result = settlementOf(h, r.IsLate)
+	if row.IsSettled && !row.IsChild {
+		row.Result = settlementOf(hist, row.IsLate)
 	}
+
 	switch {
-	case r.IsRemaining:
-		r.measureRemaining(h, calendar.Sooner(to, h.Until))
-	case r.IsCounted():
-		r.measureEnded(h)
+	case row.IsRemaining:
+		row.measureRemaining(hist, calendar.Sooner(to, hist.Until))
+	case row.IsCounted():
+		row.measureEnded(hist)
 	}
-	return r
+	return row
 }
 
 // measure judges the case by each of its due dates, as it stood at a given time.
@@ -97,6 +106,7 @@ func (r *Row) measure(h *History, at time.Time) {
 	r.first = judge(h, firstDue, at)
 	r.due = judge(h, dueInForce, at)
 	r.promised = judge(h, promisedDue, at)
+
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.RequestsSupplement() && !e.At.After(at) {
 			r.requests++
@@ -104,11 +114,13 @@ func (r *Row) measure(h *History, at time.Time) {
 	}
 }
 
+// measureRemaining fills in the verdicts and the age of a case that is still undecided at a given time.
 func (r *Row) measureRemaining(h *History, at time.Time) {
 	r.measure(h, at)
 	if missedFirstDueBeforeRecount(h, at) {
 		r.first = endedLate
 	}
+
 	days, err := h.Calendar.OpenDays(h.Case.Received(), at)
 	if err != nil {
 		days = -1
@@ -119,22 +131,30 @@ func (r *Row) measureRemaining(h *History, at time.Time) {
 // missedFirstDueBeforeRecount reports whether a running clock was past its first due date at a given time, and the
 // calendar was corrected later. Such a correction does not improve a past figure by the first due date.
 func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
-	i := slices.IndexFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Recomputed && e.At.After(at) })
-	return i >= 0 && slices.ContainsFunc(h.Entries[i].Before.Clocks, func(k casefile.Timer) bool {
-		return k.Active && !k.FirstDue.IsZero() && at.After(k.FirstDue)
+	isLaterRecount := func(e history.Entry) bool { return e.Kind == casefile.Recomputed && e.At.After(at) }
+	i := slices.IndexFunc(h.Entries, isLaterRecount)
+	if i < 0 {
+		return false
+	}
+
+	return slices.ContainsFunc(h.Entries[i].Before.Clocks, func(clock casefile.Timer) bool {
+		return clock.Active && !clock.FirstDue.IsZero() && at.After(clock.FirstDue)
 	})
 }
 
+// measureEnded fills in the verdicts of a case that was settled or dropped, and its working time if it has a result.
 func (r *Row) measureEnded(h *History) {
 	r.measure(h, h.Until)
 	if isAnswered(h.Case) {
 		r.worked = h.Calendar.Between(h.Case.CountsFrom(), h.Settled)
 		return
 	}
+
 	// An abandoned case has one verdict for all due dates, but a closure that is entered afterwards does not improve
 	// the figure by the first.
 	r.isAbandoned = true
-	r.first, r.promised = r.due, r.due
+	r.first = r.due
+	r.promised = r.due
 	if hasRecountedClock(h) {
 		r.first = endedLate
 	}
@@ -142,7 +162,9 @@ func (r *Row) measureEnded(h *History) {
 
 // isDuplicate reports whether a case was voided as the duplicate of another.
 func isDuplicate(h *History) bool {
-	return slices.ContainsFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.DuplicateOf != "" })
+	return slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
+		return e.Kind == casefile.Voided && e.Correction.DuplicateOf != ""
+	})
 }
 
 // Replacement says whether another case counts from the receipt of a voided one, which the voided case's own journal

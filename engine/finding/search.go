@@ -37,11 +37,15 @@ type search struct {
 
 // hasCome reports whether an instant lies within a span. If it does not and the span lasts, time alone will
 // bring it, so it is noted in s.next. A detector must ask this of every instant that it waits for.
-func (s *search) hasCome(at time.Time, x *span) bool {
-	if at.After(x.end) && x.to == nil {
+func (s *search) hasCome(at time.Time, period *span) bool {
+	if !at.After(period.end) {
+		return true
+	}
+
+	if period.to == nil {
 		s.next = calendar.Sooner(s.next, at)
 	}
-	return !at.After(x.end)
+	return false
 }
 
 // findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
@@ -53,9 +57,12 @@ func (s *search) findLatest(d caseDetector) {
 		d.find(s)
 		return
 	}
+
 	last := int64(len(s.Entries))
 	s.skip = last - 1
 	d.find(s)
+
+	// If a finding of the last entry cites earlier entries, search again from the first of those.
 	for _, f := range s.found[s.first:] {
 		if f.Seq == last {
 			s.skip = min(s.skip, f.Cites[0]-1)
@@ -70,7 +77,10 @@ func (s *search) findLatest(d caseDetector) {
 // reportable yields the entries that are not skipped, in order.
 func (s *search) reportable() iter.Seq[*history.Entry] {
 	return func(yield func(*history.Entry) bool) {
-		for i := int(s.skip); i < len(s.Entries) && yield(&s.Entries[i]); i++ {
+		for i := int(s.skip); i < len(s.Entries); i++ {
+			if !yield(&s.Entries[i]) {
+				return
+			}
 		}
 	}
 }
@@ -96,16 +106,23 @@ func (s *search) reportOngoing(e *history.Entry, f Finding) {
 // carries their Since over to f.
 func (s *search) supersede(f *Finding) {
 	slices.Sort(f.Cites)
-	s.found = append(s.found[:s.first], slices.DeleteFunc(s.found[s.first:], func(o Finding) bool {
-		same := o.Designed == f.Designed && !slices.ContainsFunc(o.Cites, func(seq int64) bool {
-			_, cited := slices.BinarySearch(f.Cites, seq)
-			return !cited
-		})
-		if same && (f.Since.IsZero() || o.Since.Before(f.Since)) {
-			f.Since = o.Since
+	isUncited := func(seq int64) bool {
+		_, isCited := slices.BinarySearch(f.Cites, seq)
+		return !isCited
+	}
+
+	kept := s.found[:s.first]
+	for _, earlier := range s.found[s.first:] {
+		isContinued := earlier.Designed == f.Designed && !slices.ContainsFunc(earlier.Cites, isUncited)
+		if !isContinued {
+			kept = append(kept, earlier)
+			continue
 		}
-		return same
-	})...)
+		if f.Since.IsZero() || earlier.Since.Before(f.Since) {
+			f.Since = earlier.Since
+		}
+	}
+	s.found = kept
 }
 
 // add adds a finding that became true at an instant and fills in its indicator. Lost
@@ -115,16 +132,19 @@ func (s *search) add(at time.Time, f Finding) {
 	f.Family = FamilyOf(s.indicator.Detector)
 	f.Framework = s.framework.version
 	f.Parameters = s.indicator.Parameters
-	f.At = at
+
 	slices.Sort(f.Cites)
 	f.Cites = slices.Compact(f.Cites)
 	f.Seq = f.Cites[len(f.Cites)-1]
+
+	f.At = at
 	if f.Since.IsZero() {
 		f.Since = at
 	}
 	if f.Lost == 0 {
 		f.Lost = s.Calendar.Between(f.From, f.To)
 	}
+
 	s.found = append(s.found, f)
 }
 
@@ -135,13 +155,15 @@ func holder(p Part, e *history.Entry) Party {
 
 // actingHolder is holder for a finding about what the entry does, and not about the time before it. The officer to
 // whom a case had merely returned does not answer for somebody else's act.
-func actingHolder(p Part, e *history.Entry) Party {
-	party := holder(p, e)
-	if !e.Before.Holder.Returned || !e.ByOfficer() || cmp.Or(e.For, e.Actor) == party.Officer {
+func actingHolder(part Part, e *history.Entry) Party {
+	party := holder(part, e)
+	isOthersAct := e.ByOfficer() && cmp.Or(e.For, e.Actor) != party.Officer
+	if !e.Before.Holder.Returned || !isOthersAct {
 		return party
 	}
+
 	party.Officer = ""
-	if e.TakenFrom != "" {
+	if e.TakenFrom != "" { // a colleague took the case over with this entry
 		party.Officer = e.HeldBy
 	}
 	return party
@@ -155,25 +177,38 @@ func isWorkOwed(c *casefile.Case) bool {
 
 // isWithin reports whether the time between two instants is shorter than a limit.
 // Callers pass the calendar of the day, so that a day closed later cannot prove haste.
-func isWithin(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool {
-	if to.Sub(from) < minDuration(l) {
+func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) bool {
+	if to.Sub(from) < minDuration(limit) {
 		return true
 	}
-	due, _, err := cal.Due(l, from, nil)
-	return err == nil && to.Before(due)
+
+	due, _, err := cal.Due(limit, from, nil)
+	if err != nil {
+		return false
+	}
+	return to.Before(due)
 }
 
 // expiry returns when a limit that starts at from expires, one Tick after its due. It is
-// zero if that is after the end of a span.
-func (s *search) expiry(l calendar.Limit, from time.Time, x *span, pauses []calendar.Pause) time.Time {
-	if x.end.Sub(from) < minDuration(l) && (x.to != nil || !s.wantsNext) {
-		return time.Time{} // spares most entries the calendar lookup
-	}
-	due, _, err := s.Calendar.Due(l, from, pauses)
-	if err != nil || due.IsZero() || !s.hasCome(due.Add(calendar.Tick), x) {
+// zero if that is after the end of a span, or if the calendar cannot tell.
+func (s *search) expiry(limit calendar.Limit, from time.Time, period *span, pauses []calendar.Pause) time.Time {
+	// This spares most entries the calendar lookup. If the span lasts, s.next may need the instant all the same.
+	isTooShort := period.end.Sub(from) < minDuration(limit)
+	isNeededForNext := period.to == nil && s.wantsNext
+	if isTooShort && !isNeededForNext {
 		return time.Time{}
 	}
-	return due.Add(calendar.Tick)
+
+	due, _, err := s.Calendar.Due(limit, from, pauses)
+	if err != nil {
+		return time.Time{}
+	}
+
+	expires := due.Add(calendar.Tick)
+	if due.IsZero() || !s.hasCome(expires, period) {
+		return time.Time{}
+	}
+	return expires
 }
 
 // minDuration returns a lower bound on the elapsed time that a limit takes.
@@ -201,11 +236,14 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 
 // isNearlyOut reports whether a running clock has at most percent of its time left at an
 // instant. cal must be the calendar that gave its due.
-func isNearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percent int) bool {
-	if !t.Active || t.Paused() || t.Due.IsZero() {
+func isNearlyOut(cal *calendar.Calendar, clock *casefile.Timer, at time.Time, percent int) bool {
+	if !clock.Active || clock.Paused() || clock.Due.IsZero() {
 		return false
 	}
-	return isSpent(cal.Between(at, t.Due), runningTime(cal, t.Started, t.Due, t.Pauses), percent)
+
+	left := cal.Between(at, clock.Due)
+	all := runningTime(cal, clock.Started, clock.Due, clock.Pauses)
+	return isSpent(left, all, percent)
 }
 
 // isSpent reports whether left is at most percent of all. It is false if there was no
@@ -234,53 +272,59 @@ type chain []history.HoldingPeriod
 
 // unitsBefore returns the units that held the case before an entry.
 func (s *search) unitsBefore(before int64) chain {
-	h := chain(s.HoldingPeriods[history.Units])
-	for len(h) > 0 && h[len(h)-1].Seq >= before {
-		h = h[:len(h)-1]
+	periods := chain(s.HoldingPeriods[history.Units])
+	for len(periods) > 0 && periods[len(periods)-1].Seq >= before {
+		periods = periods[:len(periods)-1]
 	}
-	return h
+	return periods
 }
 
 // entryOf returns the entry that began a holding period.
-func (s *search) entryOf(h *history.HoldingPeriod) *history.Entry { return &s.Entries[h.Seq-1] }
+func (s *search) entryOf(period *history.HoldingPeriod) *history.Entry {
+	return &s.Entries[period.Seq-1]
+}
 
-// isIdle reports whether the case made no progress during hold i, which must not be the
-// last.
-func (h chain) isIdle(i int) bool { return h[i+1].ProgressSeq <= h[i].Seq }
+// isIdle reports whether the case made no progress during period i, which must not be the last.
+func (c chain) isIdle(i int) bool { return c[i+1].ProgressSeq <= c[i].Seq }
 
-// isDeflectedTo reports whether the holder before hold i passed the case on or back without having worked on it.
-func (h chain) isDeflectedTo(i int) bool { return h[i].Route.IsDeflection() && h.isIdle(i-1) }
+// isDeflectedTo reports whether the holder before period i passed the case on or back without having worked on it.
+func (c chain) isDeflectedTo(i int) bool { return c[i].Route.IsDeflection() && c.isIdle(i-1) }
 
 // has reports whether a holder occurs in the chain.
-func (h chain) has(holder string) bool {
-	return slices.ContainsFunc(h, func(x history.HoldingPeriod) bool { return x.Holder == holder })
+func (c chain) has(holder string) bool {
+	return slices.ContainsFunc(c, func(period history.HoldingPeriod) bool { return period.Holder == holder })
 }
 
 // cites returns the entries that handed the case to holder i and to all later ones.
-func (h chain) cites(i int) []int64 {
+func (c chain) cites(i int) []int64 {
 	var seqs []int64
-	for _, x := range h[i:] {
-		seqs = append(seqs, x.HandoverSeq)
+	for _, period := range c[i:] {
+		seqs = append(seqs, period.HandoverSeq)
 	}
 	return seqs
 }
 
-// passedOn builds the finding that every holder from i on passed the case to the next.
-func (h chain) passedOn(i int) Finding {
-	end := len(h) - 1
-	f := Finding{Count: end - i, Cites: h.cites(i + 1), From: h[i].At, Receivers: []string{h[end].Holder}}
-	for at := i; at < end; at++ {
-		if !h[i:at].has(h[at].Holder) {
-			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[at].Holder})
+// passedOn builds the finding that every holder, from the one with index first, passed the case to the next.
+func (c chain) passedOn(first int) Finding {
+	end := len(c) - 1
+	f := Finding{Count: end - first, Cites: c.cites(first + 1), From: c[first].At, Receivers: []string{c[end].Holder}}
+
+	for i := first; i < end; i++ {
+		isNamed := c[first:i].has(c[i].Holder)
+		if !isNamed {
+			f.Parties = append(f.Parties, Party{Part: Sent, Unit: c[i].Holder})
 		}
 	}
 	return f
 }
 
-// party returns the holder of h, a holding period at level l, as a party.
-func party(l history.Level, part Part, h *history.HoldingPeriod) Party {
-	if l == history.Officers {
-		return Party{Part: part, Unit: h.Unit, Officer: h.Holder}
+// party returns the holder of a holding period at a level as a party.
+func party(level history.Level, part Part, period *history.HoldingPeriod) Party {
+	if level == history.Officers {
+		return Party{Part: part, Unit: period.Unit, Officer: period.Holder}
 	}
-	return Party{Part: part, Unit: h.Holder}
+	return Party{Part: part, Unit: period.Holder}
 }
+
+// openingSeq is the sequence number of the entry that opens a case.
+const openingSeq = 1

@@ -22,10 +22,14 @@ type Settlement struct {
 
 // compareSettlements orders by time and unit, and puts a late result after a timely one.
 func compareSettlements(a, b Settlement) int {
-	if order := cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Unit, b.Unit)); order != 0 || a.IsLate == b.IsLate {
+	if order := cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Unit, b.Unit)); order != 0 {
 		return order
 	}
-	if a.IsLate {
+
+	switch {
+	case a.IsLate == b.IsLate:
+		return 0
+	case a.IsLate:
 		return 1
 	}
 	return -1
@@ -33,28 +37,29 @@ func compareSettlements(a, b Settlement) int {
 
 // settlementOf describes the result of a case that was settled under a time limit.
 func settlementOf(h *history.History, isLate bool) Settlement {
-	x := Settlement{At: h.Settled, IsLate: isLate}
+	result := Settlement{At: h.Settled, IsLate: isLate, Month: h.Calendar.Local(h.Settled).Format("2006-01")}
+
 	s := search{History: h}
-	if x.Month = h.Calendar.Local(x.At).Format("2006-01"); x.IsLate {
-		x.Unit = s.delayingUnit()
+	if isLate {
+		result.Unit = s.delayingUnit()
 	} else {
-		x.Unit = s.workingUnit()
+		result.Unit = s.workingUnit()
 	}
-	return x
+	return result
 }
 
 // delayingUnit returns the unit that is responsible for a late result, or "" if the time went to an outside body, to
-// another district, to a vacant post that was asked or to a backlog. If the journal does not show where it went, it is the
-// [search.unitOfVoidedCase], or else the [search.workingUnit].
+// another district, to a vacant post that was asked or to a backlog. If the journal does not show where it went, it is
+// the [search.unitOfVoidedCase], or else the [search.workingUnit].
 func (s *search) delayingUnit() string {
-	d, isLate := s.firstDelay()
+	cause, isLate := s.firstDelay()
 	switch {
-	case !isLate || d.debt == owedByNobody:
+	case !isLate || cause.debt == owedByNobody:
 		return cmp.Or(s.unitOfVoidedCase(), s.workingUnit())
-	case d.debt == owedByAskedOffice && d.isExcused:
+	case cause.debt == owedByAskedOffice && cause.isExcused:
 		return ""
 	}
-	return d.unit
+	return cause.unit
 }
 
 // workingUnit returns the unit that owed work for the longest working time before the case was
@@ -64,14 +69,24 @@ func (s *search) workingUnit() string {
 	units := []string{s.Entries[0].Holder.Unit}
 	worked := map[string]time.Duration{}
 	elapsed := map[string]time.Duration{}
-	for i := 1; i < len(s.Entries) && !s.Entries[i].EffectiveAt().After(s.Settled); i++ {
-		if e := &s.Entries[i]; isWorkOwed(e.Before) {
-			units = append(units, e.Before.Holder.Unit)
-			from, to := s.Entries[i-1].EffectiveAt(), e.EffectiveAt()
-			worked[e.Before.Holder.Unit] += s.Calendar.Between(from, to)
-			elapsed[e.Before.Holder.Unit] += to.Sub(from)
+
+	for i := 1; i < len(s.Entries); i++ {
+		e := &s.Entries[i]
+		from, to := s.Entries[i-1].EffectiveAt(), e.EffectiveAt()
+		if to.After(s.Settled) {
+			break
 		}
+		if !isWorkOwed(e.Before) {
+			continue
+		}
+
+		unit := e.Before.Holder.Unit
+		units = append(units, unit)
+		worked[unit] += s.Calendar.Between(from, to)
+		elapsed[unit] += to.Sub(from)
 	}
+
+	// MaxFunc returns the first among equals.
 	return slices.MaxFunc(units, func(a, b string) int {
 		return cmp.Or(cmp.Compare(worked[a], worked[b]), cmp.Compare(elapsed[a], elapsed[b]))
 	})

@@ -1,9 +1,8 @@
 package finding
 
 import (
-	"fmt"
 	"slices"
-	"strings"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -59,6 +58,8 @@ func (v Value) Tenths() (int64, bool) {
 	case v.Unit == UnitPercent:
 		factor = 1000
 	}
+
+	// This is factor*Part/Whole + 1/2, in integers.
 	return (2*factor*v.Part + v.Whole) / (2 * v.Whole), true
 }
 
@@ -72,17 +73,17 @@ type flowReading struct{}
 
 // Values implements statistic.
 func (flowReading) Values(s *Sum) []Value {
-	t, x := &s.Filed, &s.Filed.Due
+	filed, outcomes := &s.Filed, &s.Filed.Due
 	return []Value{
-		countValue("carried", i18n.T("carried over"), t.Carried),
-		countValue("new", i18n.T("in_period::new"), t.New),
-		countValue("early", i18n.T("settled early"), x.Early),
-		countValue("in_time", i18n.T("settled on time"), x.InTime),
-		countValue("late", i18n.T("settled late"), x.Late),
-		countValue("unlimited", i18n.T("answered at the desk, no time limit"), x.Unlimited),
-		countValue("stopped", i18n.T("withdrawn, stopped or transferred"), x.Stopped),
-		countValue("within", i18n.T("open, within the limit"), x.Within),
-		countValue("overdue", i18n.T("open and overdue"), x.Overdue),
+		countValue("carried", i18n.T("carried over"), filed.Carried),
+		countValue("new", i18n.T("in_period::new"), filed.New),
+		countValue("early", i18n.T("settled early"), outcomes.Early),
+		countValue("in_time", i18n.T("settled on time"), outcomes.InTime),
+		countValue("late", i18n.T("settled late"), outcomes.Late),
+		countValue("unlimited", i18n.T("answered at the desk, no time limit"), outcomes.Unlimited),
+		countValue("stopped", i18n.T("withdrawn, stopped or transferred"), outcomes.Stopped),
+		countValue("within", i18n.T("open, within the limit"), outcomes.Within),
+		countValue("overdue", i18n.T("open and overdue"), outcomes.Overdue),
 	}
 }
 
@@ -92,15 +93,16 @@ type tasksReading struct{ Procedure string }
 
 // Values implements statistic.
 func (r tasksReading) Values(s *Sum) []Value {
-	var x Outcomes
+	var tasks Outcomes
 	if i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == r.Procedure }); i >= 0 {
-		x = s.Procedures[i].Filed.Due
+		tasks = s.Procedures[i].Filed.Due
 	}
+
 	return []Value{
-		countValue("done_in_time", i18n.T("done on time"), x.Early+x.InTime+x.Unlimited),
-		countValue("done_late", i18n.T("done late"), x.Late),
-		countValue("running_in_time", i18n.T("in progress, within the limit"), x.Within),
-		countValue("running_overdue", i18n.T("in progress, overdue"), x.Overdue),
+		countValue("done_in_time", i18n.T("done on time"), tasks.Early+tasks.InTime+tasks.Unlimited),
+		countValue("done_late", i18n.T("done late"), tasks.Late),
+		countValue("running_in_time", i18n.T("in progress, within the limit"), tasks.Within),
+		countValue("running_overdue", i18n.T("in progress, overdue"), tasks.Overdue),
 	}
 }
 
@@ -112,23 +114,21 @@ type ageingReading struct{ Days []int }
 func (r ageingReading) Values(s *Sum) []Value {
 	counts := make([]int, len(r.Days)+1)
 	for _, age := range s.Filed.Ages {
-		i, _ := slices.BinarySearch(r.Days, age)
-		counts[i]++
+		class, _ := slices.BinarySearch(r.Days, age)
+		counts[class]++
 	}
-	values := make([]Value, len(counts))
-	for i, n := range counts {
-		from, to := 0, ""
-		if i > 0 {
-			from = r.Days[i-1] + 1
-		}
-		title := i18n.T("%d working days or more", from)
-		if i < len(r.Days) {
-			to = fmt.Sprint(r.Days[i])
-			title = i18n.T("%d to %s working days", from, to)
-		}
-		values[i] = countValue(strings.TrimSuffix(fmt.Sprintf("%d-%s", from, to), "-"), title, n)
+
+	values := make([]Value, 0, len(counts))
+	from := 0
+	for class, bound := range r.Days {
+		to := strconv.Itoa(bound)
+		title := i18n.T("%d to %s working days", from, to)
+		values = append(values, countValue(strconv.Itoa(from)+"-"+to, title, counts[class]))
+		from = bound + 1
 	}
-	return values
+
+	oldest := countValue(strconv.Itoa(from), i18n.T("%d working days or more", from), counts[len(r.Days)])
+	return append(values, oldest)
 }
 
 // onTimeReading is the share of cases settled in time, by each of the three dues. The same
@@ -150,7 +150,7 @@ const (
 )
 
 // denominatorNames are the names of the denominators in framework files, indexed by
-// Denominator.
+// denominator.
 var denominatorNames = []string{"settled", "due", "received"}
 
 var denominatorLabels = [...]i18n.Text{
@@ -169,37 +169,51 @@ func (r onTimeReading) Values(s *Sum) []Value {
 	}
 }
 
-func (r onTimeReading) rate(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
+// rate returns the share of the cases of a tally that were settled in time, by the outcomes of one due date.
+func (r onTimeReading) rate(name string, title i18n.Text, tally *Tally, outcomes *Outcomes) Value {
 	var whole int
 	switch r.Among {
 	case amongSettled:
-		whole = x.Settled()
+		whole = outcomes.Settled()
 	case amongDue:
-		whole = x.Settled() + x.Overdue
+		whole = outcomes.Settled() + outcomes.Overdue
 	case amongReceived:
-		whole = t.Received()
+		whole = tally.Received()
 	}
-	return Value{Name: name, Title: title, Unit: UnitPercent, Part: int64(x.Early + x.InTime), Whole: int64(whole), Among: denominatorLabels[r.Among]}
+
+	return Value{
+		Name:  name,
+		Title: title,
+		Unit:  UnitPercent,
+		Part:  int64(outcomes.Early + outcomes.InTime),
+		Whole: int64(whole),
+		Among: denominatorLabels[r.Among],
+	}
 }
 
 // progressReading estimates the timeliness score of Decision 766/QĐ-TTg (2022): Points times
 // the share of received cases that ended in time or are still in time. A second request
-// for papers counts as late. This follows public notices; the decision's own text was
+// for documents counts as late. This follows public notices; the decision's own text was
 // not available.
 type progressReading struct{ Points int }
 
 // Values implements statistic.
 func (r progressReading) Values(s *Sum) []Value {
-	v := Value{
-		Name: "timely", Title: i18n.T("cases that ended on time or are still within the limit"),
-		Unit: UnitPercent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[amongReceived],
+	timely := Value{
+		Name:  "timely",
+		Title: i18n.T("cases that ended on time or are still within the limit"),
+		Unit:  UnitPercent,
+		Part:  int64(s.Filed.Timely),
+		Whole: int64(s.Filed.Received()),
+		Among: denominatorLabels[amongReceived],
 	}
-	points := v
+
+	points := timely
 	points.Name = "progress"
-	points.Unit = UnitPoints
-	points.Part = v.Part * int64(r.Points)
 	points.Title = i18n.T("estimated points, out of %d", r.Points)
-	return []Value{points, v}
+	points.Unit = UnitPoints
+	points.Part = timely.Part * int64(r.Points)
+	return []Value{points, timely}
 }
 
 // handlingTimeReading is the mean working time from receipt to result.
@@ -207,13 +221,19 @@ type handlingTimeReading struct{}
 
 // Values implements statistic.
 func (handlingTimeReading) Values(s *Sum) []Value {
-	n := 0
-	for _, r := range s.Filed.Requests {
-		n += r
+	// Requests counts each case with a result exactly once.
+	results := 0
+	for _, count := range s.Filed.Requests {
+		results += count
 	}
+
 	return []Value{{
-		Name: "mean", Title: i18n.T("mean working hours from receipt to result"),
-		Unit: UnitHours, Part: int64(s.Filed.Worked / time.Minute), Whole: 60 * int64(n), Among: i18n.T("cases with a result"),
+		Name:  "mean",
+		Title: i18n.T("mean working hours from receipt to result"),
+		Unit:  UnitHours,
+		Part:  int64(s.Filed.Worked / time.Minute),
+		Whole: 60 * int64(results), // Part is in minutes
+		Among: i18n.T("cases with a result"),
 	}}
 }
 
@@ -224,22 +244,37 @@ type oneStopReading struct{}
 
 // Values implements statistic.
 func (oneStopReading) Values(s *Sum) []Value {
-	x, steps := &s.Filed.Due, UnitWork{}
+	var steps UnitWork
 	for i := range s.Units {
 		steps.Early += s.Units[i].Early
 		steps.InTime += s.Units[i].InTime
 		steps.Late += s.Units[i].Late
 	}
-	r := s.Filed.Requests
-	cases := i18n.T("cases settled")
-	visits := i18n.T("steps handled by units")
+
+	cases := &s.Filed.Due
+	requests := s.Filed.Requests
 	values := []Value{
-		{Name: "1", Title: i18n.T("total processing time"),
-			Part: classPoints(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
-		{Name: "2", Title: i18n.T("time taken by each unit involved"), Part: classPoints(steps.Early, steps.InTime),
-			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
-		{Name: "3", Title: i18n.T("times the applicant had to come back to complete the case"),
-			Part: classPoints(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: i18n.T("cases with a result")},
+		{
+			Name:  "1",
+			Title: i18n.T("total processing time"),
+			Part:  classPoints(cases.Early, cases.InTime),
+			Whole: int64(cases.Settled()),
+			Among: i18n.T("cases settled"),
+		},
+		{
+			Name:  "2",
+			Title: i18n.T("time taken by each unit involved"),
+			Part:  classPoints(steps.Early, steps.InTime),
+			Whole: int64(steps.Early + steps.InTime + steps.Late),
+			Among: i18n.T("steps handled by units"),
+		},
+		{
+			Name:  "3",
+			Title: i18n.T("times the applicant had to come back to complete the case"),
+			Part:  classPoints(requests[0], requests[1]),
+			Whole: int64(requests[0] + requests[1] + requests[2]),
+			Among: i18n.T("cases with a result"),
+		},
 		{Name: "4", Title: i18n.T("agencies the applicant had to contact"), Unmeasurable: true},
 		{Name: "5", Title: i18n.T("how the one-stop desk is run"), Unmeasurable: true},
 		{Name: "6", Title: i18n.T("publication of procedures"), Unmeasurable: true},
@@ -247,6 +282,7 @@ func (oneStopReading) Values(s *Sum) []Value {
 		{Name: "8", Title: i18n.T("responses to complaints and suggestions"), Unmeasurable: true},
 		{Name: "9", Title: i18n.T("online services"), Unmeasurable: true},
 	}
+
 	for i := range values {
 		values[i].Unit = UnitPoints
 	}

@@ -108,7 +108,8 @@ func (s *search) chargeToRequest(m *procedure.Machine, x *stint) {
 				continue
 			}
 			end := cmp.Or(child.EndedSeq, s.Case.Seq+1)
-			if end > lastEnd || awaited != nil && awaited.Name == request.Name {
+			isAskedAgain := awaited != nil && awaited.Name == request.Name
+			if end > lastEnd || isAskedAgain {
 				awaited, asked, lastEnd = request, e, end
 			}
 		}

@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -39,69 +38,79 @@ func (d clockStopped) find(s *search) {
 		switch {
 		case e.Kind == casefile.Voided:
 			d.findVoid(s, e)
-		case !e.ByOfficer():
+		case !e.ByOfficer(): // only an officer's pause counts
 		case e.Kind == casefile.Suspended:
 			suspensions = append(suspensions, e.Seq)
 			d.findPause(s, e, suspensions)
 		case e.Wait != "" && e.Wait != procedure.WaitsForApplicant && e.Wait != procedure.WaitsForProgram:
+			// Those two waits are left to improperSupplement and to findUnanswered.
 			d.findPause(s, e, []int64{e.Seq})
 		}
 	}
+
 	d.findUnanswered(s)
 	d.findWithdrawal(s)
 }
 
 // findPause finds a pause that lasts too long, comes when a clock is nearly out, or is one too many. pauses are the
-// entries that count towards the last condition, including e.
-func (d clockStopped) findPause(s *search, e *history.Entry, pauses []int64) {
-	f := Finding{Count: len(pauses), Cites: []int64{e.Seq}, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{s.actor(e)}}
-	if f.Count >= d.times {
-		f.Condition = pausedRepeatedly
-		f.Cites = slices.Clone(pauses)
-		f.Since = e.At
+// entries that count towards the last condition, including this one.
+func (d clockStopped) findPause(search *search, entry *history.Entry, pauses []int64) {
+	found := Finding{
+		Count:   len(pauses),
+		Cites:   []int64{entry.Seq},
+		From:    entry.EffectiveAt(),
+		Timer:   d.stoppedClock(search, entry),
+		Parties: []Party{search.actor(entry)},
 	}
-	if f.Timer != "" {
-		f.Condition = pausedAtDeadline
-		f.Since = e.At
+
+	// An act gives one finding, so each condition that is met replaces the one before it.
+	if found.Count >= d.times {
+		found.Condition = pausedRepeatedly
+		found.Cites = slices.Clone(pauses)
+		found.Since = entry.At
 	}
-	if e.Kind == casefile.Suspended && d.reportLongPause(s, e, f) {
-		return
+	if found.Timer != "" {
+		found.Condition = pausedAtDeadline
+		found.Since = entry.At
 	}
-	if !f.Condition.IsZero() {
-		s.report(e, f)
+
+	if entry.Kind == casefile.Suspended {
+		if long, isLong := d.longPause(search, entry, found); isLong {
+			search.add(long.At, long)
+			return
+		}
+	}
+	if !found.Condition.IsZero() {
+		search.report(entry, found)
 	}
 }
 
-// reportLongPause reports f if the suspension that e began has no limit and lasted too long, and returns whether it did.
-// The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time in
-// which the desk was vacant does not count.
-func (d clockStopped) reportLongPause(s *search, e *history.Entry, f Finding) bool {
-	x := s.spanUntil(e, func(end *history.Entry) bool { return end.Kind == casefile.Resumed || end.IsArrival() })
-	if !x.state.Suspended() || !x.state.Suspension.Due.IsZero() {
-		return false
+// longPause completes a finding, with its At, if the suspension that an entry began has no limit and lasted too long.
+// The finding is renewed each time the pause has doubled, so that it is not forgotten, and once more when it ends. Time
+// in which the desk was vacant does not count.
+func (d clockStopped) longPause(s *search, began *history.Entry, f Finding) (long Finding, isLong bool) {
+	pause := s.spanUntil(began, func(e *history.Entry) bool { return e.Kind == casefile.Resumed || e.IsArrival() })
+	if !pause.state.Suspended() || !pause.state.Suspension.Due.IsZero() {
+		return Finding{}, false
 	}
-	vacancies := s.Register.Organisation().Vacancies(e.Holder.Unit, e.Holder.Role, f.From, x.end)
-	for l := d.longest; ; l.N *= 2 {
-		at := s.expiry(l, f.From, &x, vacancies)
-		if at.IsZero() {
-			break
-		}
-		f.Since = calendar.Sooner(f.Since, at)
-		f.To = at
+
+	vacancies := s.Register.Organisation().Vacancies(began.Holder.Unit, began.Holder.Role, f.From, pause.end)
+	first, last := s.doublingExpiries(d.longest, f.From, &pause, vacancies)
+	if first.IsZero() {
+		return Finding{}, false
 	}
-	if f.To.IsZero() {
-		return false
-	}
-	at := f.To
-	if x.to != nil {
-		at = x.to.At
-		f.To = x.end
-		f.Cites = append(f.Cites, x.to.Seq)
-	}
+
 	f.Condition = pausedForLong
+	f.Since = calendar.Sooner(f.Since, first)
+	f.At = last
+	f.To = last
+	if pause.to != nil {
+		f.At = pause.to.At
+		f.To = pause.end
+		f.Cites = append(f.Cites, pause.to.Seq)
+	}
 	f.Lost = runningTime(s.Calendar, f.From, f.To, vacancies)
-	s.add(at, f)
-	return true
+	return f, true
 }
 
 // spanUntil returns the span from an entry to the next one that ends it.
@@ -121,10 +130,14 @@ func (d clockStopped) stoppedClock(s *search, e *history.Entry) string {
 	if len(units) == 0 {
 		return "" // e is the opening
 	}
-	came := units[len(units)-1].At
-	for _, k := range clocksStoppedBy(e) {
-		if !k.Expired && isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) && !isNearlyOut(e.DayCalendar, k, came, d.left) {
-			return k.Name
+
+	received := units[len(units)-1].At
+	for _, clock := range clocksStoppedBy(e) {
+		if clock.Expired || !isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
+			continue
+		}
+		if !isNearlyOut(e.DayCalendar, clock, received, d.left) {
+			return clock.Name
 		}
 	}
 	return ""
@@ -133,10 +146,10 @@ func (d clockStopped) stoppedClock(s *search, e *history.Entry) string {
 // clocksStoppedBy returns the clocks that an entry stops or pauses, as they were before it.
 func clocksStoppedBy(e *history.Entry) (clocks []*casefile.Timer) {
 	for i := range e.TimerChanges {
-		u := &e.TimerChanges[i]
-		k := e.Before.Clock(u.Timer)
-		if k != nil && (u.Kind == casefile.TimerPause || u.Kind == casefile.TimerStop) {
-			clocks = append(clocks, k)
+		change := &e.TimerChanges[i]
+		clock := e.Before.Clock(change.Timer)
+		if clock != nil && (change.Kind == casefile.TimerPause || change.Kind == casefile.TimerStop) {
+			clocks = append(clocks, clock)
 		}
 	}
 	return clocks
@@ -145,32 +158,56 @@ func clocksStoppedBy(e *history.Entry) (clocks []*casefile.Timer) {
 // findUnanswered finds a case that officers sent again and again to a program that did not answer. Honest retries in
 // an outage look the same, so it reports them only once a clock has run out, or an officer has gone on without the
 // answer. It cannot know whether the officer knew that the program was down.
-func (d clockStopped) findUnanswered(s *search) {
-	var sent *history.Entry // with which an officer gave the case to the program that has it
-	var f Finding           // about the times since the program last answered
-	var isLate, isNew bool
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		isLate = isLate || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
-		isMove := e.Kind == casefile.Moved && e.ByOfficer()
-		goesOn := isMove && sent == nil && e.Wait != procedure.WaitsForProgram
-		if e.Kind.ChangesState() {
-			if sent != nil && e.Actor == casefile.Program {
-				f = Finding{}
-			} else if sent != nil && e.Outcome == "" {
-				cites := append(slices.Clone(f.Cites), sent.Seq)
-				f = Finding{Condition: sentToSilentProgram, Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{s.actor(sent)}}
-				isNew = true
+func (d clockStopped) findUnanswered(search *search) {
+	var (
+		sent         *history.Entry // with which an officer gave the case to the program that has it
+		unanswered   Finding        // about the attempts since the program last answered
+		isUnreported bool           // unanswered has grown since it was last reported
+		isLate       bool           // a clock has run out
+	)
+
+	for i := range search.Entries {
+		entry := &search.Entries[i]
+		if entry.IsOverdue() && entry.Deadline.Timer != procedure.VisitClock {
+			isLate = true
+		}
+
+		isOfficersMove := entry.Kind == casefile.Moved && entry.ByOfficer()
+		sendsToProgram := isOfficersMove && entry.Wait == procedure.WaitsForProgram
+		goesOnWithout := isOfficersMove && !sendsToProgram && sent == nil
+
+		// The next change of state ends an attempt. If it ends the case too, the attempt does not count.
+		if sent != nil && entry.Kind.ChangesState() {
+			if entry.Actor == casefile.Program {
+				unanswered = Finding{}
+			} else if entry.Outcome == "" {
+				unanswered = search.unansweredAttempt(unanswered.Cites, sent, entry)
+				isUnreported = true
 			}
 			sent = nil
-			if isMove && e.Wait == procedure.WaitsForProgram {
-				sent = e
-			}
 		}
-		if isNew && f.Count >= d.times && (isLate || goesOn) {
-			s.report(e, f)
-			isNew = false
+		if sendsToProgram {
+			sent = entry
 		}
+
+		if isUnreported && unanswered.Count >= d.times && (isLate || goesOnWithout) {
+			search.report(entry, unanswered)
+			isUnreported = false
+		}
+	}
+}
+
+// unansweredAttempt returns the finding about one more attempt that a program did not answer. earlier are the entries
+// that began the attempts before it.
+func (s *search) unansweredAttempt(earlier []int64, sent, ended *history.Entry) Finding {
+	cites := append(slices.Clone(earlier), sent.Seq)
+	return Finding{
+		Condition: sentToSilentProgram,
+		Count:     len(cites),
+		Cites:     cites,
+		From:      sent.EffectiveAt(),
+		To:        ended.EffectiveAt(),
+		Parties:   []Party{s.actor(sent)},
 	}
 }
 
@@ -182,10 +219,17 @@ func (d clockStopped) findWithdrawal(s *search) {
 	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() || isByOtherDesk(e.Entry) {
 		return
 	}
+
 	for i := range e.Before.Clocks {
-		k := &e.Before.Clocks[i]
-		if !k.Expired && isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
-			s.report(e, Finding{Condition: withdrawnAtDeadline, From: e.EffectiveAt(), To: k.Due, Timer: k.Name, Parties: []Party{s.actor(e)}})
+		clock := &e.Before.Clocks[i]
+		if !clock.Expired && isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
+			s.report(e, Finding{
+				Condition: withdrawnAtDeadline,
+				From:      e.EffectiveAt(),
+				To:        clock.Due,
+				Timer:     clock.Name,
+				Parties:   []Party{s.actor(e)},
+			})
 			return
 		}
 	}
@@ -198,13 +242,20 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 	if e.Correction.DuplicateOf != "" {
 		return
 	}
-	asked := &s.Entries[cmp.Or(e.Correction.Request, e.Seq)-1]
-	for i := range asked.Before.Clocks {
-		k := &asked.Before.Clocks[i]
-		if k.Active && d.isTooLateToVoid(asked.DayCalendar, k, asked.At) {
+
+	request := s.requestOf(e)
+	for i := range request.Before.Clocks {
+		clock := &request.Before.Clocks[i]
+		if clock.Active && d.isTooLateToVoid(request.DayCalendar, clock, request.At) {
 			s.report(e, Finding{
-				Condition: voidedLate, Cites: []int64{asked.Seq}, From: k.Started, To: asked.At, Timer: k.Name,
-				Lost: runningTime(s.Calendar, k.Started, asked.At, k.Pauses), Parties: []Party{s.actor(e)}, UntilReplaced: true,
+				Condition:     voidedLate,
+				Cites:         []int64{request.Seq},
+				From:          clock.Started,
+				To:            request.At,
+				Lost:          runningTime(s.Calendar, clock.Started, request.At, clock.Pauses),
+				Timer:         clock.Name,
+				Parties:       []Party{s.actor(e)},
+				UntilReplaced: true,
 			})
 			return
 		}
@@ -213,10 +264,12 @@ func (d clockStopped) findVoid(s *search, e *history.Entry) {
 
 // isTooLateToVoid reports whether too little of a clock is left. A paused clock has no due, and is measured
 // against the time that it had at first.
-func (d clockStopped) isTooLateToVoid(cal *calendar.Calendar, k *casefile.Timer, at time.Time) bool {
-	if !k.Paused() || k.FirstDue.IsZero() {
-		return isNearlyOut(cal, k, at, d.voidLeft)
+func (d clockStopped) isTooLateToVoid(cal *calendar.Calendar, clock *casefile.Timer, at time.Time) bool {
+	if !clock.Paused() || clock.FirstDue.IsZero() {
+		return isNearlyOut(cal, clock, at, d.voidLeft)
 	}
-	all := cal.Between(k.FirstStarted, k.FirstDue)
-	return isSpent(all-runningTime(cal, k.Started, at, k.Pauses), all, d.voidLeft)
+
+	all := cal.Between(clock.FirstStarted, clock.FirstDue)
+	used := runningTime(cal, clock.Started, at, clock.Pauses)
+	return isSpent(all-used, all, d.voidLeft)
 }

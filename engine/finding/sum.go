@@ -54,35 +54,40 @@ type ProcedureTally struct {
 // addWork counts what the units did in a case, given its history until To. It reports whether the case belongs to the
 // period, that is, was not settled before it.
 func (s *Sum) addWork(h *History) bool {
-	f := caseCount{History: h}
+	count := caseCount{History: h}
 	for i := range h.Entries {
-		s.countStep(&f, &h.Entries[i])
-		s.countGap(&f, &h.Entries[i].Gap)
-		if e := &h.Entries[i]; e.Kind.ChangesState() {
+		e := &h.Entries[i]
+		s.countStep(&count, e)
+		s.countGap(&count, &e.Gap)
+		if e.Kind.ChangesState() {
 			s.countWait(h, e.Agency(), &e.Before.Visit, e.EffectiveAt())
 		}
-		f.add(&h.Entries[i])
+		count.advance(e)
 	}
+
+	// The current step of an open case counts until the end of the period.
 	if !h.Case.Ended() {
 		s.countWait(h, history.AgencyOf(h.Machine, h.Case), &h.Case.Visit, s.To)
-		s.endSpan(&f, h.Case, s.To)
-		s.countOpenStep(&f)
+		s.endSpan(&count, h.Case, s.To)
+		s.countOpenStep(&count)
 	}
-	s.charge(&f)
+
+	s.charge(&count)
 	s.countCorrections(h)
-	return !f.settledBefore(s.From)
+	return !count.settledBefore(s.From)
 }
 
 // noteReplacement remembers whether a case replaces a voided one.
 func (s *Sum) noteReplacement(c *casefile.Case) {
-	r := ReplacementBy(c)
-	if r <= s.replacements[c.Follows] {
+	replacement := ReplacementBy(c)
+	if replacement <= s.replacements[c.Follows] { // of several replacements, the greatest value applies
 		return
 	}
+
 	if s.replacements == nil {
 		s.replacements = map[string]Replacement{}
 	}
-	s.replacements[c.Follows] = r
+	s.replacements[c.Follows] = replacement
 }
 
 // count adds the row of a case, given its history up to the present. A voided case waits for countVoided, because its
@@ -104,41 +109,58 @@ func (s *Sum) countVoided() {
 	s.voided = nil
 }
 
+// addRow adds the row of a case to the totals, and to those of its procedure.
 func (s *Sum) addRow(h *History, row Row) {
+	s.countOverdue(h, &row)
+	if !row.IsCounted() {
+		return
+	}
+
+	if !row.Result.At.IsZero() {
+		i, _ := slices.BinarySearchFunc(s.Results, row.Result, compareSettlements)
+		s.Results = slices.Insert(s.Results, i, row.Result)
+	}
+
+	ofProcedure := s.procedureTally(h)
+	if row.IsChild {
+		s.Children.add(&row)
+		ofProcedure.Children.add(&row)
+	} else {
+		s.Filed.add(&row)
+		ofProcedure.Filed.add(&row)
+	}
+}
+
+// countOverdue counts a case that is late now, whether or not it belongs to the period.
+func (s *Sum) countOverdue(h *History, row *Row) {
 	if h.Case.IsResultOverdue() {
 		if s.ResultOverdue == nil {
 			s.ResultOverdue = map[string]int{}
 		}
 		s.ResultOverdue[h.Case.Holder.Unit]++
 	}
+
 	if row.IsOverdue {
 		if s.Overdue == nil {
 			s.Overdue = map[string]int{}
 			s.Delaying = map[string]bool{}
 		}
 		s.Overdue[h.Case.Holder.Unit]++
-		unit, _ := LossOf(h)
-		s.Delaying[unit] = true
+		responsible, _ := LossOf(h)
+		s.Delaying[responsible] = true
 	}
-	if !row.IsCounted() {
-		return
-	}
-	if !row.Result.At.IsZero() {
-		at, _ := slices.BinarySearchFunc(s.Results, row.Result, compareSettlements)
-		s.Results = slices.Insert(s.Results, at, row.Result)
-	}
-	name := h.Case.Procedure
-	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p ProcedureTally, name string) int { return strings.Compare(p.Name, name) })
+}
+
+// procedureTally returns the tallies of a case's procedure, adding them if needed. The pointer is valid until the next
+// call.
+func (s *Sum) procedureTally(h *History) *ProcedureTally {
+	i, known := slices.BinarySearchFunc(s.Procedures, h.Case.Procedure, func(p ProcedureTally, name string) int {
+		return strings.Compare(p.Name, name)
+	})
 	if !known {
-		s.Procedures = slices.Insert(s.Procedures, i, ProcedureTally{Name: name, Title: h.Machine.Title})
+		s.Procedures = slices.Insert(s.Procedures, i, ProcedureTally{Name: h.Case.Procedure, Title: h.Machine.Title})
 	}
-	p := &s.Procedures[i]
-	all, own := &s.Filed, &p.Filed
-	if row.IsChild {
-		all, own = &s.Children, &p.Children
-	}
-	all.add(&row)
-	own.add(&row)
+	return &s.Procedures[i]
 }
 
 // caseCount is the state kept while one case is counted.
@@ -160,27 +182,37 @@ type workSpan struct {
 }
 
 // settledBefore reports whether the case was settled before an instant.
-func (f *caseCount) settledBefore(at time.Time) bool {
-	return !f.Settled.IsZero() && f.Settled.Before(at)
+func (c *caseCount) settledBefore(at time.Time) bool {
+	return !c.Settled.IsZero() && c.Settled.Before(at)
 }
 
-func (f *caseCount) add(e *history.Entry) {
-	f.district = districtAt(f.History, e.At)
+// advance updates the state for an entry that has been counted.
+func (c *caseCount) advance(e *history.Entry) {
+	c.district = districtAt(c.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
-		x := f.Expiry(e)
-		f.lateUnit = unitKey{f.district, x.Holder.Unit}
-		if due := x.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
-			f.lateUnit.unit = f.gap.Holder.Unit
-		} else if f.gap.Wait == casefile.WaitParent && !due.Before(f.gap.From) && due.Before(f.gap.To) {
-			f.lateUnit = unitKey{}
-		}
+		c.lateUnit = c.unitLateAt(c.Expiry(e))
 	}
 	if e.Kind == casefile.Reopened {
-		f.gap = e.Gap
+		c.gap = e.Gap
 	}
-	if e.Kind.ChangesState() || e.IsReturnToWait() {
-		f.lateUnit = unitKey{}
+
+	if e.Kind.ChangesState() || e.IsReturnToWait() { // the visit is over
+		c.lateUnit = unitKey{}
 	}
+}
+
+// unitLateAt returns the unit that is charged with the expiry of a step's limit, or the zero key for none.
+func (c *caseCount) unitLateAt(expiry *history.Entry) unitKey {
+	// The limit may have run out while the case was closed by mistake.
+	if gapContains(&c.gap, expiry.Deadline.Due) {
+		switch c.gap.Wait {
+		case "":
+			return unitKey{c.district, c.gap.Holder.Unit}
+		case casefile.WaitParent: // the mistake was the parent's
+			return unitKey{}
+		}
+	}
+	return unitKey{c.district, expiry.Holder.Unit}
 }
 
 // UnitWork describes what one unit did with the cases it held. A step is a visit to a
@@ -214,98 +246,126 @@ type unitKey struct{ district, unit string }
 
 // unit returns the record of a unit, adding it if needed. The pointer is valid until the
 // next call.
-func (s *Sum) unit(x unitKey) *UnitWork {
-	i, known := slices.BinarySearchFunc(s.Units, x, func(d UnitWork, x unitKey) int {
-		return cmp.Or(strings.Compare(d.Unit, x.unit), strings.Compare(d.District, x.district))
+func (s *Sum) unit(key unitKey) *UnitWork {
+	i, known := slices.BinarySearchFunc(s.Units, key, func(work UnitWork, key unitKey) int {
+		return cmp.Or(strings.Compare(work.Unit, key.unit), strings.Compare(work.District, key.district))
 	})
 	if !known {
-		s.Units = slices.Insert(s.Units, i, UnitWork{District: x.district, Unit: x.unit})
+		s.Units = slices.Insert(s.Units, i, UnitWork{District: key.district, Unit: key.unit})
 	}
 	return &s.Units[i]
 }
 
 // countStep charges an entry to the unit that held the case until then.
-func (s *Sum) countStep(f *caseCount, e *history.Entry) {
-	c, moved := e.Before, e.Kind.ChangesState()
-	if len(e.ExtraDocuments) > 0 && !e.At.Before(s.From) {
-		s.unit(unitKey{f.district, cmp.Or(c.Holder.Unit, e.Holder.Unit)}).Items += len(e.ExtraDocuments)
+func (s *Sum) countStep(count *caseCount, entry *history.Entry) {
+	before := entry.Before
+	if len(entry.ExtraDocuments) > 0 && !entry.At.Before(s.From) {
+		asker := unitKey{count.district, cmp.Or(before.Holder.Unit, entry.Holder.Unit)} // nobody held it before the opening
+		s.unit(asker).Items += len(entry.ExtraDocuments)
 	}
-	if !moved && e.Holder.Unit == c.Holder.Unit && !e.IsReturnToWait() && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
+	if !endsWorkSpan(entry) {
 		return
 	}
-	at := e.EffectiveAt()
-	s.endSpan(f, c, at)
-	if (e.Kind == casefile.Voided || e.IsReturnToWait()) && f.lateUnit.unit != "" && !at.Before(s.From) { // a late step stays late
-		s.unit(f.lateUnit).Late++
-	}
-	if f.since = at; !moved || !isWorkState(c) || at.Before(s.From) {
+
+	at := entry.EffectiveAt()
+	s.endSpan(count, before, at)
+	count.since = at
+	if at.Before(s.From) {
 		return
 	}
-	if f.lateUnit.unit != "" {
-		s.unit(f.lateUnit).Late++
+
+	// A late step stays late, even if it is cut off instead of being ended by a move.
+	wasLate := count.lateUnit.unit != ""
+	isCutOff := entry.Kind == casefile.Voided || entry.IsReturnToWait()
+	if isCutOff && wasLate {
+		s.unit(count.lateUnit).Late++
+	}
+
+	if !entry.Kind.ChangesState() || !isWorkState(before) {
 		return
 	}
-	switch judgeTimer(&c.Visit, f.DueOf(&c.Visit), e.DayCalendar, at) {
+	if wasLate {
+		s.unit(count.lateUnit).Late++
+		return
+	}
+
+	holding := unitKey{count.district, before.Holder.Unit}
+	switch judgeTimer(&before.Visit, count.DueOf(&before.Visit), entry.DayCalendar, at) {
 	case endedEarly:
-		s.unit(unitKey{f.district, c.Holder.Unit}).Early++
+		s.unit(holding).Early++
 	case endedInTime:
-		s.unit(unitKey{f.district, c.Holder.Unit}).InTime++
+		s.unit(holding).InTime++
 	}
 }
 
-// endSpan records the span from f.since, when the case last changed hands or was
-// suspended or resumed, until an instant.
-func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
-	unit := unitKey{f.district, c.Holder.Unit}
-	if unit.unit == "" || at.Before(s.From) || f.settledBefore(s.From) {
+// endsWorkSpan reports whether an entry may change which unit owes work on the case, or whether any does.
+func endsWorkSpan(e *history.Entry) bool {
+	endsVisit := e.Kind.ChangesState() || e.IsReturnToWait()
+	changesUnit := e.Holder.Unit != e.Before.Holder.Unit
+	pausesOrResumes := e.Kind == casefile.Suspended || e.Kind == casefile.Resumed || e.ChangesTurn()
+	return endsVisit || changesUnit || pausesOrResumes
+}
+
+// endSpan records the span from count.since, when the case last changed hands or was
+// suspended or resumed, until an instant. c is the case as it stood in that span.
+func (s *Sum) endSpan(count *caseCount, c *casefile.Case, at time.Time) {
+	unit := unitKey{count.district, c.Holder.Unit}
+	if unit.unit == "" || at.Before(s.From) {
+		return
+	}
+	if count.settledBefore(s.From) {
 		return // a case that only awaits collection is not part of the period
 	}
-	s.countHolder(f, unit)
-	from := calendar.Later(f.since, s.From)
+
+	s.countHolder(count, unit)
 	if isWorkState(c) && !c.Suspended() {
-		f.worked = append(f.worked, workSpan{unit, from, at})
+		count.worked = append(count.worked, workSpan{unit, calendar.Later(count.since, s.From), at})
 	}
 }
 
 // countGap records the time of an entry's gap, if it has one.
-func (s *Sum) countGap(f *caseCount, g *casefile.Gap) {
-	if g.Holder.Unit == "" || g.Wait != "" || g.To.Before(s.From) || f.settledBefore(s.From) {
+func (s *Sum) countGap(count *caseCount, gap *casefile.Gap) {
+	isCharged := gap.Holder.Unit != "" && gap.Wait == ""
+	if !isCharged || gap.To.Before(s.From) || count.settledBefore(s.From) {
 		return
 	}
-	unit := unitKey{f.district, g.Holder.Unit}
-	s.countHolder(f, unit)
-	f.worked = append(f.worked, workSpan{unit, calendar.Later(g.From, s.From), g.To})
+
+	unit := unitKey{count.district, gap.Holder.Unit}
+	s.countHolder(count, unit)
+	count.worked = append(count.worked, workSpan{unit, calendar.Later(gap.From, s.From), gap.To})
 }
 
 // countHolder counts the case for a unit, once.
-func (s *Sum) countHolder(f *caseCount, unit unitKey) {
-	if !slices.Contains(f.units, unit) {
-		f.units = append(f.units, unit)
+func (s *Sum) countHolder(count *caseCount, unit unitKey) {
+	if !slices.Contains(count.units, unit) {
+		count.units = append(count.units, unit)
 		s.unit(unit).Cases++
 	}
 }
 
 // charge adds a case's working time to its holders. It uses the final calendar, so that
 // a day declared closed later does not count.
-func (s *Sum) charge(f *caseCount) {
-	for _, x := range f.worked {
-		s.unit(x.unit).Worked += f.Calendar.Between(x.from, x.to)
+func (s *Sum) charge(count *caseCount) {
+	for _, work := range count.worked {
+		s.unit(work.unit).Worked += count.Calendar.Between(work.from, work.to)
 	}
 }
 
 // countOpenStep counts the current step of an open case.
-func (s *Sum) countOpenStep(f *caseCount) {
-	if !isWorkState(f.Case) {
-		if f.Case.IsResultOverdue() {
-			s.enqueue(f)
+func (s *Sum) countOpenStep(count *caseCount) {
+	// A case for which the unit waits is no step of its own, and is queued only if it is overdue.
+	if !isWorkState(count.Case) {
+		if count.Case.IsResultOverdue() {
+			s.enqueue(count)
 		}
 		return
 	}
-	s.unit(unitKey{f.district, f.Case.Holder.Unit}).Open++
-	if f.lateUnit.unit != "" {
-		s.unit(f.lateUnit).Late++
+
+	s.unit(unitKey{count.district, count.Case.Holder.Unit}).Open++
+	if count.lateUnit.unit != "" {
+		s.unit(count.lateUnit).Late++
 	}
-	s.enqueue(f)
+	s.enqueue(count)
 }
 
 // AgencyWait is the time for which cases waited for one outside body. The desk that recorded the answers is not
@@ -323,15 +383,19 @@ func (s *Sum) countWait(h *History, agency i18n.Text, visit *casefile.Timer, unt
 	if agency.IsZero() || until.Before(s.From) {
 		return
 	}
-	i, known := slices.BinarySearchFunc(s.Agencies, agency, func(a AgencyWait, title i18n.Text) int { return strings.Compare(a.Title.VI, title.VI) })
+
+	i, known := slices.BinarySearchFunc(s.Agencies, agency, func(a AgencyWait, title i18n.Text) int {
+		return strings.Compare(a.Title.VI, title.VI)
+	})
 	if !known {
 		s.Agencies = slices.Insert(s.Agencies, i, AgencyWait{Title: agency})
 	}
-	x := &s.Agencies[i]
-	x.Asked++
-	x.Waited += h.Calendar.Between(calendar.Later(visit.Started, s.From), until)
+
+	wait := &s.Agencies[i]
+	wait.Asked++
+	wait.Waited += h.Calendar.Between(calendar.Later(visit.Started, s.From), until)
 	if h.WasLateAt(visit, until) {
-		x.Late++
+		wait.Late++
 	}
 }
 
@@ -356,49 +420,68 @@ type Queue struct {
 }
 
 // enqueue adds an open case to the queue of its step.
-func (s *Sum) enqueue(f *caseCount) {
-	c := f.Case
-	x := Queue{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State, Role: c.Holder.Role, Since: c.Visit.Started}
-	i, known := slices.BinarySearchFunc(s.Queues, &x, func(a Queue, b *Queue) int {
-		return cmp.Or(strings.Compare(a.Unit, b.Unit), strings.Compare(a.Procedure, b.Procedure), strings.Compare(a.State, b.State))
-	})
-	if !known {
-		x.Title = f.Machine.Title
-		x.Step = f.Machine.State(c.State).Title
-		s.Queues = slices.Insert(s.Queues, i, x)
+func (s *Sum) enqueue(count *caseCount) {
+	c := count.Case
+	queue := s.queueOf(count.Machine, c)
+	queue.Cases++
+	queue.Awaited = append(queue.Awaited, awaitedOffices(count.Machine, c)...)
+	if c.Visit.Started.Before(queue.Since) {
+		queue.Since = c.Visit.Started
 	}
-	at := &s.Queues[i]
-	at.Cases++
-	at.Awaited = append(at.Awaited, awaitedOffices(f.Machine, c)...)
-	isOverdue := c.IsResultOverdue() || judge(f.History, dueInForce, s.To) == endedLate
+
+	isOverdue := c.IsResultOverdue() || judge(count.History, dueInForce, s.To) == endedLate
 	if isOverdue {
-		at.Overdue++
+		queue.Overdue++
 	}
-	if isOverdue || f.lateUnit.unit != "" {
-		at.Late++
-		if late := InheritedLateness(f.History); late != nil {
-			at.LateFrom = append(at.LateFrom, late.From.Unit)
+
+	isStepLate := count.lateUnit.unit != ""
+	if isOverdue || isStepLate {
+		queue.Late++
+		if inherited := InheritedLateness(count.History); inherited != nil {
+			queue.LateFrom = append(queue.LateFrom, inherited.From.Unit)
 		}
-	}
-	if x.Since.Before(at.Since) {
-		at.Since = x.Since
 	}
 }
 
+// queueOf returns the queue of a case's step, adding it if needed. The pointer is valid until the next call.
+func (s *Sum) queueOf(m *procedure.Machine, c *casefile.Case) *Queue {
+	queue := Queue{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State}
+	i, known := slices.BinarySearchFunc(s.Queues, &queue, func(a Queue, b *Queue) int {
+		return cmp.Or(
+			strings.Compare(a.Unit, b.Unit),
+			strings.Compare(a.Procedure, b.Procedure),
+			strings.Compare(a.State, b.State),
+		)
+	})
+
+	if !known {
+		queue.Role = c.Holder.Role
+		queue.Title = m.Title
+		queue.Step = m.State(c.State).Title
+		queue.Since = c.Visit.Started
+		s.Queues = slices.Insert(s.Queues, i, queue)
+	}
+	return &s.Queues[i]
+}
+
 // awaitedOffices returns the title of the outside body that a case waits for, or those of the roles that it has asked.
-func awaitedOffices(m *procedure.Machine, c *casefile.Case) (titles []i18n.Text) {
+func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	if agency := history.AgencyOf(m, c); !agency.IsZero() {
 		return []i18n.Text{agency}
 	}
 	if c.Wait != procedure.WaitsForChild {
 		return nil
 	}
+
+	var titles []i18n.Text
 	for i := range c.Children {
 		child := &c.Children[i]
 		asking := m.State(child.State)
 		if asking == nil || !child.Open() || !c.IsCurrent(child) {
 			continue
 		}
+
+		// A child does not record the role that was asked. The state that opened it declares that.
 		for _, declared := range asking.Opens {
 			if role := m.Role(declared.At); role != nil && declared.Name == child.Name {
 				titles = append(titles, role.Title)

@@ -41,57 +41,83 @@ func (d improperSupplement) find(s *search) {
 	if len(requests) == 0 {
 		return
 	}
+
+	// The gravest condition comes first, because mergeEpisode states the first finding.
 	for _, e := range requests {
 		d.findAtDeadline(s, e)
 	}
 	d.findPiecemeal(s, requests[0])
 	d.findRepeated(s, requests)
 	d.findLate(s, requests[0])
+
 	s.mergeEpisode(askedBySeveral)
 }
 
 // findAtDeadline finds a request that stopped or paused a clock that was nearly out or past due: the restart of
 // art. 19.4, used to gain time. The finding covers the time since receipt, which no restart takes back.
 func (d improperSupplement) findAtDeadline(s *search, e *history.Entry) {
-	if e.Outcome != "" {
+	if e.Outcome != "" { // a request that ends the case gains it no time
 		return
 	}
-	for _, k := range clocksStoppedBy(e) {
-		if isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
+
+	for _, clock := range clocksStoppedBy(e) {
+		if isNearlyOut(e.DayCalendar, clock, e.EffectiveAt(), d.left) {
 			received, _, _ := s.receipt()
-			s.report(e, Finding{Condition: askedAtDeadline, Cites: []int64{1}, From: received, Timer: k.Name, Parties: []Party{s.actor(e)}})
+			s.report(e, Finding{
+				Condition: askedAtDeadline,
+				Cites:     []int64{openingSeq},
+				From:      received,
+				Timer:     clock.Name,
+				Parties:   []Party{s.actor(e)},
+			})
 			return
 		}
 	}
 }
 
 // findPiecemeal finds a further request for a document that the first request could have named. Whoever made the first
-// is answerable. It ignores documents requested before or brought by an answer, and all requests after an answer changed
-// a fact of the case. It cannot know a need that shows only inside a supplied document.
-func (improperSupplement) findPiecemeal(s *search, first *history.Entry) {
+// is answerable. It ignores documents requested before or brought by an answer, and all requests after an answer
+// changed a fact of the case. It cannot know a need that shows only inside a supplied document.
+func (improperSupplement) findPiecemeal(search *search, first *history.Entry) {
 	known := slices.Clone(first.Lacks)
-	for i := int(first.Seq); i < len(s.Entries); i++ {
-		e := &s.Entries[i]
-		if e.RequestsSupplement() {
-			omitted := slices.DeleteFunc(slices.Clone(e.Lacks), func(name string) bool { return slices.Contains(known, name) })
+	isKnown := func(document string) bool { return slices.Contains(known, document) }
+
+	for i := int(first.Seq); i < len(search.Entries); i++ {
+		entry := &search.Entries[i]
+		if entry.RequestsSupplement() {
+			omitted := slices.DeleteFunc(slices.Clone(entry.Lacks), isKnown)
 			if len(omitted) > 0 {
-				s.report(e, Finding{
-					Condition: askedPiecemeal, Count: len(omitted), Cites: []int64{first.Seq}, From: first.EffectiveAt(),
-					Parties: []Party{s.actor(first)},
+				search.report(entry, Finding{
+					Condition: askedPiecemeal,
+					Count:     len(omitted),
+					Cites:     []int64{first.Seq},
+					From:      first.EffectiveAt(),
+					Parties:   []Party{search.actor(first)},
 				})
 			}
 			known = append(known, omitted...)
 		}
-		if e.Before.Wait != procedure.WaitsForApplicant && e.Actor != casefile.Applicant && e.For != casefile.Applicant {
+
+		byApplicant := entry.Actor == casefile.Applicant || entry.For == casefile.Applicant
+		isAnswer := byApplicant || entry.Before.Wait == procedure.WaitsForApplicant
+		if !isAnswer {
 			continue
 		}
-		for _, d := range e.Documents {
-			known = append(known, d.Name)
+		for _, document := range entry.Documents {
+			known = append(known, document.Name)
 		}
-		if slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Commitment.IsZero() && d.Value != s.ValueBefore(d.Name, e.Seq) }) {
+		if search.changesFact(entry) {
 			return // a changed fact may call for any document
 		}
 	}
+}
+
+// changesFact reports whether an entry gives a field another value. Personal fields do not count, because the journal
+// has only commitments to their values.
+func (s *search) changesFact(e *history.Entry) bool {
+	return slices.ContainsFunc(e.Data, func(d casefile.Datum) bool {
+		return d.Commitment.IsZero() && d.Value != s.ValueBefore(d.Name, e.Seq)
+	})
 }
 
 // findRepeated finds the requests beyond those allowed, the latest first. A procedure whose law allows more declares
@@ -101,6 +127,7 @@ func (d improperSupplement) findRepeated(s *search, requests []*history.Entry) {
 		if i < max(d.allowed, atMost(e)) {
 			continue
 		}
+
 		f := Finding{Condition: askedRepeatedly, Count: i + 1, From: requests[0].EffectiveAt(), Parties: []Party{s.actor(e)}}
 		for _, earlier := range requests[:i] {
 			f.Cites = append(f.Cites, earlier.Seq)
@@ -112,38 +139,63 @@ func (d improperSupplement) findRepeated(s *search, requests []*history.Entry) {
 // findLate finds a first request that came too late. Entering a case late does not stop the time, nor does voiding it
 // and entering it again: if most of the time passed before the opening, whoever had the application then is answerable.
 // It cannot know of a special law with another limit.
-func (d improperSupplement) findLate(s *search, e *history.Entry) {
-	received, proof, earlier := s.receipt()
-	asked, opened := e.EffectiveAt(), s.Case.Opened
-	due, _, err := s.Calendar.Due(d.within, received, nil)
-	if e.Opening != nil || err != nil || !asked.After(due) {
+func (d improperSupplement) findLate(search *search, request *history.Entry) {
+	if request.Opening != nil {
 		return
 	}
-	asker := s.actor(e)
-	hadItInTime := func(h history.HoldingPeriod) bool { return h.Holder == asker.Unit && h.At.Before(due) }
-	f := Finding{Condition: askedLate, Cites: []int64{1, e.Seq, proof.Seq}, From: received, To: asked, Parties: []Party{asker}}
+
+	received, proof, holderBeforeOpening := search.receipt()
+	due, _, err := search.Calendar.Due(d.within, received, nil)
+	if err != nil {
+		return
+	}
+	asked := request.EffectiveAt()
+	if !asked.After(due) {
+		return
+	}
+
+	asker := search.actor(request)
+	f := Finding{
+		Condition: askedLate,
+		Cites:     []int64{openingSeq, request.Seq, proof.Seq},
+		From:      received,
+		To:        asked,
+		Parties:   []Party{asker},
+	}
+
+	opened := search.Case.Opened
+	isMostlyBeforeOpening := search.Calendar.Between(received, opened) > search.Calendar.Between(opened, asked)
+	hadItInTime := func(p history.HoldingPeriod) bool { return p.Holder == asker.Unit && p.At.Before(due) }
+	isHoldingUnit := asker.Unit == request.Before.Holder.Unit
 	switch {
-	case s.Calendar.Between(received, opened) > s.Calendar.Between(opened, asked):
+	case isMostlyBeforeOpening:
 		f.Condition = askedAfterLateEntry
-		f.Parties = []Party{earlier}
-	case asker.Unit == e.Before.Holder.Unit && !slices.ContainsFunc(s.HoldingPeriods[history.Units], hadItInTime):
+		f.Parties = []Party{holderBeforeOpening}
+	case isHoldingUnit && !slices.ContainsFunc(search.HoldingPeriods[history.Units], hadItInTime):
 		f.Condition = askedAfterLateArrival
 	}
-	s.report(&s.Entries[max(e.Seq, proof.Seq)-1], f)
+
+	// An earlier receipt may have been recorded only after the request.
+	search.report(&search.Entries[max(request.Seq, proof.Seq)-1], f)
 }
 
 // receipt returns the instant from which the case counts, the entry that proves it, and who had
 // the application from then until the opening, if that is later. The time in a backlog does not count.
 func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
-	if b := &s.Case.Predecessor; !b.Receipt.IsZero() && b.Receipt.Before(s.Case.Arrived) && !s.precedesAdoption(b.Receipt) {
-		return b.Receipt, &s.Entries[0], lastHolder(b)[0]
+	opening := &s.Entries[0]
+	voided := &s.Case.Predecessor
+	replacesEarlierReceipt := !voided.Receipt.IsZero() && voided.Receipt.Before(s.Case.Arrived)
+	if replacesEarlierReceipt && !s.precedesAdoption(voided.Receipt) {
+		return voided.Receipt, opening, lastHolder(voided)[0]
 	}
+
 	for i := len(s.Entries) - 1; i > 0; i-- {
-		if e := &s.Entries[i]; e.Kind == casefile.ReceivedEarlier && !e.Gap.Holder.IsZero() {
+		e := &s.Entries[i]
+		if e.Kind == casefile.ReceivedEarlier && !e.Gap.Holder.IsZero() { // the gap of a backlog has no holder
 			return s.Case.Arrived, e, gapHolder(e)
 		}
 	}
-	return s.Case.Opened, &s.Entries[0], Party{}
+	return s.Case.Opened, opening, Party{}
 }
 
 // precedesAdoption reports whether the district first adopted the procedure between a receipt and the opening.

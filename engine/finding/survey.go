@@ -96,44 +96,72 @@ type pendingFinding struct {
 
 // Add takes in the next entry of the log, which belongs to case id, and keeps the
 // pointer.
-func (s *Survey) Add(id string, e *casefile.Entry) error {
-	s.Sum.From, s.Sum.To = s.From, s.To
-	if err := s.addToPresent(id, e); err != nil {
+func (s *Survey) Add(id string, entry *casefile.Entry) error {
+	s.Sum.From = s.From
+	s.Sum.To = s.To
+	if err := s.addToPresent(id, entry); err != nil {
 		return err
 	}
-	if e.At.After(s.To) {
-		if s.open[id] != nil && isCalendarCorrection(e) {
-			s.later[id] = append(s.later[id], e)
+
+	if entry.At.After(s.To) {
+		// A corrected calendar may still give more time to work that was late in the period.
+		if s.open[id] != nil && isCalendarCorrection(entry) {
+			s.later[id] = append(s.later[id], entry)
 		}
 		return nil
 	}
-	if err := s.finishEnded(e.At); err != nil {
+
+	if err := s.finishEnded(entry.At); err != nil {
 		return err
 	}
+	s.noteWithoutHistory(id, entry)
+
+	h, err := s.historyOf(id, entry)
+	if err != nil {
+		return err
+	}
+	if h == nil { // the case is filtered out, or has ended for good
+		return nil
+	}
+	return s.appendEntry(id, h, entry)
+}
+
+// noteWithoutHistory records what matters of an entry even if the survey has no history of its case: an answer, the
+// replacement of a voided case, or the correction of a finished one.
+func (s *Survey) noteWithoutHistory(id string, e *casefile.Entry) {
 	if e.Kind.IsAnnotation() && s.answers != nil {
 		s.answers[id] = withAnswer(s.answers[id], e)
 	}
-	if o := e.Opening; o != nil && !o.Predecessor.Receipt.IsZero() {
+
+	if opening := e.Opening; opening != nil && !opening.Predecessor.Receipt.IsZero() {
 		if s.replaced == nil {
 			s.replaced = map[string]bool{}
 		}
-		s.replaced[o.Follows] = true
+		s.replaced[opening.Follows] = true
 	}
-	if unit, ok := s.finished[id]; ok && e.Kind == casefile.Corrected {
+
+	if unit, isFinished := s.finished[id]; isFinished && e.Kind == casefile.Corrected {
 		unit.district = cmp.Or(s.Register.Organisation().At(e.At).ContinuedBy(), unit.district)
 		s.Sum.countCorrection(e, unit)
 	}
-	h, err := s.historyOf(id, e)
-	if h == nil || err != nil { // filtered out, or ended for good
-		return err
-	}
+}
+
+// appendEntry adds an entry to the history of its case, and shows it to the detectors of office habits. If it ends the
+// case, the case is left for finishEnded.
+func (s *Survey) appendEntry(id string, h *history.History, e *casefile.Entry) error {
 	hadEnded := h.Case.Ended()
-	if err := h.Append(e); err != nil || hadEnded && h.Case.Ended() {
+	if err := h.Append(e); err != nil {
 		return err
 	}
+	if hadEnded && h.Case.Ended() { // such as an answer to a finding, or a recount
+		return nil
+	}
+
 	s.scanOffices(h, e)
-	if h.Case.Ended() && e.Actor != casefile.Parent { // a child that its parent closed is reopened whenever the parent is
-		s.ended = append(s.ended, endedCase{id, e.Seq, h.Case.ReopenUntil(h.Calendar)})
+
+	// A child that its parent closed is reopened whenever the parent is, so it is kept until Finish.
+	if h.Case.Ended() && e.Actor != casefile.Parent {
+		s.ended = append(s.ended, endedCase{id: id, seq: e.Seq, until: h.Case.ReopenUntil(h.Calendar)})
 	}
 	return nil
 }
@@ -147,11 +175,15 @@ func (s *Survey) addToPresent(id string, e *casefile.Entry) error {
 	if !s.readsTwice() {
 		return nil
 	}
+
 	if s.present == nil {
 		now := calendar.Later(s.Now, s.To)
 		s.present = &Survey{
-			Register: withoutIndicators{s.Register}, Machine: s.Machine, From: now, To: now,
-			Each: func(h *History, _ time.Time) { s.count(h) },
+			Register: withoutIndicators{s.Register},
+			Machine:  s.Machine,
+			From:     now,
+			To:       now,
+			Each:     func(h *History, _ time.Time) { s.count(h) },
 		}
 	}
 	return s.present.Add(id, e)
@@ -175,7 +207,8 @@ func (s *Survey) selects(h *History) bool {
 	if s.Procedure != "" && h.Case.Procedure != s.Procedure {
 		return false
 	}
-	isOfUnit := func(x history.HoldingPeriod) bool { return x.Holder == s.Unit && !x.At.After(s.To) }
+
+	isOfUnit := func(period history.HoldingPeriod) bool { return period.Holder == s.Unit && !period.At.After(s.To) }
 	return s.Unit == "" || slices.ContainsFunc(h.HoldingPeriods[history.Units], isOfUnit)
 }
 
@@ -191,48 +224,64 @@ var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // finishEnded finishes the cases that can no longer be reopened once the log has reached an instant.
 func (s *Survey) finishEnded(at time.Time) error {
-	for ; len(s.ended) > 0 && s.ended[0].until.Add(history.LogSkew).Before(at); s.ended = s.ended[1:] {
-		x := s.ended[0]
-		h := s.open[x.id]
-		if h == nil || !h.Case.Ended() || h.Case.Pending != nil || h.Entries[x.seq-1].Outcome == "" {
-			continue // it may change yet
+	// A later entry of the log may be dated up to LogSkew earlier, and so could still be a timely reopening.
+	for len(s.ended) > 0 && s.ended[0].until.Add(history.LogSkew).Before(at) {
+		oldest := s.ended[0]
+		if h := s.open[oldest.id]; h != nil && s.hasEndedForGood(h, oldest.seq) {
+			delete(s.open, oldest.id)
+			if err := s.finishCase(h); err != nil {
+				return err
+			}
 		}
-		if casefile.IsBehindRegister(s.Register, s.Register.Organisation(), h.Case, endOfTime) {
-			continue // a later calendar recounts it
-		}
-		delete(s.open, x.id)
-		if err := s.finishCase(h); err != nil {
-			return err
-		}
+		s.ended = s.ended[1:]
 	}
 	return nil
+}
+
+// hasEndedForGood reports whether the ending by entry seq stands, and neither a pending correction nor a later
+// calendar may change the case.
+func (s *Survey) hasEndedForGood(h *history.History, seq int64) bool {
+	wasUndone := !h.Case.Ended() || h.Entries[seq-1].Outcome == ""
+	if wasUndone || h.Case.Pending != nil {
+		return false
+	}
+	return !casefile.IsBehindRegister(s.Register, s.Register.Organisation(), h.Case, endOfTime)
 }
 
 // historyOf returns the history of a case, and starts one at its opening. It returns nil
 // for a case that is filtered out or was finished.
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
+	// A history needs the version of a migration before the entry is appended.
 	if h := s.open[id]; h != nil && e.Migration != nil {
-		m, err := s.Machine(e.Migration.RulesHash)
-		h.Versions = append(h.Versions, m)
+		machine, err := s.Machine(e.Migration.RulesHash)
+		h.Versions = append(h.Versions, machine)
 		return h, err
 	}
+
 	if e.Opening == nil {
 		return s.open[id], nil
 	}
-	if s.Procedure != "" && e.Opening.Procedure != s.Procedure {
+	return s.startHistory(id, e.Opening)
+}
+
+// startHistory starts the history of a case that is being opened. It returns nil for a case of another procedure.
+func (s *Survey) startHistory(id string, opening *casefile.Opening) (*history.History, error) {
+	if s.Procedure != "" && opening.Procedure != s.Procedure {
 		return nil, nil
 	}
-	m, err := s.Machine(e.Opening.RulesHash)
+	machine, err := s.Machine(opening.RulesHash)
 	if err != nil {
 		return nil, err
 	}
-	if s.open == nil {
+
+	if s.open == nil { // this is the first case of a log
 		s.answers = map[string][]*casefile.Entry{}
 		s.finished = map[string]unitKey{}
 		s.later = map[string][]*casefile.Entry{}
 		s.open = map[string]*history.History{}
 	}
-	s.open[id] = history.New(s.Register, m)
+
+	s.open[id] = history.New(s.Register, machine)
 	return s.open[id], nil
 }
 
@@ -249,85 +298,128 @@ func (s *Survey) Finish() error {
 		}
 	}
 	s.Sum.countVoided()
+
+	// Another log may follow.
 	s.present = nil
 	s.open = nil
 	s.ended = nil
 	s.finished = nil
 	s.later = nil
+
+	s.finishOfficeFindings()
+	s.finishCaseFindings()
+	slices.SortFunc(s.Accounts, func(a, b Account) int { return strings.Compare(a.Case, b.Case) })
+	return nil
+}
+
+// finishOfficeFindings completes Offices with the last scan and the calendar corrections of the log, and sorts it.
+func (s *Survey) finishOfficeFindings() {
 	s.finishOfficeScan(s.To)
+
 	for _, f := range s.closures {
 		slices.SortFunc(f.Cites, func(a, b Citation) int { return strings.Compare(a.Case, b.Case) })
 		s.keepOfficeFinding(f)
 	}
 	s.closures = nil
+
 	slices.SortStableFunc(s.Offices, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
-	for i, p := range s.pending {
-		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
-		x.Answers = AnswersTo(p.found, p.index, s.answers[x.Case])
-		x.IsAnswered = IsAnswered(p.found, p.index, s.answers[x.Case])
+}
+
+// finishCaseFindings attaches the answers to Cases, drops the findings that a replacement refutes, and sorts the rest.
+func (s *Survey) finishCaseFindings() {
+	ofThisLog := s.Cases[len(s.Cases)-len(s.pending):]
+	for i, pending := range s.pending {
+		f := &ofThisLog[i]
+		f.Answers = AnswersTo(pending.found, pending.index, s.answers[f.Case])
+		f.IsAnswered = IsAnswered(pending.found, pending.index, s.answers[f.Case])
 	}
 	s.pending = nil
+
 	s.Cases = slices.DeleteFunc(s.Cases, func(f CaseFinding) bool { return f.UntilReplaced && s.replaced[f.Case] })
 	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
 		return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Case, b.Case))
 	})
-	slices.SortFunc(s.Accounts, func(a, b Account) int { return strings.Compare(a.Case, b.Case) })
-	return nil
 }
 
 // finishCase collects the findings and counts of a case that has ended or is open at To.
-func (s *Survey) finishCase(h *history.History) error {
-	if err := h.FireTimers(s.To); err != nil {
+func (s *Survey) finishCase(hist *history.History) error {
+	if err := hist.FireTimers(s.To); err != nil {
 		return err
 	}
-	s.addLiftings(h)
-	if later := s.later[h.Case.ID]; len(later) > 0 {
-		h.CorrectInHindsight(later)
+
+	// The calendar corrections up to To are findings of the period. Later ones only take lateness away.
+	s.addLiftings(hist)
+	if later := s.later[hist.Case.ID]; len(later) > 0 {
+		hist.CorrectInHindsight(later)
 	}
-	found := Find(s.Register, h, s.Designed)
-	for i, f := range found {
-		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
-			s.Cases = append(s.Cases, CaseFinding{
-				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: districtAt(h, f.At),
-				Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine,
-			})
-			s.pending = append(s.pending, pendingFinding{found, i})
-		}
-	}
+	s.addFindings(hist)
+
 	if s.Each != nil {
-		s.Each(h, s.From)
+		s.Each(hist, s.From)
 	}
-	if s.Traffic != nil && !h.Case.Opened.Before(s.From) {
-		s.Traffic.Add(h)
+	if s.Traffic != nil && !hist.Case.Opened.Before(s.From) {
+		s.Traffic.Add(hist)
 	}
-	if !s.readsTwice() {
-		s.count(h)
+	if !s.readsTwice() { // otherwise s.present counts the row
+		s.count(hist)
 	}
-	had := s.selects(h)
-	if periods := h.HoldingPeriods[history.Units]; had && len(periods) > 0 {
-		s.finished[h.Case.ID] = unitKey{h.Case.District, periods[len(periods)-1].Holder}
+
+	if !s.selects(hist) {
+		return nil
 	}
-	if had && s.Sum.addWork(h) {
-		s.addAccount(h)
+	if periods := hist.HoldingPeriods[history.Units]; len(periods) > 0 {
+		s.finished[hist.Case.ID] = unitKey{hist.Case.District, periods[len(periods)-1].Holder}
+	}
+	belongsToPeriod := s.Sum.addWork(hist)
+	if belongsToPeriod {
+		s.addAccount(hist)
 	}
 	return nil
+}
+
+// addFindings adds to Cases the findings of a case that became true in the period and, if Unit is set, name that unit.
+func (s *Survey) addFindings(h *history.History) {
+	isOfUnit := func(p Party) bool { return p.Unit == s.Unit }
+	found := Find(s.Register, h, s.Designed)
+	for i, f := range found {
+		concernsUnit := s.Unit == "" || slices.ContainsFunc(f.Parties, isOfUnit)
+		if f.At.Before(s.From) || !concernsUnit {
+			continue
+		}
+
+		s.Cases = append(s.Cases, CaseFinding{
+			Finding:      f,
+			ID:           ID(found, i),
+			District:     h.Case.District,
+			UnitDistrict: districtAt(h, f.At),
+			Case:         h.Case.ID,
+			Procedure:    h.Case.Procedure,
+			Machine:      h.Machine,
+		})
+		s.pending = append(s.pending, pendingFinding{found, i})
+	}
 }
 
 // scanOffices shows e, the last entry of h, to the detectors of office habits. They start afresh with each calendar
 // quarter, so that a finding does not depend on the log before it, and whenever the indicators change.
 func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
-	f := s.Register.Framework(e.Register)
-	if s.office != nil && e.At.Before(s.office.from) {
-		return // it was committed after its quarter had ended
+	framework := s.Register.Framework(e.Register)
+	if scan := s.office; scan != nil {
+		if e.At.Before(scan.from) {
+			return // it was committed after its quarter had ended
+		}
+		isLaterQuarter := !e.At.Before(scan.until)
+		if isLaterQuarter || scan.framework != framework {
+			s.finishOfficeScan(e.At)
+		}
 	}
-	if s.office != nil && (s.office.framework != f || !e.At.Before(s.office.until)) {
-		s.finishOfficeScan(e.At)
-	}
-	if f == nil || e.Kind.IsAnnotation() {
+
+	if framework == nil || e.Kind.IsAnnotation() {
 		return
 	}
+
 	if s.office == nil {
-		s.office = newOfficeScan(f, h.Calendar, e.At)
+		s.office = newOfficeScan(framework, h.Calendar, e.At)
 		s.office.district = h.Case.District
 	}
 	s.office.add(h)
@@ -338,14 +430,16 @@ func (s *Survey) finishOfficeScan(at time.Time) {
 	if s.office == nil {
 		return
 	}
+
 	for _, f := range s.office.finish(at) {
 		f.District = s.office.district
 		s.keepOfficeFinding(&f)
 	}
-	isInPeriod := calendar.Sooner(at, s.office.until).After(s.From)
-	for _, x := range s.office.unjudged {
-		if isInPeriod && (s.Unit == "" || x.Unit == s.Unit) {
-			s.Unjudged = append(s.Unjudged, x)
+
+	reachesIntoPeriod := calendar.Sooner(at, s.office.until).After(s.From)
+	for _, unjudged := range s.office.unjudged {
+		if reachesIntoPeriod && (s.Unit == "" || unjudged.Unit == s.Unit) {
+			s.Unjudged = append(s.Unjudged, unjudged)
 		}
 	}
 	s.office = nil
@@ -379,26 +473,31 @@ type Account struct {
 }
 
 // addAccount adds the owner's account of a case if they held it in the period.
-func (s *Survey) addAccount(h *history.History) {
+func (s *Survey) addAccount(hist *history.History) {
 	if s.Owner == (Owner{}) {
 		return
 	}
+
 	var ledger casefile.Ledger
-	for i := range h.Entries {
-		ledger.Step(h.Entries[i].Entry)
+	for i := range hist.Entries {
+		ledger.Step(hist.Entries[i].Entry)
 	}
-	shares := ledger.Between(h.Calendar, s.From, s.To)
+	shares := ledger.Between(hist.Calendar, s.From, s.To)
 	if !slices.ContainsFunc(shares, s.Owner.owns) {
 		return
 	}
-	d, isLate := (&search{History: h}).firstDelay()
+
+	cause, isLate := (&search{History: hist}).firstDelay()
 	account := Account{
-		Account:  casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
-		District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
-		Open: !h.Case.Ended(), Overdue: isLate,
+		Account:   casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
+		District:  hist.Case.District,
+		Case:      hist.Case.ID,
+		Procedure: hist.Case.Procedure,
+		Open:      !hist.Case.Ended(),
+		Overdue:   isLate,
 	}
-	if isLate && !d.isExcused {
-		account.Responsible = s.Owner.owns(casefile.Share{Unit: d.unit, Officer: d.party().Officer})
+	if isLate && !cause.isExcused {
+		account.Responsible = s.Owner.owns(casefile.Share{Unit: cause.unit, Officer: cause.party().Officer})
 	}
 	s.Accounts = append(s.Accounts, account)
 }

@@ -58,24 +58,28 @@ type Outcomes struct {
 // Received returns the number of cases that there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
-func (t *Tally) add(r *Row) {
-	if r.IsCarriedOver {
+func (t *Tally) add(row *Row) {
+	if row.IsCarriedOver {
 		t.Carried++
 	} else {
 		t.New++
 	}
-	t.First.add(r, r.first)
-	t.Due.add(r, r.due)
-	t.Promised.add(r, r.promised)
-	if r.due != endedLate && r.requests < 2 {
+
+	t.First.add(row, row.first)
+	t.Due.add(row, row.due)
+	t.Promised.add(row, row.promised)
+
+	// For the index of Decision 766, a second request for documents counts as late.
+	if row.due != endedLate && row.requests < 2 {
 		t.Timely++
 	}
-	if r.IsRemaining && r.age >= 0 {
-		t.Ages = append(t.Ages, r.age)
+
+	if row.IsRemaining && row.age >= 0 {
+		t.Ages = append(t.Ages, row.age)
 	}
-	if !r.IsRemaining && !r.isAbandoned {
-		t.Requests[min(r.requests, 2)]++
-		t.Worked += r.worked
+	if !row.IsRemaining && !row.isAbandoned {
+		t.Requests[min(row.requests, 2)]++
+		t.Worked += row.worked
 	}
 }
 
@@ -96,22 +100,23 @@ func (c *Outcomes) Settled() int { return c.Early + c.InTime + c.Late }
 // Open returns the number of unsettled cases.
 func (c *Outcomes) Open() int { return c.Within + c.Overdue }
 
-func (x *Outcomes) add(r *Row, v verdict) {
+// add counts a row, given its verdict by one of the due dates.
+func (c *Outcomes) add(row *Row, v verdict) {
 	switch {
-	case r.IsRemaining && v == endedLate:
-		x.Overdue++
-	case r.IsRemaining:
-		x.Within++
-	case v == endedLate:
-		x.Late++
-	case r.isAbandoned:
-		x.Stopped++
+	case row.IsRemaining && v == endedLate:
+		c.Overdue++
+	case row.IsRemaining:
+		c.Within++
+	case v == endedLate: // even if it was abandoned
+		c.Late++
+	case row.isAbandoned:
+		c.Stopped++
 	case v == endedEarly:
-		x.Early++
+		c.Early++
 	case v == endedInTime:
-		x.InTime++
+		c.InTime++
 	default:
-		x.Unlimited++
+		c.Unlimited++
 	}
 }
 
@@ -134,71 +139,83 @@ const (
 	endedLate
 )
 
-// judge returns late if any clock of the case had run out by a given time, and otherwise the worst verdict
+// judge returns endedLate if any clock of the case had run out by a given time, and otherwise the worst verdict
 // among the clocks that ran until last.
 func judge(h *History, by dueKind, now time.Time) verdict {
-	v, last := unlimited, time.Time{}
+	result := unlimited
+	var lastEnd time.Time // of the clocks that have a limit
 	for i := range h.Case.Clocks {
-		k := &h.Case.Clocks[i]
-		at := now
-		if !k.Active && k.Stopped.Before(now) {
-			at = k.Stopped
+		clock := &h.Case.Clocks[i]
+		end := now
+		if !clock.Active && clock.Stopped.Before(now) {
+			end = clock.Stopped
 		}
-		one := judgeClock(h, k, by, at)
+
+		ofClock := judgeClock(h, clock, by, end)
 		switch {
-		case one == endedLate:
+		case ofClock == endedLate:
 			return endedLate
-		case one == unlimited || at.Before(last):
-		case at.After(last):
-			v, last = one, at
-		default:
-			v = max(v, one)
+		case ofClock == unlimited || end.Before(lastEnd):
+			continue
+		case end.After(lastEnd):
+			result = ofClock
+			lastEnd = end
+		default: // a greater verdict is worse
+			result = max(result, ofClock)
 		}
 	}
-	return v
+	return result
 }
 
 // judgeClock compares a clock that ran until an instant with one of its dues.
-func judgeClock(h *History, k *casefile.Timer, by dueKind, at time.Time) verdict {
+func judgeClock(h *History, clock *casefile.Timer, by dueKind, at time.Time) verdict {
 	switch {
 	case by == firstDue:
-		return judgeTimer(k, k.FirstDue, h.Calendar, at)
-	case by == promisedDue && !k.Promised.IsZero():
-		return judgeTimer(k, k.Promised, h.Calendar, at)
-	case hadRunOut(h, k, at):
+		return judgeTimer(clock, clock.FirstDue, h.Calendar, at)
+	case by == promisedDue && !clock.Promised.IsZero():
+		return judgeTimer(clock, clock.Promised, h.Calendar, at)
+	case hadRunOut(h, clock, at):
 		return endedLate
-	case k.Due.IsZero() && !k.FirstDue.IsZero(): // the case ended while the clock was paused
+	case clock.Due.IsZero() && !clock.FirstDue.IsZero(): // the case ended while the clock was paused
 		return endedInTime
 	}
-	return judgeTimer(k, k.Due, h.Calendar, at)
+	return judgeTimer(clock, clock.Due, h.Calendar, at)
 }
 
 // hadRunOut reports whether a clock had missed a due date by a given time, even if it was restarted or extended since.
-func hadRunOut(h *History, k *casefile.Timer, at time.Time) bool {
+func hadRunOut(h *History, clock *casefile.Timer, at time.Time) bool {
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.IsOverdue() && e.Deadline.Timer == k.Name && h.Expiry(e).Deadline.Due.Before(at) {
+		if e.IsOverdue() && e.Deadline.Timer == clock.Name && h.Expiry(e).Deadline.Due.Before(at) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(k.Past, func(p casefile.PastLimit) bool { // an earlier receipt records no expiry
-		return !p.Due.IsZero() && p.Stopped.After(p.Due) && at.After(p.Due)
+
+	// An earlier receipt can make a past limit late, and records no expiry for it.
+	return slices.ContainsFunc(clock.Past, func(past casefile.PastLimit) bool {
+		return !past.Due.IsZero() && past.Stopped.After(past.Due) && at.After(past.Due)
 	})
 }
 
 // judgeTimer compares an instant with a due of a timer. Any time left is early for a
 // limit in hours; for a limit in days it takes an earlier date.
-func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
-	switch kind := k.Limit.Unit.Kind(); {
-	case due.IsZero():
+func judgeTimer(timer *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
+	if due.IsZero() {
 		return unlimited
-	case at.After(due):
+	}
+	if at.After(due) {
 		return endedLate
-	case kind == calendar.OpenMinutes || kind == calendar.Elapsed:
-		if at.Before(due) {
-			return endedEarly
-		}
-	case cal.DateOf(at) < cal.DueDate(due):
+	}
+
+	var isEarly bool
+	switch timer.Limit.Unit.Kind() {
+	case calendar.OpenMinutes, calendar.Elapsed:
+		isEarly = at.Before(due)
+	default:
+		isEarly = cal.DateOf(at) < cal.DueDate(due)
+	}
+
+	if isEarly {
 		return endedEarly
 	}
 	return endedInTime

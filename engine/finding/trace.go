@@ -33,8 +33,11 @@ func (t *Trace) Observe(at time.Time, state, unit string) error {
 func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
 	found := Find(t.system, t.history, false)
+
 	for i := range found {
-		if f := &found[i]; len(f.Parties) > 0 && f.Parties[0].Part != Held { // otherwise it is about no handover
+		f := &found[i]
+		isAboutHandovers := len(f.Parties) > 0 && f.Parties[0].Part != Held
+		if isAboutHandovers {
 			f.Cites = t.withSenders(f.Cites)
 		}
 	}
@@ -47,19 +50,22 @@ func (t *Trace) Findings() []Finding {
 func (t *Trace) withSenders(handovers []int64) []int64 {
 	cites := slices.Clone(handovers)
 	for _, seq := range handovers {
-		e := &t.history.Entries[seq-1]
-		sender := t.holdBefore(e)
-		if cites = append(cites, sender.Seq); e.Route.IsReturn() {
-			cites = append(cites, t.holdBefore(sender).Seq)
+		handover := &t.history.Entries[seq-1]
+		sendersArrival := t.previousArrival(handover)
+		cites = append(cites, sendersArrival.Seq)
+		if handover.Route.IsReturn() {
+			cites = append(cites, t.previousArrival(sendersArrival).Seq)
 		}
 	}
+
 	slices.Sort(cites)
 	return slices.Compact(cites)
 }
 
-// holdBefore returns the event with which the holder before e got the case, or else the first.
-func (t *Trace) holdBefore(e *history.Entry) *history.Entry {
-	entries, i := t.history.Entries, max(0, e.Seq-2)
+// previousArrival returns the event with which the holder before e got the case, or else the first.
+func (t *Trace) previousArrival(e *history.Entry) *history.Entry {
+	entries := t.history.Entries
+	i := max(0, e.Seq-2) // the index of the event before e
 	for i > 0 && entries[i].Holder == entries[i].Before.Holder {
 		i--
 	}

@@ -1,5 +1,7 @@
 package finding
 
+import "github.com/motcua/motcua/engine/internal/history"
+
 // Traffic describes how a district's cases move between officers, units and divisions.
 // Its memory is bounded by the members and pairs that occur. The zero value is ready to
 // use.
@@ -15,15 +17,24 @@ type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 
 // Add counts the handovers of a case.
 func (t *Traffic) Add(h *History) {
-	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
-		periods := chain(h.HoldingPeriods[l])
-		g.Begin()
-		for i := range periods {
-			if i > 0 && (periods[i-1].Seq == 1 || !periods.isIdle(i-1)) { // opening a case is work
-				g.Work()
-			}
-			g.Enter(g.index(periods[i].Holder, h.Entries[periods[i].Seq-1].Holder.Role), periods[i].Route.IsDeflection())
+	t.Officers.addCase(h, history.Officers)
+	t.Units.addCase(h, history.Units)
+	t.Divisions.addCase(h, history.Divisions)
+}
+
+// addCase counts the handovers of a case at one level.
+func (g *LevelTraffic) addCase(h *History, level history.Level) {
+	g.Begin()
+
+	periods := chain(h.HoldingPeriods[level])
+	for i := range periods {
+		if i > 0 && (periods[i-1].Seq == openingSeq || !periods.isIdle(i-1)) { // opening a case is work
+			g.Work()
 		}
+
+		period := &periods[i]
+		role := h.Entries[period.Seq-1].Holder.Role
+		g.Enter(g.index(period.Holder, role), period.Route.IsDeflection())
 	}
 }
 
@@ -45,16 +56,17 @@ func (g *LevelTraffic) Role(u UnitIndex) string { return g.members[u].role }
 
 // index returns the index of a member, adding the member if it is new.
 func (g *LevelTraffic) index(name, role string) UnitIndex {
-	u, known := g.indexes[name]
-	if !known {
-		if g.indexes == nil {
-			g.indexes = map[string]UnitIndex{}
-		}
-		u = UnitIndex(len(g.members))
-		g.indexes[name] = u
-		g.members = append(g.members, member{name, role})
+	if index, known := g.indexes[name]; known {
+		return index
 	}
-	return u
+
+	if g.indexes == nil {
+		g.indexes = map[string]UnitIndex{}
+	}
+	index := UnitIndex(len(g.members))
+	g.indexes[name] = index
+	g.members = append(g.members, member{name, role})
+	return index
 }
 
 // Handovers sums up, over many cases, what units do with the work that reaches them. The
@@ -109,43 +121,49 @@ func (s *Handovers) Enter(u UnitIndex, deflected bool) {
 	if !begun {
 		return
 	}
+
 	for int(u) >= len(s.units) {
 		s.units = append(s.units, unitCounter{UnitStats: UnitStats{Unit: UnitIndex(len(s.units))}})
 	}
-	if here := &s.units[u]; here.lastCase != s.cases {
-		here.lastCase = s.cases
-		here.Cases++
+	if counter := &s.units[u]; counter.lastCase != s.cases {
+		counter.lastCase = s.cases
+		counter.Cases++
 	}
+
 	if visit.Handover {
 		s.countHandover(visit, u, deflected)
 	}
 	s.worked = false
 }
 
+// countHandover counts the handover that began a visit to a unit.
 func (s *Handovers) countHandover(visit Visit, to UnitIndex, deflected bool) {
-	from := &s.units[visit.From]
-	from.Handovers++
+	sender, receiver := &s.units[visit.From], &s.units[to]
+	sender.Handovers++
 	if !s.worked {
-		from.Idle++
+		sender.Idle++
 	}
 	s.Network.Add(visit.From, to)
+
+	// An A-B-A that the procedure prescribes is not counted as ping-pong.
 	if !deflected {
 		return
 	}
 	s.Deflected.Add(visit.From, to)
+
 	if visit.PingPong {
-		from.Returned++
-		s.units[to].GotBack++
-		s.countPingPongCase(from)
-		s.countPingPongCase(&s.units[to])
+		sender.Returned++
+		receiver.GotBack++
+		s.countPingPongCase(sender)
+		s.countPingPongCase(receiver)
 	}
 }
 
 // countPingPongCase counts the current case for a unit, at most once.
-func (s *Handovers) countPingPongCase(d *unitCounter) {
-	if d.lastPingPongCase != s.cases {
-		d.lastPingPongCase = s.cases
-		d.PingPongCases++
+func (s *Handovers) countPingPongCase(counter *unitCounter) {
+	if counter.lastPingPongCase != s.cases {
+		counter.lastPingPongCase = s.cases
+		counter.PingPongCases++
 	}
 }
 

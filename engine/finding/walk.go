@@ -50,14 +50,17 @@ type Walk struct {
 
 // Begin starts a new case.
 func (w *Walk) Begin() {
-	w.stats, w.caseStart = WalkStats{}, w.total
+	w.stats = WalkStats{}
+	w.caseStart = w.total
 	w.Break()
 }
 
 // Break ends the current sequence of visits: the next visit is neither a handover from
 // nor a return to an earlier one. The case's statistics continue.
 func (w *Walk) Break() {
-	w.visits, w.alternation, w.lastDisjoint = 0, 0, 0
+	w.visits = 0
+	w.alternation = 0
+	w.lastDisjoint = 0
 	w.sequenceStart = w.total
 }
 
@@ -67,60 +70,71 @@ func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 	if w.visits > 0 && w.current == u {
 		return Visit{}, false
 	}
+
 	for int(u) >= len(w.seen) {
 		w.seen = append(w.seen, 0)
 	}
-	before := w.seen[u]
+	previous := w.seen[u]
 	w.total++
 	w.seen[u] = w.total
-	if before <= w.caseStart {
+
+	isNewInCase := previous <= w.caseStart
+	if isNewInCase {
 		w.stats.Units++
 	}
-	step := w.visit(u, int(max(before-w.sequenceStart, 0)))
-	w.stats.add(step)
-	return step, true
+
+	previousInSequence := int(max(previous-w.sequenceStart, 0))
+	visit := w.visit(u, previousInSequence)
+	w.stats.add(visit)
+	return visit, true
 }
 
 // visit describes a visit to u, whose previous visit in this sequence had the number
-// latest (0 for none). Disjoint windows are taken greedily from the left, and the last
+// previous (0 for none). Disjoint windows are taken greedily from the left, and the last
 // visit of one may open the next.
-func (w *Walk) visit(u UnitIndex, latest int) Visit {
+func (w *Walk) visit(u UnitIndex, previous int) Visit {
 	w.visits++
-	s := Visit{Number: w.visits, Handover: w.visits > 1}
-	if s.Handover {
-		s.From = w.current
+	visit := Visit{Number: w.visits, Handover: w.visits > 1}
+	if visit.Handover {
+		visit.From = w.current
 	}
-	if latest > 0 {
-		s.Distance = w.visits - latest
+	if previous > 0 {
+		visit.Distance = w.visits - previous
 	}
-	if s.PingPong = s.Distance == 2; s.PingPong {
+	w.current = u
+
+	visit.PingPong = visit.Distance == 2
+	if visit.PingPong {
 		w.alternation++
-		if s.Disjoint = latest >= w.lastDisjoint; s.Disjoint {
-			w.lastDisjoint = w.visits
-		}
 	} else {
 		w.alternation = min(w.visits, 2)
 	}
-	w.current, s.Alternation = u, w.alternation
-	return s
+	visit.Alternation = w.alternation
+
+	visit.Disjoint = visit.PingPong && previous >= w.lastDisjoint
+	if visit.Disjoint {
+		w.lastDisjoint = w.visits
+	}
+	return visit
 }
 
-func (x *WalkStats) add(s Visit) {
-	x.Visits++
-	if s.Handover {
-		x.Handovers++
+func (s *WalkStats) add(visit Visit) {
+	s.Visits++
+	if visit.Handover {
+		s.Handovers++
 	}
-	if s.Distance > 0 {
-		x.Returns++
+	if visit.Distance > 0 {
+		s.Returns++
 	}
-	if s.PingPong {
-		x.PingPongs++
+	if visit.PingPong {
+		s.PingPongs++
 	}
-	if s.Disjoint {
-		x.Disjoint++
+	if visit.Disjoint {
+		s.Disjoint++
 	}
-	x.LongestAlternation = max(x.LongestAlternation, s.Alternation)
-	x.MaxDistance = max(x.MaxDistance, s.Distance)
+
+	s.LongestAlternation = max(s.LongestAlternation, visit.Alternation)
+	s.MaxDistance = max(s.MaxDistance, visit.Distance)
 }
 
 // Stats returns the statistics of the current case so far. Across several sequences,
