@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,51 +24,77 @@ const (
 
 // notice returns how long before its expiry a token must be replaced, or 0 if it is temporary.
 func (g *grant) notice() time.Duration {
-	if life := g.Expires.Sub(g.Created); life >= temporaryToken {
-		return min(tokenNotice, life/3)
+	life := g.Expires.Sub(g.Created)
+	if life < temporaryToken {
+		return 0
 	}
-	return 0
+	return min(tokenNotice, life/3)
 }
 
 // isReplacedBy reports whether another token of the same holder was issued to succeed this one. One that was issued
 // long before the expiry is taken to belong to another program.
 func (g *grant) isReplacedBy(other grant) bool {
-	return other.notice() > 0 && other.Expires.After(g.Expires) && g.Expires.Sub(other.Created) <= 2*g.notice()
+	isLasting := other.notice() > 0
+	expiresLater := other.Expires.After(g.Expires)
+	isIssuedNearExpiry := g.Expires.Sub(other.Created) <= 2*g.notice()
+	return isLasting && expiresLater && isIssuedNearExpiry
 }
 
 // Alerts returns an alert for each token that has not been replaced, in all reachable districts. It is due 14 days
 // before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
 // afterwards, unless the token is revoked or the district issues another. The alert for a token that lives less than
 // a week counts down to the expiry, and is never due. Alerts checks no right and writes nothing.
-func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
+func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
+
+	// Districts that do not answer are left out. Any other error fails the call.
 	items, err := a.host.Districts.Items(ctx, kv.Token, "")
-	if _, err = directory.Missing(err); err != nil {
+	if _, err := directory.Missing(err); err != nil {
 		return nil, err
 	}
-	byHolder := map[[3]string][]grant{}
-	for _, item := range items {
-		if g, err := kv.Decode[grant](item); err == nil { // a token that cannot be read lets nobody in
-			g.district, g.name = item.District, item.Name
-			holder := [3]string{g.district, g.Officer, g.serviceName()}
-			byHolder[holder] = append(byHolder[holder], g)
-		}
-	}
-	for _, tokens := range byHolder {
-		for _, g := range tokens {
-			alert := view.Alert{What: "token", District: g.district, Left: g.Expires.Sub(now) - g.notice()}
-			if alert.Left < -2*g.notice() || slices.ContainsFunc(tokens, g.isReplacedBy) {
+
+	var alerts []view.Alert
+	for _, tokens := range tokensByHolder(items) {
+		for _, token := range tokens {
+			alert := view.Alert{What: "token", District: token.district, Left: token.Expires.Sub(now) - token.notice()}
+			isLongExpired := alert.Left < -2*token.notice()
+			if isLongExpired || slices.ContainsFunc(tokens, token.isReplacedBy) {
 				continue
 			}
-			if !alert.IsDue() || a.explain(ctx, &alert, &g) { // only a due alert is worth reading a register for
-				all = append(all, alert)
+
+			// Only a due alert is worth reading a register for.
+			if alert.IsDue() {
+				if isRelevant := a.explain(ctx, &alert, &token); !isRelevant {
+					continue
+				}
 			}
+			alerts = append(alerts, alert)
 		}
 	}
-	return all, nil
+	return alerts, nil
+}
+
+// tokenHolder is the officer or the service of a district as whom a token acts.
+type tokenHolder struct{ district, officer, service string }
+
+// tokensByHolder decodes stored tokens and groups them. It skips a token that cannot be read, which lets nobody in.
+func tokensByHolder(items []store.Item) map[tokenHolder][]grant {
+	byHolder := map[tokenHolder][]grant{}
+	for _, item := range items {
+		token, err := kv.Decode[grant](item)
+		if err != nil {
+			continue
+		}
+		token.district = item.District
+		token.name = item.Name
+
+		holder := tokenHolder{district: token.district, officer: token.Officer, service: token.serviceName()}
+		byHolder[holder] = append(byHolder[holder], token)
+	}
+	return byHolder
 }
 
 func (g *grant) serviceName() string {
@@ -79,15 +106,23 @@ func (g *grant) serviceName() string {
 
 // explain adds the cause and the remedy to the alert about a token. It reports false if the token is of no use here
 // anyway, or its district cannot be read.
-func (a *Access) explain(ctx context.Context, alert *view.Alert, g *grant) bool {
-	roster, err := a.roster(ctx, g.district)
-	if meta := a.host.Node.Registers.LastMetadata(g.district); meta != nil && meta.HasLeft { // its tokens went along
+func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) bool {
+	roster, err := a.roster(ctx, token.district)
+	if err != nil {
 		return false
 	}
-	if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, g), engine.ErrUnauthenticated) {
+
+	// A district that has moved to another database took its tokens along.
+	if meta := a.host.Node.Registers.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}
-	alert.Cause = i18n.T("The token %s of «%s» is valid only until %s.", g.name[:idLength], cmp.Or(g.serviceName(), g.Officer), view.FormatTime(g.Expires, roster.Zone))
+	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), engine.ErrUnauthenticated) {
+		return false
+	}
+
+	holder := cmp.Or(token.serviceName(), token.Officer)
+	expiry := view.FormatTime(token.Expires, roster.Zone)
+	alert.Cause = i18n.T("The token %s of «%s» is valid only until %s.", token.id(), holder, expiry)
 	alert.Remedy = i18n.T("Issue a new token to the program that uses it, or revoke it if it is no longer needed.")
 	return true
 }

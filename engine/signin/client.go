@@ -52,41 +52,60 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 	if err := c.engine.Within(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
-	g := grant{district: district, Officer: officer, By: c.who}
-	if c.who.Officer != "" {
-		needs, err := c.access.needsFactor(ctx, c.who)
-		if g.PasswordOnly = !needs; err != nil {
+
+	token := grant{district: district, Officer: officer, By: c.who}
+	if !c.isOperator() {
+		needsFactor, err := c.access.needsFactor(ctx, c.who)
+		if err != nil {
 			return view.Token{}, err
 		}
+		token.PasswordOnly = !needsFactor
 	}
-	return c.issueToken(ctx, g, life)
+	return c.issueToken(ctx, token, life)
 }
 
-func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (view.Token, error) {
+// isOperator reports whether the client acts for no officer, like one from [Access.Operator].
+func (c *Client) isOperator() bool { return c.who.Officer == "" }
+
+// issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it.
+func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
 		return view.Token{}, &engine.Error{
-			Kind: engine.ErrInvalid, Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
+			Kind:    engine.ErrInvalid,
+			Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
-	secret, g, err := c.access.issue(ctx, kv.Token, g, life)
+
+	secret, token, err := c.access.issue(ctx, kv.Token, token, life)
 	if err != nil {
 		return view.Token{}, err
 	}
-	roster, err := c.access.roster(ctx, g.district)
-	doc := c.describe(&g, roster)
+
+	// The token is stored by now, so its secret is returned even beside an error of the roster.
+	roster, err := c.access.roster(ctx, token.district)
+	doc := c.describe(&token, roster)
 	doc.Secret = secret
-	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &g), ErrUnapproved)
+	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &token), ErrUnapproved)
 	return doc, err
 }
 
-func (c *Client) describe(g *grant, roster Roster) view.Token {
-	name := cmp.Or(roster.People[g.Officer].Name, g.Officer)
-	if g.Service != nil {
-		name = g.Service.Name
+// describe returns a token as it is listed, without its secret.
+func (c *Client) describe(token *grant, roster Roster) view.Token {
+	name := cmp.Or(roster.People[token.Officer].Name, token.Officer)
+	if token.Service != nil {
+		name = token.Service.Name
 	}
+
 	return view.Token{
-		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
-		Officer: g.Officer, Service: g.Service, Name: name, Made: g.Created, Until: g.Expires, Zone: roster.Zone,
+		ID:            token.id(),
+		District:      token.district,
+		DistrictTitle: roster.Title.In(c.lang),
+		Officer:       token.Officer,
+		Service:       token.Service,
+		Name:          name,
+		Made:          token.Created,
+		Until:         token.Expires,
+		Zone:          roster.Zone,
 	}
 }
 
@@ -98,65 +117,86 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 	if err != nil {
 		return doc, err
 	}
-	grants, err := c.tokens(ctx, auth.OpTokenList, district)
+	tokens, err := c.tokens(ctx, auth.OpTokenList, district)
 	if err != nil {
 		return doc, err
 	}
-	for i := range grants {
-		g := &grants[i]
-		roster, err := c.access.roster(ctx, g.district)
+
+	for i := range tokens {
+		token := &tokens[i]
+		roster, err := c.access.roster(ctx, token.district)
 		if err != nil {
 			return doc, err
 		}
-		err = c.access.checkToken(ctx, g)
-		isSuspended := errors.Is(err, ErrUnapproved)
-		if err != nil && !isSuspended && !errors.Is(err, engine.ErrUnauthenticated) {
+
+		isSuspended := false
+		switch err := c.access.checkToken(ctx, token); {
+		case errors.Is(err, ErrUnapproved): // it works again once the district is approved
+			isSuspended = true
+		case errors.Is(err, engine.ErrUnauthenticated):
+			continue
+		case err != nil:
 			return doc, err
 		}
-		if (err == nil || isSuspended) && g.hasHolder(roster) && now.Before(g.Expires) {
-			token := c.describe(g, roster)
-			token.IsSuspended = isSuspended
-			doc.Tokens = append(doc.Tokens, token)
+
+		if token.hasHolder(roster) && now.Before(token.Expires) {
+			described := c.describe(token, roster)
+			described.IsSuspended = isSuspended
+			doc.Tokens = append(doc.Tokens, described)
 		}
 	}
-	slices.SortFunc(doc.Tokens, func(x, y view.Token) int { return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID)) })
+
+	slices.SortFunc(doc.Tokens, func(x, y view.Token) int {
+		return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID))
+	})
 	return doc, nil
 }
 
 // tokens returns the tokens of a lineage on which the caller may perform op, expired ones included.
-func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) (allowed []grant, err error) {
+func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) ([]grant, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
 	if err := client.Can(ctx, op, ""); err != nil {
 		return nil, err
 	}
+
 	all, err := c.access.listGrants(ctx, kv.Token, district)
-	for _, g := range all {
+	if err != nil {
+		return nil, err
+	}
+
+	var allowed []grant
+	for _, token := range all {
 		needed := op
-		if g.Service != nil { // it is nobody's own
+		if token.Service != nil { // it is no officer's own token
 			needed = auth.OpTokenService
 		}
-		if err := client.Can(ctx, needed, g.Officer); err == nil {
-			allowed = append(allowed, g)
-		} else if !errors.Is(err, engine.ErrDenied) {
+
+		err := client.Can(ctx, needed, token.Officer)
+		if errors.Is(err, engine.ErrDenied) {
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
+		allowed = append(allowed, token)
 	}
-	return allowed, err
+	return allowed, nil
 }
 
 // RevokeToken ends a token at once on every node. A token that the caller may not revoke is
 // ErrNotFound.
 func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
-	grants, err := c.tokens(ctx, auth.OpTokenRevoke, district)
+	tokens, err := c.tokens(ctx, auth.OpTokenRevoke, district)
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
+
+	i := slices.IndexFunc(tokens, func(token grant) bool { return token.id() == id })
 	if i < 0 {
 		return &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
 	}
-	return kv.Token.Delete(ctx, c.access.items, grants[i].district, grants[i].name)
+	return kv.Token.Delete(ctx, c.access.items, tokens[i].district, tokens[i].name)
 }
 
 // NounToken is the Noun of the error for an unknown token.
@@ -170,16 +210,22 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	if err := c.engine.Within(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
 		return view.Invitation{}, err
 	}
-	secret, g, err := c.access.issue(ctx, kv.Invitation, grant{district: district, Officer: officer, By: c.who}, invitationLife)
+
+	invitation := grant{district: district, Officer: officer, By: c.who}
+	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, invitationLife)
 	if err != nil {
 		return view.Invitation{}, err
 	}
-	err = c.access.deleteGrants(ctx, kv.Invitation, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
-	if err != nil {
+
+	isEarlier := func(other *grant) bool { return other.Officer == officer && other.name != invitation.name }
+	if err := c.access.deleteGrants(ctx, kv.Invitation, district, isEarlier); err != nil {
 		return view.Invitation{}, err
 	}
+
 	return view.Invitation{
-		District: district, Officer: officer, Until: g.Expires,
-		Address: strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
+		District: district,
+		Officer:  officer,
+		Until:    invitation.Expires,
+		Address:  strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
 	}, nil
 }

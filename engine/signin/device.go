@@ -27,18 +27,25 @@ func (a *Access) RememberDevice(ctx context.Context, who engine.Identity, device
 	if errors.Is(err, engine.ErrUnauthenticated) { // they have no password to guess
 		return device, nil
 	}
-	if err != nil || acc.markIn(device) != "" {
+	if err != nil {
 		return device, err
 	}
+	if acc.markIn(device) != "" {
+		return device, nil
+	}
+
+	// The new mark comes first, so that the oldest is dropped if there are too many.
 	marks := append([]string{acc.mark(rand.Text())}, marksOf(device)...)
 	return strings.Join(marks[:min(len(marks), maxMarks)], "."), nil
 }
 
+// marksOf splits what a browser keeps into at most maxMarks marks.
 func marksOf(device string) []string {
 	marks := strings.FieldsFunc(device, func(r rune) bool { return r == '.' })
 	return marks[:min(len(marks), maxMarks)]
 }
 
+// mark returns a random text followed by its HMAC under the account's salt.
 func (acc *account) mark(random string) string {
 	mac := hmac.New(sha256.New, acc.Salt)
 	mac.Write([]byte(random))
@@ -52,6 +59,8 @@ func (acc *account) markIn(device string) string {
 		random, _, _ := strings.Cut(mark, "~")
 		return hmac.Equal([]byte(mark), []byte(acc.mark(random)))
 	})
+
+	// The dummy account of an unknown login has no salt, so anybody could compute its marks.
 	if i < 0 || acc.Salt == nil {
 		return ""
 	}

@@ -38,8 +38,13 @@ type grant struct {
 	// Service is set, in place of Officer, for the token of a service.
 	Service *view.Service `json:"service,omitempty"`
 
+	// district and name are the key of the stored item. The name of a token, a session or an
+	// invitation is the hash of its secret.
 	district, name string
 }
+
+// id returns the start of the grant's name, by which lists and the register refer to it.
+func (g *grant) id() string { return g.name[:idLength] }
 
 // identity returns as whom a grant lets somebody in.
 func (g *grant) identity() engine.Identity {
@@ -57,79 +62,103 @@ func (g *grant) hasHolder(roster Roster) bool {
 
 // listGrants returns the grants of a table in the lineage of a district, including expired ones.
 func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
-	districts, err := a.lineageDistricts(ctx, district)
+	lineage, err := a.lineageDistricts(ctx, district)
 	if err != nil {
 		return nil, err
 	}
+
 	var all []grant
-	for _, d := range districts {
-		stored, err := kv.All[grant](ctx, a.items, table, d)
+	for _, member := range lineage {
+		stored, err := kv.All[grant](ctx, a.items, table, member)
 		if err != nil {
 			return nil, explainUnreadable(err)
 		}
 		for _, item := range stored {
-			item.Value.district, item.Value.name = item.District, item.Name
-			all = append(all, item.Value)
+			g := item.Value
+			g.district = item.District
+			g.name = item.Name
+			all = append(all, g)
 		}
 	}
 	return all, nil
 }
 
-// issue stores g under the hash of a new secret, and returns the secret. A grant for a district that was continued
-// goes to the continuing one. issue also deletes the lineage's expired grants in that table. The register records a
-// token or an invitation first.
-func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.Duration) (secret string, _ grant, err error) {
+// issue stores g under the hash of a new secret, and returns the secret and the grant as it was stored. A grant for a
+// district that was continued goes to the continuing one. issue also deletes the lineage's expired grants in that
+// table. The register records a token or an invitation first.
+func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.Duration) (string, grant, error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
 	return a.issueWith(ctx, table, g, life, random)
 }
 
 // issueWith is issue with the random part of the secret.
-func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life time.Duration, random [32]byte) (secret string, _ grant, err error) {
-	districts, err := a.lineageDistricts(ctx, g.district)
+func (a *Access) issueWith(
+	ctx context.Context, table kv.Table, issued grant, life time.Duration, random [32]byte,
+) (secret string, _ grant, err error) {
+	lineage, err := a.lineageDistricts(ctx, issued.district)
 	if err != nil {
-		return "", g, err
+		return "", issued, err
 	}
-	g.district = districts[0]
-	district, officer := g.district, g.Officer
+	district := lineage[0]
+	issued.district = district
+
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return "", g, err
+		return "", issued, err
 	}
 	roster, err := a.roster(ctx, district)
 	if err != nil {
-		return "", g, err
+		return "", issued, err
 	}
-	if g.Service == nil && !roster.HasServedSince(officer, now) {
+	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
-		return "", g, &engine.Error{
+		return "", issued, &engine.Error{
 			Kind:    engine.ErrNotFound,
-			Message: i18n.T("«%s» has no post in %s", officer, title),
+			Message: i18n.T("«%s» has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
 		}
 	}
+
 	secret = secretOf(table, district, random)
-	g.name, g.Epoch = hash(secret), roster.Epoch
-	isReset := false
-	if table == kv.Invitation {
-		_, err := a.loadAccount(ctx, g.identity())
-		if isReset = err == nil; !isReset && !errors.Is(err, engine.ErrUnauthenticated) {
-			return "", g, err
+	issued.name = hash(secret)
+	issued.Epoch = roster.Epoch
+
+	// The record comes first, so that no token or invitation works that the register does not show.
+	if table != kv.Session {
+		if err := a.recordGrant(ctx, table, &issued, now.Add(life)); err != nil {
+			return "", issued, err
 		}
 	}
-	if table != kv.Session {
-		err = a.host.RecordCredential(ctx, core.Credential{
-			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
-		})
-	}
+	issued, err = a.saveGrant(ctx, table, issued, life)
 	if err != nil {
-		return "", g, err
+		return "", issued, err
 	}
-	g, err = a.saveGrant(ctx, table, g, life)
-	if err != nil {
-		return "", g, err
+
+	isExpired := func(old *grant) bool { return !issued.Created.Before(old.Expires) }
+	return secret, issued, a.deleteGrants(ctx, table, district, isExpired)
+}
+
+// recordGrant records a token or an invitation in the register of its district. An invitation for an officer who has
+// a password is recorded as a reset.
+func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, until time.Time) error {
+	credential := core.Credential{
+		IsInvitation: table == kv.Invitation,
+		ID:           g.id(),
+		For:          g.identity(),
+		By:           g.By,
+		Until:        until,
 	}
-	return secret, g, a.deleteGrants(ctx, table, district, func(old *grant) bool { return !g.Created.Before(old.Expires) })
+
+	if credential.IsInvitation {
+		switch _, err := a.loadAccount(ctx, g.identity()); {
+		case err == nil:
+			credential.IsReset = true
+		case !errors.Is(err, engine.ErrUnauthenticated):
+			return err
+		}
+	}
+	return a.host.RecordCredential(ctx, credential)
 }
 
 // saveGrant stores g, valid for life from now.
@@ -138,7 +167,9 @@ func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life ti
 	if err != nil {
 		return g, err
 	}
-	g.Created, g.Expires = now, now.Add(life)
+
+	g.Created = now
+	g.Expires = now.Add(life)
 	return g, table.Put(ctx, a.items, g.district, g.name, g)
 }
 
@@ -148,13 +179,15 @@ func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district stri
 	if err != nil {
 		return err
 	}
-	gone := map[string][]string{}
+
+	namesByDistrict := map[string][]string{}
 	for _, g := range all {
 		if match(&g) {
-			gone[g.district] = append(gone[g.district], g.name)
+			namesByDistrict[g.district] = append(namesByDistrict[g.district], g.name)
 		}
 	}
-	for district, names := range gone {
+
+	for district, names := range namesByDistrict {
 		if err := table.Delete(ctx, a.items, district, names...); err != nil {
 			return err
 		}
@@ -168,8 +201,10 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 	if table != kv.Invitation {
 		return district + "." + base64.RawURLEncoding.EncodeToString(random[:])
 	}
+
 	typed := base32.NewEncoding("23456789abcdefghijkmnpqrstuvwxyz").EncodeToString(random[:])
-	return district + "." + strings.Join([]string{typed[:4], typed[4:8], typed[8:12], typed[12:16], typed[16:20]}, "-")
+	groups := []string{typed[:4], typed[4:8], typed[8:12], typed[12:16], typed[16:20]}
+	return district + "." + strings.Join(groups, "-")
 }
 
 // secretPattern matches the results of secretOf.
@@ -183,9 +218,12 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
+
+	// Fail at once if the district's machine is down, instead of waiting for the store's timeouts.
 	if err := a.host.Node.Health.CheckAnswering(district); err != nil {
 		return grant{}, errmap.Wrap(err)
 	}
+
 	g, err := a.loadGrant(ctx, table, district, hash(secret))
 	if err != nil {
 		return grant{}, err
@@ -194,7 +232,10 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 	if err != nil {
 		return grant{}, err
 	}
-	if !g.hasHolder(roster) || g.Epoch != roster.Epoch && table != kv.Token {
+
+	// A restore revives no session or invitation. The epoch of a token is left to checkToken.
+	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
+	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()
 	}
 	return g, nil
@@ -206,7 +247,9 @@ func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name s
 	if err != nil {
 		return grant{}, err
 	}
-	g.district, g.name = district, name
+	g.district = district
+	g.name = name
+
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return grant{}, err
@@ -218,15 +261,20 @@ func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name s
 }
 
 // load returns the value of an item, or ErrUnauthenticated if it is missing.
-func load[T any](ctx context.Context, a *Access, table kv.Table, district, name string) (v T, err error) {
-	value, err := table.Bytes(ctx, a.items, district, name)
-	if value == nil {
-		return v, cmp.Or(err, errUnauthenticated())
+func load[T any](ctx context.Context, a *Access, table kv.Table, district, name string) (T, error) {
+	var zero T
+	stored, err := table.Bytes(ctx, a.items, district, name)
+	if err != nil {
+		return zero, err
 	}
-	item := table.Item("", value) // without the name, which an error must not reveal
+	if stored == nil {
+		return zero, errUnauthenticated()
+	}
+
+	item := table.Item("", stored) // without the name, which an error must not reveal
 	item.District = district
-	v, err = kv.Decode[T](item)
-	return v, explainUnreadable(err)
+	value, err := kv.Decode[T](item)
+	return value, explainUnreadable(err)
 }
 
 func hash(secret string) string {
@@ -251,7 +299,7 @@ func explainUnreadable(err error) error {
 // AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. Each
 // call postpones the idle timeout.
 func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine.Identity, error) {
-	who, seen, err := a.loadSession(ctx, secret)
+	who, activity, err := a.loadSession(ctx, secret)
 	if err != nil {
 		return engine.Identity{}, err
 	}
@@ -259,19 +307,27 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine
 	if err != nil {
 		return engine.Identity{}, err
 	}
-	if now.Sub(seen.Created) > a.config.Idle/8 {
-		// avoid a write on every request
-		// Activity is a separate item, so that a write racing with a sign-out cannot revive the session.
-		brief, cancel := context.WithTimeout(ctx, activityTimeout)
-		defer cancel()
-		if _, err = a.saveGrant(brief, kv.Seen, seen, a.config.Idle); errors.Is(err, engine.ErrUnavailable) {
-			err = nil // pages can be read while nothing can be written; the next request tries again
+
+	// Recent activity is not recorded again, which avoids a write on every request.
+	if now.Sub(activity.Created) > a.config.Idle/8 {
+		if err := a.recordActivity(ctx, activity); err != nil {
+			return engine.Identity{}, err
 		}
 	}
-	if err != nil {
-		return engine.Identity{}, err
-	}
 	return who, nil
+}
+
+// recordActivity postpones the idle timeout of a session. Its activity is an item of its own, so that a write racing
+// with a sign-out cannot revive the session.
+func (a *Access) recordActivity(ctx context.Context, activity grant) error {
+	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
+	defer cancel()
+
+	_, err := a.saveGrant(ctx, kv.Seen, activity, a.config.Idle)
+	if errors.Is(err, engine.ErrUnavailable) {
+		return nil // pages can be read while nothing can be written; the next request tries again
+	}
+	return err
 }
 
 // activityTimeout is how long a request waits for the record of its session's activity.
@@ -285,19 +341,23 @@ func (a *Access) PeekSession(ctx context.Context, secret string) (engine.Identit
 }
 
 // loadSession returns the officer of a live session, and its last activity.
-func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, seen grant, err error) {
-	g, err := a.authenticate(ctx, kv.Session, secret)
+func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, activity grant, err error) {
+	session, err := a.authenticate(ctx, kv.Session, secret)
 	if err != nil {
-		return who, seen, err
+		return engine.Identity{}, grant{}, err
 	}
-	seen, err = a.loadGrant(ctx, kv.Seen, g.district, g.name)
+
+	// The activity is stored under the session's name, and expires with the idle timeout.
+	activity, err = a.loadGrant(ctx, kv.Seen, session.district, session.name)
 	if err != nil {
-		return who, seen, err
+		return engine.Identity{}, grant{}, err
 	}
-	if err := a.checkFactor(ctx, &g); err != nil {
-		return who, seen, err
+	if err := a.checkFactor(ctx, &session); err != nil {
+		return engine.Identity{}, grant{}, err
 	}
-	return engine.Identity{District: g.district, Officer: g.Officer, Channel: auth.SignedIn}, seen, nil
+
+	who = engine.Identity{District: session.district, Officer: session.Officer, Channel: auth.SignedIn}
+	return who, activity, nil
 }
 
 // checkFactor returns ErrUnauthenticated for a grant that a password alone has earned, if its
@@ -306,81 +366,98 @@ func (a *Access) checkFactor(ctx context.Context, g *grant) error {
 	if !g.PasswordOnly {
 		return nil
 	}
-	needs, err := a.needsFactor(ctx, engine.Identity{District: g.district, Officer: g.Officer})
-	if err == nil && needs {
+
+	needsFactor, err := a.needsFactor(ctx, engine.Identity{District: g.district, Officer: g.Officer})
+	if err != nil {
+		return err
+	}
+	if needsFactor {
 		return errUnauthenticated()
 	}
-	return err
+	return nil
 }
 
 // StartSession starts a session without checking credentials, and returns the secret for its
 // cookie. It is for officers whom an identity provider has authenticated, and for the demo.
-func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who engine.Identity, err error) {
-	return a.startSession(ctx, district, officer, false)
+func (a *Access) StartSession(
+	ctx context.Context, district, officer string,
+) (secret string, who engine.Identity, err error) {
+	return a.startSession(ctx, grant{district: district, Officer: officer})
 }
 
-func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who engine.Identity, err error) {
-	secret, g, err := a.issue(ctx, kv.Session, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
+// startSession stores a session and its first activity, and returns the secret for its cookie.
+func (a *Access) startSession(ctx context.Context, session grant) (secret string, who engine.Identity, err error) {
+	secret, issued, err := a.issue(ctx, kv.Session, session, a.config.Session)
 	if err != nil {
-		return "", who, err
+		return "", engine.Identity{}, err
 	}
-	_, err = a.saveGrant(ctx, kv.Seen, g, a.config.Idle)
-	if err != nil {
-		return "", who, err
+	if _, err := a.saveGrant(ctx, kv.Seen, issued, a.config.Idle); err != nil {
+		return "", engine.Identity{}, err
 	}
-	err = a.deleteGrants(ctx, kv.Seen, district, func(old *grant) bool { return g.Created.After(old.Expires) })
-	if err != nil {
-		return "", who, err
+
+	// issue has deleted the expired sessions, but not the expired activity and used codes.
+	isExpired := func(old *grant) bool { return issued.Created.After(old.Expires) }
+	if err := a.deleteGrants(ctx, kv.Seen, session.district, isExpired); err != nil {
+		return "", engine.Identity{}, err
 	}
-	return secret, engine.Identity{District: g.district, Officer: officer, Channel: auth.SignedIn}, nil
+	return secret, engine.Identity{District: issued.district, Officer: issued.Officer, Channel: auth.SignedIn}, nil
 }
 
 // SignOut ends a session. It is not an error if the session has already ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
-	g, err := a.authenticate(ctx, kv.Session, secret)
+	session, err := a.authenticate(ctx, kv.Session, secret)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return a.deleteGrants(ctx, kv.Session, g.district, func(old *grant) bool { return old.name == g.name })
+	return a.deleteGrants(ctx, kv.Session, session.district, func(g *grant) bool { return g.name == session.name })
 }
 
 // AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated or
 // [ErrUnapproved]. For a service, the caller adds whom it acts for; the engine checks whether it may.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
-	g, err := a.authenticate(ctx, kv.Token, secret)
+	token, err := a.authenticate(ctx, kv.Token, secret)
 	if err != nil {
 		return engine.Identity{}, err
 	}
-	if err := a.checkToken(ctx, &g); err != nil {
+	if err := a.checkToken(ctx, &token); err != nil {
 		return engine.Identity{}, err
 	}
-	who := g.identity()
+
+	who := token.identity()
 	who.Channel = auth.WithToken
 	return who, nil
 }
 
 // checkToken returns ErrUnauthenticated if whoever made a token could not make it today, or if its district has left.
 // Otherwise it returns ErrUnapproved while the district awaits approval.
-func (a *Access) checkToken(ctx context.Context, g *grant) error {
-	state, err := a.host.Districts.Register(ctx, g.district)
-	switch {
-	case err != nil:
-	case !state.KeepsTokens(g.Epoch):
-		err = errUnauthenticated()
-	case g.Service != nil:
-		err = a.checkIssuer(ctx, g)
-	default:
-		err = a.checkFactor(ctx, g)
-	}
-	if err != nil || !state.AwaitsApproval() {
+func (a *Access) checkToken(ctx context.Context, token *grant) error {
+	state, err := a.host.Districts.Register(ctx, token.district)
+	if err != nil {
 		return err
 	}
-	return &engine.Error{
-		Kind:    ErrUnapproved,
-		Message: i18n.T("the database was restored or moved, and no administrator has approved it yet"),
-		Hint:    i18n.T("keep the token, and try again later"),
+	if !state.KeepsTokens(token.Epoch) {
+		return errUnauthenticated()
 	}
+
+	if token.Service != nil {
+		err = a.checkIssuer(ctx, token)
+	} else {
+		err = a.checkFactor(ctx, token)
+	}
+	if err != nil {
+		return err
+	}
+
+	// This comes last, because it tells the program to keep its token.
+	if state.AwaitsApproval() {
+		return &engine.Error{
+			Kind:    ErrUnapproved,
+			Message: i18n.T("the database was restored or moved, and no administrator has approved it yet"),
+			Hint:    i18n.T("keep the token, and try again later"),
+		}
+	}
+	return nil
 }

@@ -18,11 +18,15 @@ import (
 // frequent are kinds that are read far more often than written; every writer must name them. On a database server,
 // Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
 func newCachedItems(host *core.Engine, frequent ...string) store.Items {
-	n := &cachedItems{store: host.Store, cacheTTL: directory.CacheTTL(host.Node.Store), copies: map[itemKey]itemCopy{}}
-	if n.cacheTTL > 0 {
-		n.frequent = frequent
+	cache := &cachedItems{
+		store:    host.Store,
+		cacheTTL: directory.CacheTTL(host.Node.Store),
+		copies:   map[itemKey]itemCopy{},
 	}
-	return n
+	if cache.cacheTTL > 0 {
+		cache.frequent = frequent
+	}
+	return cache
 }
 
 type cachedItems struct {
@@ -45,41 +49,50 @@ type itemCopy struct {
 // maxItemCopies is the number of copies at which all are dropped.
 const maxItemCopies = 4096
 
-func (n *cachedItems) PutItems(ctx context.Context, district string, all []store.Item) error {
-	err := n.store.PutItems(ctx, district, all)
-	if slices.ContainsFunc(all, func(item store.Item) bool { return slices.Contains(n.frequent, item.Kind) }) {
-		time.Sleep(n.cacheTTL)
+func (c *cachedItems) PutItems(ctx context.Context, district string, items []store.Item) error {
+	err := c.store.PutItems(ctx, district, items)
+
+	// Wait until every engine's copy of the old value has expired. A write that reports an
+	// error may have been stored all the same.
+	isCached := func(item store.Item) bool { return slices.Contains(c.frequent, item.Kind) }
+	if slices.ContainsFunc(items, isCached) {
+		time.Sleep(c.cacheTTL)
 	}
 	return errmap.Wrap(err)
 }
 
-func (n *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
-	if !slices.Contains(n.frequent, kind) {
-		value, err := n.store.Item(ctx, kind, district, name)
+func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
+	if !slices.Contains(c.frequent, kind) {
+		value, err := c.store.Item(ctx, kind, district, name)
 		return value, errmap.Wrap(err)
 	}
-	k := itemKey{kind, district, name}
-	n.mu.Lock()
-	known, ok := n.copies[k]
-	n.mu.Unlock()
-	if ok && time.Since(known.readAt) < n.cacheTTL {
+
+	key := itemKey{kind, district, name}
+	c.mu.Lock()
+	known, ok := c.copies[key]
+	c.mu.Unlock()
+	if ok && time.Since(known.readAt) < c.cacheTTL {
 		return bytes.Clone(known.value), nil
 	}
+
+	// The copy ages from before the read. Otherwise a slow read could keep an old value
+	// beyond the time that PutItems waits.
 	began := time.Now()
-	value, err := n.store.Item(ctx, kind, district, name)
+	value, err := c.store.Item(ctx, kind, district, name)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if len(n.copies) == maxItemCopies {
-		clear(n.copies)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.copies) == maxItemCopies {
+		clear(c.copies)
 	}
-	n.copies[k] = itemCopy{bytes.Clone(value), began}
+	c.copies[key] = itemCopy{value: bytes.Clone(value), readAt: began}
 	return value, nil
 }
 
-func (n *cachedItems) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
-	all, err := n.store.Items(ctx, kind, district)
-	return all, errmap.Wrap(err)
+func (c *cachedItems) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	items, err := c.store.Items(ctx, kind, district)
+	return items, errmap.Wrap(err)
 }

@@ -38,9 +38,12 @@ func sourcesOf(in Credentials) []source {
 	if in.Device != "" {
 		return []source{{rate: perDevice, device: in.Device}}
 	}
+
 	from := addressKey(in.Address)
 	return []source{
-		{rate: perLoginAndAddress, login: in.Login, address: from}, {rate: perAddress, address: from}, {rate: perLogin, login: in.Login},
+		{rate: perLoginAndAddress, login: in.Login, address: from},
+		{rate: perAddress, address: from},
+		{rate: perLogin, login: in.Login},
 	}
 }
 
@@ -61,11 +64,15 @@ type bucket struct {
 // addressKey returns the key under which failures from an address are counted. For IPv6 it is
 // the /64 network, because one user controls all its addresses.
 func addressKey(from string) string {
-	a, err := netip.ParseAddr(from)
-	if err != nil || !a.Is6() || a.Is4In6() {
+	address, err := netip.ParseAddr(from)
+	if err != nil {
 		return from
 	}
-	network, _ := a.Prefix(64) // cannot fail for IPv6
+	if !address.Is6() || address.Is4In6() {
+		return from
+	}
+
+	network, _ := address.Prefix(64) // cannot fail for IPv6
 	return network.String()
 }
 
@@ -77,9 +84,12 @@ const maxBuckets = 10_000
 func (l *limiter) take(now time.Time, sources []source) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
+	// Dropping a full bucket loses nothing, because a missing one counts as full.
 	if len(l.buckets) > maxBuckets {
 		maps.DeleteFunc(l.buckets, func(s source, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
 	}
+
 	for _, s := range sources {
 		if l.available(s, now) < 1 {
 			return false
@@ -96,12 +106,13 @@ func (l *limiter) refund(now time.Time, sources []source) {
 	l.add(now, sources, 1)
 }
 
+// add adds delta tokens to the bucket of each source, up to its burst. The caller holds l.mu.
 func (l *limiter) add(now time.Time, sources []source, delta float64) {
 	if l.buckets == nil {
 		l.buckets = map[source]bucket{}
 	}
 	for _, s := range sources {
-		l.buckets[s] = bucket{min(s.rate.burst, l.available(s, now)+delta), now}
+		l.buckets[s] = bucket{tokens: min(s.rate.burst, l.available(s, now)+delta), updated: now}
 	}
 }
 
@@ -111,7 +122,9 @@ func (l *limiter) available(s source, now time.Time) float64 {
 	if !ok {
 		return s.rate.burst
 	}
-	return min(s.rate.burst, b.tokens+float64(now.Sub(b.updated))/float64(s.rate.interval))
+
+	refilled := float64(now.Sub(b.updated)) / float64(s.rate.interval)
+	return min(s.rate.burst, b.tokens+refilled)
 }
 
 // With the right password, freeCodes wrong codes are allowed. Each further code is checked only
@@ -134,13 +147,16 @@ type wrongCodes struct {
 func (l *limiter) takeCode(now time.Time, s codeSource) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	wrong := l.codes[s]
 	if now.Before(wrong.next) {
 		return false
 	}
-	if wrong.count++; wrong.count > freeCodes {
+	wrong.count++
+	if wrong.count > freeCodes {
 		wrong.next = now.Add(backoff.Delay(factorStep, maxCodeDelay, wrong.count-freeCodes))
 	}
+
 	if l.codes == nil {
 		l.codes = map[codeSource]wrongCodes{}
 	}

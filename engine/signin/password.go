@@ -51,12 +51,18 @@ func (a *Access) PasswordInfo(ctx context.Context, who engine.Identity) (Passwor
 
 // loadAccount returns an officer's account. It returns ErrUnauthenticated if they have none, or
 // have been without a post since they set the password: their id may now be someone else's.
-func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (acc account, err error) {
-	if acc, err = load[account](ctx, a, kv.Account, who.District, who.Officer); err != nil {
+func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (account, error) {
+	acc, err := load[account](ctx, a, kv.Account, who.District, who.Officer)
+	if err != nil {
 		return account{}, err
 	}
-	if serving, err := a.hasServedSince(ctx, who.District, who.Officer, acc.Since); !serving {
-		return account{}, cmp.Or(err, errUnauthenticated())
+
+	hasServed, err := a.hasServedSince(ctx, who.District, who.Officer, acc.Since)
+	if err != nil {
+		return account{}, err
+	}
+	if !hasServed {
+		return account{}, errUnauthenticated()
 	}
 	return acc, nil
 }
@@ -64,13 +70,16 @@ func (a *Access) loadAccount(ctx context.Context, who engine.Identity) (acc acco
 // cost is OWASP's recommendation for argon2id, in the variant with 19 MiB of memory.
 var cost = account{Passes: 2, Memory: 19 * 1024}
 
-// deriveKey hashes a password with the salt and cost of c. It normalises the password to NFC
+// deriveKey hashes a password with the salt and cost of acc. It normalises the password to NFC
 // first, because keyboards differ.
-func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]byte, error) {
+func (a *Access) deriveKey(ctx context.Context, acc *account, password string) ([]byte, error) {
+	const threads, keyLength = 1, 32
+
 	select {
 	case a.hashSlots <- struct{}{}: // many sign-ins at once cost time, not memory
 		defer func() { <-a.hashSlots }()
-		return argon2.IDKey([]byte(norm.NFC.String(password)), c.Salt, c.Passes, c.Memory, 1, 32), nil
+		normalised := []byte(norm.NFC.String(password))
+		return argon2.IDKey(normalised, acc.Salt, acc.Passes, acc.Memory, threads, keyLength), nil
 	case <-ctx.Done():
 		return nil, &engine.Error{
 			Kind:    engine.ErrUnavailable,
@@ -106,116 +115,160 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 // StartPasswordSession is [Access.StartSession] for an officer who has just set or proven
 // their password. Without a second factor, the session ends as soon as their post requires
 // one.
-func (a *Access) StartPasswordSession(ctx context.Context, who engine.Identity) (secret string, _ engine.Identity, err error) {
+func (a *Access) StartPasswordSession(
+	ctx context.Context, who engine.Identity,
+) (secret string, _ engine.Identity, err error) {
 	acc, err := a.loadAccount(ctx, who)
 	if err != nil {
 		return "", engine.Identity{}, err
 	}
-	return a.startSession(ctx, who.District, who.Officer, acc.Factor == nil)
+	return a.startSession(ctx, grant{district: who.District, Officer: who.Officer, PasswordOnly: acc.Factor == nil})
 }
 
-// verify is checkCredentials with rate limiting. It logs each failure, but never the login that was
-// typed, which may be a password in the wrong field.
-func (a *Access) verify(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
+// maxLoginBytes is the length above which a login is taken to be nobody's.
+const maxLoginBytes = 200
+
+// verify finds the account of a login, and calls checkCredentials within the rate limits. It logs each failure.
+// An unknown login takes the same path as a known one, so that neither the time nor the limits tell them apart.
+func (a *Access) verify(ctx context.Context, in Credentials) (engine.Identity, account, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return who, acc, err
-	}
-	if len(in.Login) > 200 || len(in.Password) > maxPasswordBytes {
-		in.Login, in.Password = "", "" // nobody has them
-	}
-	if who, acc, err = a.findAccount(ctx, in); err != nil {
 		return engine.Identity{}, account{}, err
 	}
-	in.Device = acc.markIn(in.Device)
-	sources, failure := sourcesOf(in), "too many attempts"
-	if !a.limiter.take(now, sources) {
-		err = errTooManyAttempts()
-	} else if failure, err = a.checkCredentials(ctx, who, &acc, in, now); failure == "" {
-		a.limiter.refund(now, sources)
-		return who, acc, err
-	} else {
-		err = errBadCredentials()
+
+	// Nobody has such credentials. The attempt goes on, and fails like that of any unknown login.
+	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
+		in.Login = ""
+		in.Password = ""
 	}
-	attrs := []any{"reason", failure, "address", in.Address}
+	who, acc, err := a.findAccount(ctx, in)
+	if err != nil {
+		return engine.Identity{}, account{}, err
+	}
+
+	// A browser is limited by itself only if it has this account's mark.
+	in.Device = acc.markIn(in.Device)
+	sources := sourcesOf(in)
+	if !a.limiter.take(now, sources) {
+		a.logFailedSignIn(ctx, "too many attempts", in.Address, who)
+		return engine.Identity{}, account{}, errTooManyAttempts()
+	}
+
+	failure, err := a.checkCredentials(ctx, who, &acc, in, now)
+	if failure != "" {
+		a.logFailedSignIn(ctx, failure, in.Address, who)
+		return engine.Identity{}, account{}, errBadCredentials()
+	}
+
+	// No wrong guess was found, so the attempt does not count, even if it ends in an error.
+	a.limiter.refund(now, sources)
+	return who, acc, err
+}
+
+// logFailedSignIn logs a failure with its officer, if the login has one. It never logs the login that was typed, which
+// may be a password in the wrong field.
+func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, who engine.Identity) {
+	attrs := []any{"reason", reason, "address", address}
 	if who.Officer != "" {
 		attrs = append(attrs, "who", who.District+"/"+who.Officer)
 	}
 	a.config.Log.WarnContext(ctx, "a sign-in failed", attrs...)
-	return engine.Identity{}, account{}, err
 }
 
 // findAccount returns the officer with a login, or the zero Identity, and their account. Without an
-// account it returns one that no password fits, but that takes as long to try.
-func (a *Access) findAccount(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
-	who, err = a.findByLogin(ctx, in.District, in.Login, true)
+// account it returns a dummy that no password fits, but that takes as long to try.
+func (a *Access) findAccount(ctx context.Context, in Credentials) (engine.Identity, account, error) {
+	dummy := cost // it has no key
+
+	who, err := a.findByLogin(ctx, in.District, in.Login, true)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return who, cost, nil
+		return who, dummy, nil
 	}
 	if err != nil {
 		return who, account{}, err
 	}
-	acc, err = a.loadAccount(ctx, who)
+
+	acc, err := a.loadAccount(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
-		return who, cost, nil
+		return who, dummy, nil
 	}
 	return who, acc, err
 }
 
-// checkCredentials returns what is wrong with a password and a code, for the log, or "".
-func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
+// checkCredentials returns what is wrong with a password and a code, for the log, or "". An error never comes with a
+// failure: either the check could not be made, or the password is right but a required second factor is not set up.
+func (a *Access) checkCredentials(
+	ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time,
+) (failure string, err error) {
 	key, err := a.deriveKey(ctx, acc, in.Password)
-	switch {
-	case err != nil:
-		return "", err
-	case !hmac.Equal(key, acc.Key):
-		return "wrong login or password", nil
-	case acc.Factor != nil:
-		return a.checkCode(ctx, who, acc, in, now)
-	}
-	needs, err := a.needsFactor(ctx, who)
 	if err != nil {
 		return "", err
 	}
-	if needs {
-		err = &engine.Error{
+	if !hmac.Equal(key, acc.Key) {
+		return "wrong login or password", nil
+	}
+
+	if acc.Factor != nil {
+		return a.checkCode(ctx, who, acc, in, now)
+	}
+
+	needsFactor, err := a.needsFactor(ctx, who)
+	if err != nil {
+		return "", err
+	}
+	if needsFactor {
+		return "", &engine.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("this post requires an authenticator code, but no authenticator has been set up"),
 			Hint:    i18n.T("ask an administrator for a new link to set a password"),
 		}
 	}
-	return "", err
+	return "", nil
 }
 
 // checkCode is checkCredentials once the password is right.
-func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
+func (a *Access) checkCode(
+	ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time,
+) (failure string, err error) {
+	// While the system clock is not trusted, now stands still, and no delay would end by it.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return "", err
 	}
-	source := codeSource{string(acc.Salt), in.Device}
-	clock := now
-	if untrusted != nil { // the trusted time stands still, so no delay would end
-		clock = untrusted.Seen
+	systemTime := now
+	if untrusted != nil {
+		systemTime = untrusted.Seen
 	}
-	if !a.limiter.takeCode(clock, source) {
+
+	source := codeSource{salt: string(acc.Salt), device: in.Device}
+	if !a.limiter.takeCode(systemTime, source) {
 		return "right password, too soon after wrong codes", nil
 	}
+
 	step := a.matchCode(acc.Factor, in.Code, now)
-	if step == 0 { // if a doubted clock is right, an administrator must sign in to say so
-		step = matchStep(acc.Factor, in.Code, clock)
+	if step == 0 {
+		// An untrusted clock may be right, and then an administrator must be able to sign in to confirm it.
+		step = matchStep(acc.Factor, in.Code, systemTime)
 	}
 	if step == 0 {
 		return "right password, wrong code", nil
 	}
-	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.loadGrant(ctx, kv.Seen, who.District, used.name); err == nil {
+
+	// A used code is refused. It is remembered for four steps, because matchStep accepts it during three.
+	usedCode := grant{
+		Officer:  who.Officer,
+		district: who.District,
+		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
+	}
+	switch _, err := a.loadGrant(ctx, kv.Seen, who.District, usedCode.name); {
+	case err == nil:
 		return "right password, used code", nil
-	} else if !errors.Is(err, engine.ErrUnauthenticated) {
+	case !errors.Is(err, engine.ErrUnauthenticated):
 		return "", err
 	}
+
 	a.limiter.resetCodes(source)
-	_, err = a.saveGrant(ctx, kv.Seen, used, 4*factorStep)
+	_, err = a.saveGrant(ctx, kv.Seen, usedCode, 4*factorStep)
 	return "", err
 }
 
@@ -259,29 +312,48 @@ type Invitation struct {
 // Each visitor is offered a second factor of their own. seed is the Seed that this visitor got
 // before, or "" for a new one.
 func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitation, error) {
-	g, err := a.authenticate(ctx, kv.Invitation, secret)
+	stored, err := a.authenticate(ctx, kv.Invitation, secret)
 	if err != nil {
 		return Invitation{}, err
 	}
-	if districts, err := a.lineageDistricts(ctx, g.district); err != nil || districts[0] != g.district {
-		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
+
+	// A password in a district that another has continued since would not sign anybody in.
+	lineage, err := a.lineageDistricts(ctx, stored.district)
+	if err != nil {
+		return Invitation{}, err
 	}
-	if g.By.Officer != "" {
-		err := a.engine.As(g.By).Within(g.district).Can(ctx, auth.OpPasswordReset, g.Officer)
+	if lineage[0] != stored.district {
+		return Invitation{}, errUnauthenticated()
+	}
+
+	if stored.By.Officer != "" { // the operator needs no right
+		err := a.engine.As(stored.By).Within(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
 		if errors.Is(err, engine.ErrDenied) {
-			err = errUnauthenticated()
+			return Invitation{}, errUnauthenticated()
 		}
 		if err != nil {
 			return Invitation{}, err
 		}
 	}
-	who := engine.Identity{District: g.district, Officer: g.Officer}
-	needed, err := a.needsFactor(ctx, who)
+
+	who := engine.Identity{District: stored.district, Officer: stored.Officer}
+	needsFactor, err := a.needsFactor(ctx, who)
+	if err != nil {
+		return Invitation{}, err
+	}
+
 	if len(seed) != hex.EncodedLen(factorLength) {
 		seed = newSeed()
 	}
 	factor := deriveFactor(seed, secret)
-	return Invitation{Identity: who, FactorURL: factorURL(factor, who), NeedsFactor: needed, Seed: seed, factor: factor, by: g.By}, err
+	return Invitation{
+		Identity:    who,
+		FactorURL:   factorURL(factor, who),
+		NeedsFactor: needsFactor,
+		Seed:        seed,
+		factor:      factor,
+		by:          stored.By,
+	}, nil
 }
 
 // SetPassword redeems an invitation. A code also sets up the second factor that
@@ -290,7 +362,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 // their tokens end, because whoever knew it may have created them. A weak password or a wrong
 // code returns ErrInvalid and leaves the invitation valid.
 func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (engine.Identity, error) {
-	in, err := a.Invitation(ctx, secret, seed)
+	invitation, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
 		return engine.Identity{}, err
 	}
@@ -301,39 +373,54 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err := checkStrength(password); err != nil {
 		return engine.Identity{}, err
 	}
-	var factor []byte
-	if code != "" || in.NeedsFactor {
-		factor = in.factor
-		if a.matchCode(factor, code, now) == 0 {
+
+	// The code proves that the officer's app has the secret of the second factor.
+	acc := account{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
+	if code != "" || invitation.NeedsFactor {
+		if a.matchCode(invitation.factor, code, now) == 0 {
 			return engine.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
 				Message: i18n.T("the code is wrong"),
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}
+		acc.Factor = invitation.factor
 	}
-	had, err := a.hadPassword(ctx, in.Identity)
+
+	who := invitation.Identity
+	hadPassword, err := a.hadPassword(ctx, who)
 	if err != nil {
 		return engine.Identity{}, err
 	}
-	err = a.deleteGrants(ctx, kv.Token, in.District, func(g *grant) bool {
-		return g.Officer == in.Officer && (had || g.district != in.District)
-	})
-	if err != nil {
+	mustEnd := func(token *grant) bool {
+		isFromBeforeMerger := token.district != who.District
+		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
+	}
+	if err := a.deleteGrants(ctx, kv.Token, who.District, mustEnd); err != nil {
 		return engine.Identity{}, err
 	}
-	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
+
+	return who, a.saveAccount(ctx, who, password, acc)
 }
 
 // hadPassword reports whether an officer has set a password in any district of their lineage.
 func (a *Access) hadPassword(ctx context.Context, who engine.Identity) (bool, error) {
-	districts, err := a.lineageDistricts(ctx, who.District)
-	for _, d := range districts {
-		if _, err := load[account](ctx, a, kv.Account, d, who.Officer); !errors.Is(err, engine.ErrUnauthenticated) {
-			return err == nil, err
-		}
+	lineage, err := a.lineageDistricts(ctx, who.District)
+	if err != nil {
+		return false, err
 	}
-	return false, err
+
+	for _, district := range lineage {
+		_, err := load[account](ctx, a, kv.Account, district, who.Officer)
+		if errors.Is(err, engine.ErrUnauthenticated) {
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		return true, nil
+	}
+	return false, nil
 }
 
 // ChangePassword sets a new password for an officer who proves the current one, and their
@@ -353,11 +440,13 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 			Message: i18n.T("the new password must differ from the current one"),
 		}
 	}
-	districts, err := a.lineageDistricts(ctx, who.District)
+
+	// A session outlives a merger, but a password does not follow it to the continuing district.
+	lineage, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
 		return err
 	}
-	who.District = districts[0]
+	who.District = lineage[0]
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
@@ -365,13 +454,15 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 			Hint:    i18n.T("ask an administrator for a link to set one"),
 		}
 	}
+
+	// The current password is verified as in a sign-in, so that guesses count against the same limits.
 	roster, err := a.roster(ctx, who.District)
 	if err != nil {
 		return err
 	}
 	in.District = who.District
 	in.Login = cmp.Or(roster.People[who.Officer].Login, who.Officer)
-	_, acc, err := a.verify(ctx, in)
+	_, current, err := a.verify(ctx, in)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
@@ -381,31 +472,36 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if err != nil {
 		return err
 	}
+
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return err
 	}
-	return a.saveAccount(ctx, who, password, account{Factor: acc.Factor, PasswordInfo: PasswordInfo{Since: now}})
+	return a.saveAccount(ctx, who, password, account{Factor: current.Factor, PasswordInfo: PasswordInfo{Since: now}})
 }
 
 // saveAccount hashes the password into acc and stores it. It ends the officer's invitations
 // and sessions.
-func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password string, acc account) (err error) {
+func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password string, acc account) error {
 	acc.Passes = cost.Passes
 	acc.Memory = cost.Memory
 	acc.Salt = make([]byte, 16)
 	rand.Read(acc.Salt) // never fails
-	if acc.Key, err = a.deriveKey(ctx, &acc, password); err != nil {
+
+	key, err := a.deriveKey(ctx, &acc, password)
+	if err != nil {
 		return err
 	}
-	theirs := func(g *grant) bool { return g.Officer == who.Officer }
-	if err := a.deleteGrants(ctx, kv.Invitation, who.District, theirs); err != nil {
+	acc.Key = key
+
+	isTheirs := func(g *grant) bool { return g.Officer == who.Officer }
+	if err := a.deleteGrants(ctx, kv.Invitation, who.District, isTheirs); err != nil {
 		return err
 	}
 	if err := kv.Account.Put(ctx, a.items, who.District, who.Officer, acc); err != nil {
 		return err
 	}
-	return a.deleteGrants(ctx, kv.Session, who.District, theirs)
+	return a.deleteGrants(ctx, kv.Session, who.District, isTheirs)
 }
 
 // The second factor is a TOTP code (RFC 6238), which an authenticator app computes from a
@@ -422,12 +518,14 @@ func codeAt(secret []byte, step int64) string {
 	mac := hmac.New(sha1.New, secret)
 	_ = binary.Write(mac, binary.BigEndian, step) // a hash never fails
 	sum := mac.Sum(nil)
-	at := sum[len(sum)-1] & 0xf
-	n := binary.BigEndian.Uint32(sum[at:]) & 0x7fffffff
-	return fmt.Sprintf("%0*d", factorDigits, n%1_000_000)
+
+	offset := sum[len(sum)-1] & 0xf
+	truncated := binary.BigEndian.Uint32(sum[offset:]) & 0x7fffffff
+	return fmt.Sprintf("%0*d", factorDigits, truncated%1_000_000)
 }
 
-// matchCode is matchStep for the engine's time. A phone knows nothing of a virtual clock, so there the real time counts too.
+// matchCode is matchStep for the engine's time. A phone does not follow a virtual clock, so on one the real time
+// counts too.
 func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
 	step := matchStep(secret, code, now)
 	if step == 0 && a.host.Districts.IsVirtual {
@@ -451,9 +549,17 @@ func matchStep(secret []byte, code string, now time.Time) int64 {
 
 // factorURL returns the otpauth URL that passes the secret to an app, usually as a QR code.
 func factorURL(secret []byte, who engine.Identity) string {
-	u := url.URL{Scheme: "otpauth", Host: "totp", Path: "/motcua:" + who.Officer + "@" + who.District}
-	u.RawQuery = url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {"motcua"}}.Encode()
-	return u.String()
+	query := url.Values{
+		"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)},
+		"issuer": {"motcua"},
+	}
+	link := url.URL{
+		Scheme:   "otpauth",
+		Host:     "totp",
+		Path:     "/motcua:" + who.Officer + "@" + who.District,
+		RawQuery: query.Encode(),
+	}
+	return link.String()
 }
 
 // newSeed returns a random seed for deriveFactor.
@@ -476,9 +582,11 @@ func deriveFactor(seed, invitation string) []byte {
 // auditors and administrators do: the posts that may audit or load a district.
 func (a *Access) needsFactor(ctx context.Context, who engine.Identity) (bool, error) {
 	for _, op := range []auth.Operation{auth.OpAudit, auth.OpDistrictLoad} {
-		if err := a.engine.As(who).Can(ctx, op, ""); !errors.Is(err, engine.ErrDenied) {
-			return true, err
+		err := a.engine.As(who).Can(ctx, op, "")
+		if errors.Is(err, engine.ErrDenied) {
+			continue
 		}
+		return true, err // in doubt, a second factor is required
 	}
 	return false, nil
 }

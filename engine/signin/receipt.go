@@ -13,28 +13,41 @@ import (
 // Receipt is [engine.Engine.Receipt] for the public: it limits the failed attempts for each
 // number, and for each address from which they come.
 func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i18n.Lang) (view.Progress, error) {
-	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Receipt(ctx, number, code, lang) })
+	return a.withReceipt(ctx, number, from, func() (view.Progress, error) {
+		return a.engine.Receipt(ctx, number, code, lang)
+	})
 }
 
 // Supply is [engine.Engine.Supply] for the public. Its failed attempts count with those of [Access.Receipt].
-func (a *Access) Supply(ctx context.Context, number, code, base, from string, files iter.Seq2[engine.Upload, error], lang i18n.Lang) (view.Progress, error) {
-	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Supply(ctx, number, code, base, files, lang) })
+func (a *Access) Supply(
+	ctx context.Context, number, code, base, from string, files iter.Seq2[engine.Upload, error], lang i18n.Lang,
+) (view.Progress, error) {
+	return a.withReceipt(ctx, number, from, func() (view.Progress, error) {
+		return a.engine.Supply(ctx, number, code, base, files, lang)
+	})
 }
 
-// withReceipt makes an attempt with a receipt, unless too many have failed.
-func (a *Access) withReceipt(ctx context.Context, number, from string, attempt func() (view.Progress, error)) (doc view.Progress, err error) {
+// withReceipt makes an attempt with a receipt, unless too many have failed for that case number or from that
+// address. Only ErrUnauthenticated counts as a failure.
+func (a *Access) withReceipt(
+	ctx context.Context, number, from string, attempt func() (view.Progress, error),
+) (view.Progress, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return doc, err
+		return view.Progress{}, err
 	}
+
 	sources := []source{
-		{rate: perAddress, address: addressKey(from), isReceipt: true}, {rate: perLogin, login: engine.ReceiptKey(number), isReceipt: true},
+		{rate: perAddress, address: addressKey(from), isReceipt: true},
+		{rate: perLogin, login: engine.ReceiptKey(number), isReceipt: true},
 	}
 	if !a.limiter.take(now, sources) {
-		return doc, errTooManyAttempts()
+		return view.Progress{}, errTooManyAttempts()
 	}
-	if doc, err = attempt(); !errors.Is(err, engine.ErrUnauthenticated) {
+
+	progress, err := attempt()
+	if !errors.Is(err, engine.ErrUnauthenticated) {
 		a.limiter.refund(now, sources)
 	}
-	return doc, err
+	return progress, err
 }

@@ -42,7 +42,7 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 
 // ReadOfficers returns the roster of a district, or of all reachable districts for "". An unknown
 // district has none. For "" it reads every register; [engine.Engine.DistrictTitles] is cheaper.
-func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all Officers, err error) {
+func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Officers, error) {
 	host := core.Unwrap(e)
 	ids := []string{district}
 	if district == "" {
@@ -52,21 +52,33 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (all O
 		}
 		ids = districts.DistrictsOf(lineages)
 	}
-	all = Officers{}
-	for _, name := range ids {
-		state, err := host.Districts.Register(ctx, name)
+
+	all := Officers{}
+	for _, id := range ids {
+		state, err := host.Districts.Register(ctx, id)
 		if errors.Is(err, engine.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
-		names, err := host.Districts.DisplayNames(ctx, name)
+		names, err := host.Districts.DisplayNames(ctx, id)
 		if err != nil {
 			return nil, err
 		}
+
+		// The caller may let somebody in by this roster. If a restore ends their session later
+		// in the same request, their command must fail.
 		host.Node.Registers.PinEpoch(ctx, state)
-		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.LastSignOut().ID, Zone: state.Zone()}
+
+		all[id] = Roster{
+			Title:        names.District,
+			Organisation: state.Timeline.Latest(),
+			People:       names.Officers,
+			Timeline:     state.Timeline,
+			Epoch:        state.LastSignOut().ID,
+			Zone:         state.Zone(),
+		}
 	}
 	return all, nil
 }

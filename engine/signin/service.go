@@ -26,7 +26,9 @@ import (
 // operator may grant ForHeads; for anybody else it is ErrDenied. A name cannot be used by both the operator and an
 // administrator; that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or
 // confidential, an unknown task, or a service that could do nothing.
-func (c *Client) NewServiceToken(ctx context.Context, district string, s auth.Service, life time.Duration) (view.Token, error) {
+func (c *Client) NewServiceToken(
+	ctx context.Context, district string, service auth.Service, life time.Duration,
+) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
@@ -35,108 +37,153 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s auth.Se
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil { // no token makes another
 		return view.Token{}, err
 	}
-	s.Procedures = slices.Compact(slices.Sorted(slices.Values(s.Procedures)))
-	s.Tasks = slices.Compact(slices.Sorted(slices.Values(s.Tasks)))
-	s.ForOfficers = s.ForOfficers || s.ForHeads
-	if err := checkService(ctx, client, &s); err != nil {
+
+	service.Procedures = slices.Compact(slices.Sorted(slices.Values(service.Procedures)))
+	service.Tasks = slices.Compact(slices.Sorted(slices.Values(service.Tasks)))
+	service.ForOfficers = service.ForOfficers || service.ForHeads
+	if err := checkService(ctx, client, &service); err != nil {
 		return view.Token{}, err
 	}
-	if s.ForHeads && c.who.Officer != "" { // they would sign as a head, without that head's second factor
+
+	// With such a token, an administrator could sign as a head without that head's second factor.
+	if service.ForHeads && !c.isOperator() {
 		return view.Token{}, &engine.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("an administrator cannot let a service act for heads"),
 			Hint:    i18n.T("ask the server's operator"),
 		}
 	}
-	if err := c.checkName(ctx, district, s.Name); err != nil {
+	if err := c.checkName(ctx, district, service.Name); err != nil {
 		return view.Token{}, err
 	}
-	return c.issueToken(ctx, grant{district: district, Service: (*view.Service)(&s), By: c.who}, life)
+
+	token := grant{district: district, Service: (*view.Service)(&service), By: c.who}
+	return c.issueToken(ctx, token, life)
 }
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
-func checkService(ctx context.Context, client *engine.Client, s *auth.Service) error {
+func checkService(ctx context.Context, client *engine.Client, service *auth.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
 	}
+
 	switch {
-	case !serviceName.MatchString(s.Name):
+	case !serviceName.MatchString(service.Name):
 		return invalid("a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
-	case len(s.Procedures) == 0:
+	case len(service.Procedures) == 0:
 		return invalid("name the procedures that the service deals with")
-	case !s.ForOfficers && !s.ForApplicants && len(s.Tasks) == 0:
+	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
 		return invalid("specify whom the service acts for, or which tasks it does")
 	}
 	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
 		return err
 	}
-	unknown := slices.Clone(s.Tasks)
-	for _, name := range s.Procedures {
-		p, err := client.Procedure(ctx, name, 0)
+
+	// Each task must belong to a state of at least one of the procedures.
+	unknownTasks := slices.Clone(service.Tasks)
+	for _, name := range service.Procedures {
+		proc, err := client.Procedure(ctx, name, 0)
 		switch {
 		case errors.Is(err, engine.ErrNotFound):
 			return invalid("there is no procedure «%s»", name)
 		case err != nil:
 			return err
-		case p.Machine.Confidential:
+		case proc.Machine.Confidential:
 			return invalid("the procedure «%s» is confidential, so it is closed to all services", name)
 		}
-		for i := range p.Machine.States {
-			unknown = slices.DeleteFunc(unknown, func(task string) bool { return task != "" && task == p.Machine.States[i].Task })
+
+		for _, state := range proc.Machine.States {
+			if state.Task != "" {
+				unknownTasks = slices.DeleteFunc(unknownTasks, func(task string) bool { return task == state.Task })
+			}
 		}
 	}
-	if len(unknown) > 0 {
-		return invalid("those procedures have no task «%s»", unknown[0])
+	if len(unknownTasks) > 0 {
+		return invalid("those procedures have no task «%s»", unknownTasks[0])
 	}
 	return nil
 }
 
-// checkName returns ErrConflict unless the caller may use the name of a service. The name gives the cases
-// of that service's applicants. So a name that the operator has ever used is closed to administrators,
-// even if they revoke its token, and the operator must first revoke theirs.
+// checkName returns ErrConflict unless the caller may use the name of a service. The name gives access to the cases
+// of that service's applicants, so the operator and an administrator must not share one.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
-	taken := &engine.Error{Kind: engine.ErrConflict, Hint: i18n.T("choose another name")}
-	if c.who.Officer == "" {
-		all, err := c.access.listGrants(ctx, kv.Token, district)
-		if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == name && g.By.Officer != "" }) {
-			taken.Message = i18n.T("an administrator has issued a token to a service of that name, and it is not revoked")
-			return taken
-		}
+	if c.isOperator() {
+		return c.checkNameForOperator(ctx, district, name)
+	}
+	return c.checkNameForAdministrator(ctx, district, name)
+}
+
+// checkNameForOperator refuses a name under which an administrator has issued a token, until that is revoked.
+func (c *Client) checkNameForOperator(ctx context.Context, district, name string) error {
+	tokens, err := c.access.listGrants(ctx, kv.Token, district)
+	if err != nil {
 		return err
 	}
-	districts, err := c.access.lineageDistricts(ctx, district)
-	for _, d := range districts {
-		history, err := admin.For(c.engine.Within(d)).DistrictHistory(ctx)
+
+	for _, token := range tokens {
+		isByAdministrator := token.By.Officer != ""
+		if isByAdministrator && token.Service != nil && token.Service.Name == name {
+			message := i18n.T("an administrator has issued a token to a service of that name, and it is not revoked")
+			return errServiceNameTaken(message)
+		}
+	}
+	return nil
+}
+
+// checkNameForAdministrator refuses a name that the operator has ever used. It reads the registers and not the stored
+// tokens, because an administrator can revoke the operator's token.
+func (c *Client) checkNameForAdministrator(ctx context.Context, district, name string) error {
+	lineage, err := c.access.lineageDistricts(ctx, district)
+	if err != nil {
+		return err
+	}
+
+	isOperatorsToken := func(change view.RegisterChange) bool {
+		if change.Kind != register.TokenKind || change.By != register.CommandLine {
+			return false
+		}
+		var token struct{ Service view.Service }
+		if err := json.Unmarshal(change.After, &token); err != nil {
+			return false
+		}
+		return token.Service.Name == name
+	}
+
+	for _, member := range lineage {
+		history, err := admin.For(c.engine.Within(member)).DistrictHistory(ctx)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(history.Changes, func(ch view.RegisterChange) bool {
-			var token struct{ Service view.Service }
-			return ch.Kind == register.TokenKind && ch.By == register.CommandLine && json.Unmarshal(ch.After, &token) == nil && token.Service.Name == name
-		}) {
-			taken.Message = i18n.T("that name belongs to a service that the server's operator has authorised")
-			return taken
+		if slices.ContainsFunc(history.Changes, isOperatorsToken) {
+			return errServiceNameTaken(i18n.T("that name belongs to a service that the server's operator has authorised"))
 		}
 	}
-	return err
+	return nil
+}
+
+func errServiceNameTaken(message i18n.Text) error {
+	return &engine.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
 // checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token has left
 // since, or no longer administers its district. They have seen its secret.
-func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
-	if g.By.Officer == "" {
+func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
+	issuer := token.By
+	if issuer.Officer == "" { // the operator
 		return nil
 	}
-	hasServed, err := a.hasServedSince(ctx, g.By.District, g.By.Officer, g.Created)
+
+	hasServed, err := a.hasServedSince(ctx, issuer.District, issuer.Officer, token.Created)
 	if err != nil {
 		return err
 	}
 	if !hasServed {
 		return errIssuerGone()
 	}
-	err = a.engine.As(g.By).Within(g.district).Can(ctx, auth.OpTokenService, "")
+
+	err = a.engine.As(issuer).Within(token.district).Can(ctx, auth.OpTokenService, "")
 	if errors.Is(err, engine.ErrDenied) {
 		return errIssuerGone()
 	}

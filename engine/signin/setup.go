@@ -28,18 +28,29 @@ const (
 // within three days. It ends all earlier links, which may have been logged. It returns "" if the store
 // has a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
-	if isEmpty, err := a.host.Districts.IsEmpty(ctx); !isEmpty {
+	isEmpty, err := a.host.Districts.IsEmpty(ctx)
+	if err != nil {
 		return "", err
 	}
+	if !isEmpty {
+		return "", nil
+	}
+
 	// Deleting comes first, so that two nodes that start together cannot delete each other's links.
-	if err := a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }); err != nil {
+	if err := a.deleteSetupLinks(ctx); err != nil {
 		return "", err
 	}
+
 	secret = rand.Text()
-	if _, err := a.saveGrant(ctx, kv.Setup, grant{district: setupDistrict, name: hash(secret)}, invitationLife); err != nil {
+	link := grant{district: setupDistrict, name: hash(secret)}
+	if _, err := a.saveGrant(ctx, kv.Setup, link, invitationLife); err != nil {
 		return "", err
 	}
 	return secret, nil
+}
+
+func (a *Access) deleteSetupLinks(ctx context.Context) error {
+	return a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true })
 }
 
 // AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
@@ -52,6 +63,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 	if err != nil {
 		return nil, err
 	}
+
 	isEmpty, err := a.host.Districts.IsEmpty(ctx)
 	if err != nil {
 		return nil, err
@@ -84,18 +96,25 @@ type Setup struct {
 // SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
 // the administrator. Of several calls at once, on any nodes, at most one succeeds; the others get
 // ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
-func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err error) {
-	if len(s.Attempt) < 16 {
+func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
+	if len(setup.Attempt) < 16 {
 		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
+
 	a.settingUp.Lock()
 	defer a.settingUp.Unlock()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout) // a district without an invitation is locked
+
+	// Go on even if the caller leaves. Nobody could sign in to a district that got no invitation.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout)
 	defer cancel()
-	if invitation = a.SetupInvitation(ctx, s.Link, s.Attempt); invitation != "" {
-		return invitation, nil
+
+	if earlier := a.SetupInvitation(ctx, setup.Link, setup.Attempt); earlier != "" {
+		return earlier, nil
 	}
-	if _, err := a.AuthenticateSetup(ctx, s.Link); err != nil { // a stranger gets no lease
+
+	// The link is checked twice: before the lease, so that a stranger gets none, and under it,
+	// because another node may just have finished.
+	if _, err := a.AuthenticateSetup(ctx, setup.Link); err != nil {
 		return "", err
 	}
 	release, err := a.leaseSetup(ctx)
@@ -103,49 +122,70 @@ func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err err
 	if err != nil {
 		return "", err
 	}
-	operator, err := a.AuthenticateSetup(ctx, s.Link) // another node may just have finished
+	operator, err := a.AuthenticateSetup(ctx, setup.Link)
 	if err != nil {
 		return "", err
 	}
-	who := s.Administrator
-	if _, err := admin.For(operator.Within(who.District)).LoadDistrict(ctx, s.File, admin.LoadOptions{By: who.Officer}); err != nil {
+
+	who := setup.Administrator
+	options := admin.LoadOptions{By: who.Officer}
+	if _, err := admin.For(operator.Within(who.District)).LoadDistrict(ctx, setup.File, options); err != nil {
 		return "", err
 	}
-	g := grant{district: who.District, Officer: who.Officer, By: who}
-	if invitation, _, err = a.issueWith(ctx, kv.Invitation, g, invitationLife, setupRandom(s.Link, s.Attempt)); err != nil {
+
+	invited := grant{district: who.District, Officer: who.Officer, By: who}
+	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, invitationLife, setupRandom(setup.Link, setup.Attempt))
+	if err != nil {
 		return "", err
 	}
-	_ = a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }) // they no longer work in any case
+
+	_ = a.deleteSetupLinks(ctx) // they no longer work in any case
 	return invitation, nil
 }
 
 // SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
 // or it has been used.
 func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
-	districts, _ := a.engine.DistrictTitles(ctx) // none if it fails
-	if len(districts) != 1 {
+	titles, _ := a.engine.DistrictTitles(ctx) // none if it fails
+	if len(titles) != 1 {
 		return ""
 	}
-	secret := secretOf(kv.Invitation, slices.Collect(maps.Keys(districts))[0], setupRandom(link, attempt))
+	district := slices.Collect(maps.Keys(titles))[0]
+
+	secret := secretOf(kv.Invitation, district, setupRandom(link, attempt))
 	if _, err := a.authenticate(ctx, kv.Invitation, secret); err != nil {
 		return ""
 	}
 	return secret
 }
 
+// setupRandom returns the random part of the first invitation's secret. It is derived from the link and the attempt,
+// so that a repeated attempt can compute a secret that is stored only as a hash.
 func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
 // leaseSetup keeps other nodes from finishing a set-up until release is called. Each node writes its
 // lease before it reads the others', so of two at least one sees the other and gives way.
+// The caller must call release even after an error.
 func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
-	own, err := a.saveGrant(ctx, kv.SetupLease, grant{district: setupDistrict, name: rand.Text()}, setupLeaseLife)
-	release = func() { _ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) } // or it lapses
+	own := grant{district: setupDistrict, name: rand.Text()}
+	release = func() {
+		_ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) // if this fails, the lease lapses
+	}
+	own, err = a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLife)
 	if err != nil {
 		return release, err
 	}
-	all, err := a.listGrants(ctx, kv.SetupLease, setupDistrict)
-	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
-		err = &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again")}
+
+	leases, err := a.listGrants(ctx, kv.SetupLease, setupDistrict)
+	if err != nil {
+		return release, err
 	}
-	return release, err
+	isRival := func(lease grant) bool { return lease.name != own.name && own.Created.Before(lease.Expires) }
+	if slices.ContainsFunc(leases, isRival) {
+		return release, &engine.Error{
+			Kind:    engine.ErrConflict,
+			Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again"),
+		}
+	}
+	return release, nil
 }

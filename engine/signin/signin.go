@@ -55,20 +55,27 @@ type Access struct {
 }
 
 // New returns an Access for the districts of e.
-func New(e *engine.Engine, c Config) (*Access, error) {
-	if c.Session < 0 || c.Idle < 0 {
+func New(e *engine.Engine, config Config) (*Access, error) {
+	if config.Session < 0 || config.Idle < 0 {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
 	}
-	c.Session = cmp.Or(c.Session, DefaultSession)
-	c.Idle = cmp.Or(c.Idle, DefaultIdle)
-	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
+	config.Session = cmp.Or(config.Session, DefaultSession)
+	config.Idle = cmp.Or(config.Idle, DefaultIdle)
+	config.Log = cmp.Or(config.Log, slog.New(slog.DiscardHandler))
+
 	host := core.Unwrap(e)
-	return &Access{engine: e, host: host, items: newCachedItems(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
+	return &Access{
+		engine:    e,
+		host:      host,
+		items:     newCachedItems(host, kv.Token.Kind()),
+		config:    config,
+		hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0))),
+	}, nil
 }
 
 // roster returns who serves in a district. It is zero for an unknown one.
 func (a *Access) roster(ctx context.Context, district string) (Roster, error) {
-	if district == "" {
+	if district == "" { // ReadOfficers would read every district
 		return Roster{}, nil
 	}
 	all, err := ReadOfficers(ctx, a.engine, district)
@@ -86,9 +93,13 @@ func (a *Access) hasServedSince(ctx context.Context, district, officer string, s
 // returned alone.
 func (a *Access) lineageDistricts(ctx context.Context, district string) ([]string, error) {
 	roster, err := a.roster(ctx, district)
-	if err != nil || roster.Organisation == nil {
-		return []string{district}, err
+	if err != nil {
+		return nil, err
 	}
+	if roster.Organisation == nil {
+		return []string{district}, nil
+	}
+
 	if successor := roster.Organisation.ContinuedBy(); successor != "" {
 		return a.lineageDistricts(ctx, successor)
 	}
@@ -111,27 +122,38 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 }
 
 // findByLogin is FindByLogin. mayBeID says whether an id counts.
-func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (who engine.Identity, err error) {
-	asLogin, asID := []string{district}, []string{district}
+func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (engine.Identity, error) {
+	districtsByLogin := []string{district}
+	districtsByID := []string{district}
 	if district == "" {
-		if asLogin, asID, err = a.host.Districts.DistrictsByLogin(ctx, login); err != nil {
-			return who, err
+		var err error
+		districtsByLogin, districtsByID, err = a.host.Districts.DistrictsByLogin(ctx, login)
+		if err != nil {
+			return engine.Identity{}, err
 		}
 	}
-	who, err = a.findOfficer(ctx, asLogin, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
+
+	hasLogin := func(_ string, person organisation.Person) bool { return login != "" && person.Login == login }
+	who, err := a.findOfficer(ctx, districtsByLogin, hasLogin)
 	if mayBeID && errors.Is(err, engine.ErrUnauthenticated) {
-		return a.findOfficer(ctx, asID, func(id string, p organisation.Person) bool { return p.Login == "" && id == login })
+		hasOnlyID := func(id string, person organisation.Person) bool { return person.Login == "" && id == login }
+		return a.findOfficer(ctx, districtsByID, hasOnlyID)
 	}
 	return who, err
 }
 
 // findOfficer returns the only officer who serves in one of the districts and matches, or ErrUnauthenticated.
-func (a *Access) findOfficer(ctx context.Context, districts []string, match func(id string, p organisation.Person) bool) (who engine.Identity, err error) {
-	for _, d := range districts {
-		roster, err := a.roster(ctx, d)
+func (a *Access) findOfficer(
+	ctx context.Context, districts []string, match func(id string, person organisation.Person) bool,
+) (engine.Identity, error) {
+	var found engine.Identity
+	for _, district := range districts {
+		roster, err := a.roster(ctx, district)
 		if err != nil {
 			return engine.Identity{}, err
 		}
+
+		// The officers of a district that was continued sign in to the continuing one.
 		if roster.Organisation == nil || roster.Organisation.ContinuedBy() != "" {
 			continue
 		}
@@ -139,14 +161,15 @@ func (a *Access) findOfficer(ctx context.Context, districts []string, match func
 			if !match(id, roster.People[id]) {
 				continue
 			}
-			if who.Officer != "" {
+			if found.Officer != "" { // a second match
 				return engine.Identity{}, errUnauthenticated()
 			}
-			who = engine.Identity{District: d, Officer: id}
+			found = engine.Identity{District: district, Officer: id}
 		}
 	}
-	if who.Officer == "" {
-		return who, errUnauthenticated()
+
+	if found.Officer == "" {
+		return engine.Identity{}, errUnauthenticated()
 	}
-	return who, nil
+	return found, nil
 }

@@ -24,13 +24,15 @@ const (
 // checkStrength requires a password of valid length that has at least five distinct characters
 // and is not common. It has no rules about character classes.
 func checkStrength(password string) error {
-	different := map[rune]bool{}
+	distinct := map[rune]bool{}
 	for _, r := range password {
-		different[r] = true
+		distinct[r] = true
 	}
+	hasValidLength := utf8.RuneCountInString(password) >= minPasswordRunes && len(password) <= maxPasswordBytes
+
 	var fault i18n.Text
 	switch {
-	case utf8.RuneCountInString(password) < minPasswordRunes || len(password) > maxPasswordBytes || len(different) < 5:
+	case !hasValidLength || len(distinct) < 5:
 		fault = i18n.T("a password must have at least 12 characters and must not just repeat a few")
 	case isCommon(password):
 		fault = i18n.T("this password is too common, and adding digits does not help")
@@ -43,8 +45,11 @@ func checkStrength(password string) error {
 // isCommon reports whether the letters of a password are no more than two common passwords or
 // rows of keys. So a password without letters, such as an identity number, is common too.
 func isCommon(password string) bool {
-	spelt := lookalikes.Replace(strings.TrimFunc(password, func(r rune) bool { return !unicode.IsLetter(r) }))
-	for _, letters := range []string{lettersOf(password), lettersOf(spelt)} {
+	// Digits and signs at either end are taken as additions, and those in between as lookalikes of letters.
+	trimmed := strings.TrimFunc(password, func(r rune) bool { return !unicode.IsLetter(r) })
+	respelt := lookalikes.Replace(trimmed)
+
+	for _, letters := range []string{lettersOf(password), lettersOf(respelt)} {
 		for cut := range len(letters) + 1 {
 			if isCommonWord(letters[:cut]) && isCommonWord(letters[cut:]) {
 				return true
@@ -55,16 +60,27 @@ func isCommon(password string) bool {
 }
 
 // lookalikes reads "p@ssw0rd" as "password".
-var lookalikes = strings.NewReplacer("@", "a", "4", "a", "3", "e", "1", "i", "!", "i", "0", "o", "$", "s", "5", "s", "7", "t")
+var lookalikes = strings.NewReplacer(
+	"@", "a", "4", "a",
+	"3", "e",
+	"1", "i", "!", "i",
+	"0", "o",
+	"$", "s", "5", "s",
+	"7", "t",
+)
 
 // lettersOf returns the letters of a text, in lower case and without diacritics.
 func lettersOf(s string) string {
 	return strings.Join(strings.FieldsFunc(i18n.Fold(s), unicode.IsDigit), "")
 }
 
+// isCommonWord reports whether letters are a common password or part of a row of keys, which "" always is.
 func isCommonWord(letters string) bool {
 	readCommonWordsOnce.Do(readCommonWords)
-	return commonWords[letters] || slices.ContainsFunc(keyRows, func(row string) bool { return strings.Contains(row, letters) })
+	if commonWords[letters] {
+		return true
+	}
+	return slices.ContainsFunc(keyRows, func(row string) bool { return strings.Contains(row, letters) })
 }
 
 var keyRows = []string{"abcdefghijklmnopqrstuvwxyz", "qwertyuiopasdfghjklzxcvbnm", "qazwsxedcrfvtgbyhnujmikolp"}
@@ -82,6 +98,7 @@ func readCommonWords() {
 		panic(err) // the list is compiled in
 	}
 	local := "matkhau matkhaumoi motcua vietnam hanoi saigon hochiminh ubnd congchuc dichvucong anhyeuem emyeuanh khongbiet admin administrator"
+
 	commonWords = map[string]bool{}
 	for _, password := range append(common.List, strings.Fields(local)...) {
 		commonWords[lettersOf(password)] = true
