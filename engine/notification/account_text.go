@@ -33,14 +33,17 @@ func (n accountNotification) notification(lang i18n.Lang) view.Notification {
 	switch {
 	case n.substitute != "":
 		subject = p.Say("A substitute was named for you")
-		detail = p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you.", n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
+		detail = p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you.",
+			n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
 	case len(n.units) > 0:
 		subject = p.Say("An administrator gave themselves more power")
-		detail = p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details.", strings.Join(n.units, "; "))
+		detail = p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details.",
+			strings.Join(n.units, "; "))
 	case n.login != "":
 		subject = p.Say("Your login or e-mail address was changed")
 		detail = p.Say("This goes to the address that you had before. Your login then: ") + n.login + "."
 	}
+
 	p.Line("%s", p.Say("Hello %s,\n", n.name))
 	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
 	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))

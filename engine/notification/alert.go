@@ -39,10 +39,27 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if a.To.Phone = choice.Phone; !nf.plugin.reaches(a.To) {
+
+	a.To.Phone = choice.Phone
+	if !nf.plugin.reaches(a.To) {
 		return nil, nil
 	}
 	return []store.Item{kv.Alert.JSON(key, a)}, nil
+}
+
+// storeAlert stores an alert under a key and makes the district's next round due, unless no sender can reach the
+// officer.
+func (nf *notifier) storeAlert(ctx context.Context, district, key string, a alert) error {
+	items, err := nf.alertItems(ctx, district, key, a)
+	if err != nil {
+		return err
+	}
+	if len(items) == 0 {
+		return nil
+	}
+
+	defer nf.rounds.Delete(district)
+	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
 // storedPerson reads an officer's name and address from the store, not from the cache. It returns the zero Person if
@@ -54,7 +71,7 @@ func (nf *notifier) storedPerson(ctx context.Context, district, officer string) 
 
 // alertOfReset stores an alert about an invitation that can replace a password.
 func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
-	p, err := nf.storedPerson(ctx, district, officer)
+	person, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
 		return err
 	}
@@ -62,37 +79,45 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	if err != nil {
 		return err
 	}
-	items, err := nf.alertItems(ctx, district, invitation, alert{To: view.Recipient{Officer: officer, Email: p.Email}, By: by, At: now})
-	if len(items) == 0 {
-		return err
-	}
-	defer nf.rounds.Delete(district)
-	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
+
+	to := view.Recipient{Officer: officer, Email: person.Email}
+	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
 }
 
 // alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
 // stored. A person without a post gets no alert. A district that has merged into another holds copies of its
 // successor's names, and leaves the alerts to the successor.
-func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) (alerts []store.Item, err error) {
-	if s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
+func (nf *notifier) alertsOfNames(
+	ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+) ([]store.Item, error) {
+	isNewDistrict := state.Position == 0
+	if isNewDistrict || state.Timeline.Latest().ContinuedBy() != "" {
 		return nil, nil
 	}
-	staff := s.Timeline.Latest().People()
+
+	var alerts []store.Item
+	staff := state.Timeline.Latest().People()
 	for i, item := range names {
-		if !slices.Contains(staff, item.Name) {
+		officer := item.Name
+		if !slices.Contains(staff, officer) {
 			continue
 		}
+
 		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value
-		old, err := nf.storedPerson(ctx, s.District, item.Name)
+		old, err := nf.storedPerson(ctx, state.District, officer)
 		if errors.Is(err, errs.ErrUnavailable) {
 			return nil, err // other errors mean a damaged name, which is about to be replaced
 		}
-		login := cmp.Or(old.Login, item.Name)
-		if old == (organisation.Person{}) || old.Email == next.Email && login == cmp.Or(next.Login, item.Name) {
+
+		// An officer without a login signs in with their id.
+		oldLogin := cmp.Or(old.Login, officer)
+		isUnchanged := old.Email == next.Email && oldLogin == cmp.Or(next.Login, officer)
+		if old == (organisation.Person{}) || isUnchanged {
 			continue
 		}
-		a := alert{To: view.Recipient{Officer: item.Name, Email: old.Email}, Login: login, By: by, At: now}
-		items, err := nf.alertItems(ctx, s.District, fmt.Sprintf("%d_%d", s.Position, i), a)
+
+		changed := alert{To: view.Recipient{Officer: officer, Email: old.Email}, Login: oldLogin, By: by, At: now}
+		items, err := nf.alertItems(ctx, state.District, fmt.Sprintf("%d_%d", state.Position, i), changed)
 		if err != nil {
 			return nil, err
 		}
@@ -105,35 +130,47 @@ func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names 
 // It cannot store that alert, which would keep the address. If sending fails, it refuses the erasure to anybody but the
 // operator, because an administrator could otherwise hide the takeover of an account.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
-	r := &round{notifier: nf, districtID: district}
-	ctx, err := r.begin(ctx)
-	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
+	sending := &round{notifier: nf, districtID: district}
+	ctx, err := sending.begin(ctx)
+	if err != nil {
 		return err
 	}
+	if org := sending.district.Organisation(); !org.IsServing(officer) || org.ContinuedBy() != "" {
+		return nil
+	}
+
 	isPaused, err := nf.Node.Epochs.IsOutboundPaused(ctx, district)
-	if err != nil || nf.Node.Epochs.IsTrial() {
+	if err != nil {
 		return errmap.Wrap(err)
 	}
+	if nf.Node.Epochs.IsTrial() { // a trial is always paused, and changes only a scratch store
+		return nil
+	}
+
 	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
-	waiting, err := r.waitingAlerts(ctx)
+	waiting, err := sending.waitingAlerts(ctx)
 	if err != nil {
 		return err
 	}
-	own, err := nf.alertsOfNames(ctx, r.district.Register, []store.Item{kv.Name.Deletion(officer)}, by, now)
+	ofErasure, err := nf.alertsOfNames(ctx, sending.district.Register, []store.Item{kv.Name.Deletion(officer)}, by, now)
 	if err != nil {
 		return err
 	}
-	for _, item := range append(waiting[officer], own...) {
+
+	for _, item := range append(waiting[officer], ofErasure...) {
 		isDone := false
 		if !isPaused {
-			isDone, err = r.sendAlert(ctx, item, now)
+			isDone, err = sending.sendAlert(ctx, item, now)
+			if err != nil {
+				return err
+			}
 		}
-		if err != nil || !isDone && by != register.CommandLine {
-			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "this officer still has a post and must be warned first, but no notification can be sent at present").
-				WithHint("try again later, or ask the server's operator"))
+		if !isDone && by != register.CommandLine {
+			return errs.New(errs.ErrUnavailable, "this officer still has a post and must be warned first, but no notification can be sent at present").
+				WithHint("try again later, or ask the server's operator")
 		}
 	}
 	return nil
@@ -143,32 +180,35 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 // refuses nothing, because an administrator may give any post. Changes by the operator cause no alert.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
-	if by == register.CommandLine || before.Position == 0 || is == was || is.ContinuedBy() != "" {
+	isNewDistrict := before.Position == 0
+	if by == register.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
 		return nil
 	}
+
 	var alerts []alert
 	known := was.Leave()
-	for _, l := range is.Leave() {
-		isKnown := slices.ContainsFunc(known, func(old organisation.Leave) bool {
-			return old.Officer == l.Officer && old.Substitute == l.Substitute && old.From <= l.From && l.To <= old.To &&
-				(len(old.Hours) == 0 || slices.Equal(old.Hours, l.Hours))
-		})
-		if l.Substitute != "" && l.Officer != by && !isKnown && l.To >= after.LatestCalendar().DateOf(after.At) {
-			alerts = append(alerts, alert{To: view.Recipient{Officer: l.Officer}, Leave: &l})
+	for _, leave := range is.Leave() {
+		if leave.Substitute == "" || leave.Officer == by || isWithinKnownLeave(leave, known) {
+			continue
+		}
+		if today := after.LatestCalendar().DateOf(after.At); leave.To >= today {
+			alerts = append(alerts, alert{To: view.Recipient{Officer: leave.Officer}, Leave: &leave})
 		}
 	}
 	for head, units := range gainedUnder(was, is, by) {
 		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
 	}
+
 	for i, a := range alerts {
-		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // the former address: a file's names are stored after its records
-		a.To.Email = p.Email
 		a.By = by
 		a.At = after.At
-		items, itemsErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
-		if err = cmp.Or(err, itemsErr); err == nil && len(items) > 0 {
-			err = errmap.Wrap(kv.Write(ctx, nf.Store, after.District, items...))
-			nf.rounds.Delete(after.District)
+		key := fmt.Sprintf("%d_powers_%d", before.Position, i)
+
+		// This is still the former address, because a file's names are stored after its records.
+		person, err := nf.storedPerson(ctx, after.District, a.To.Officer)
+		if err == nil {
+			a.To.Email = person.Email
+			err = nf.storeAlert(ctx, after.District, key, a)
 		}
 		if errors.Is(err, errs.ErrUnavailable) { // other errors mean a damaged name, which is about to be replaced
 			return err
@@ -177,74 +217,111 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 	return nil
 }
 
+// isWithinKnownLeave reports whether a leave gives its substitute no time that a known leave did not give them.
+func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bool {
+	return slices.ContainsFunc(known, func(old organisation.Leave) bool {
+		hasSamePeople := old.Officer == leave.Officer && old.Substitute == leave.Substitute
+		coversDays := old.From <= leave.From && leave.To <= old.To
+		coversHours := len(old.Hours) == 0 || slices.Equal(old.Hours, leave.Hours)
+		return hasSamePeople && coversDays && coversHours
+	})
+}
+
 // gainedUnder returns the units in which an officer has gained a role or a head's powers, grouped by the heads who must
 // be alerted. For each unit that is the nearest other head that it had before the change or, if it had none, every
 // other head.
 func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
-	units := map[string][]string{}
-	for _, u := range is.Units() {
-		hasNewRole := slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool {
-			return o.ID == officer && slices.ContainsFunc(o.Roles, func(role string) bool { return !was.HasRole(officer, u.ID, role) })
+	unitsByHead := map[string][]string{}
+	for _, unit := range is.Units() {
+		isNewRole := func(role string) bool { return !was.HasRole(officer, unit.ID, role) }
+		hasNewRole := slices.ContainsFunc(unit.Officers, func(o organisation.Officer) bool {
+			return o.ID == officer && slices.ContainsFunc(o.Roles, isNewRole)
 		})
-		if !hasNewRole && (was.Unit(u.ID) == nil || was.Oversees(officer, u.ID) || !is.Oversees(officer, u.ID)) {
+		hasNewPowers := was.Unit(unit.ID) != nil && !was.Oversees(officer, unit.ID) && is.Oversees(officer, unit.ID)
+		if !hasNewRole && !hasNewPowers {
 			continue
 		}
+
+		// A new unit had no place in the tree, so the search begins at its parent.
 		heads := slices.DeleteFunc(was.People(), func(id string) bool { return id == officer || !was.HeadsAnyUnit(id) })
-		for above := cmp.Or(was.Unit(u.ID), was.Unit(u.Parent)); above != nil; above = was.Unit(above.Parent) {
+		for above := cmp.Or(was.Unit(unit.ID), was.Unit(unit.Parent)); above != nil; above = was.Unit(above.Parent) {
 			if slices.Contains(heads, above.Head) {
 				heads = []string{above.Head}
 				break
 			}
 		}
+
 		for _, head := range heads {
-			units[head] = append(units[head], u.ID)
+			unitsByHead[head] = append(unitsByHead[head], unit.ID)
 		}
 	}
-	return units
+	return unitsByHead
 }
 
 // waitingAlerts returns the items of the district's alerts, by officer.
 func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, error) {
 	items, err := kv.Alert.Items(ctx, r.Store, r.districtID)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
 	byOfficer := map[string][]store.Item{}
 	for _, item := range items {
 		a, _ := kv.Decode[alert](item) // sendAlert reports one that is unreadable
 		byOfficer[a.To.Officer] = append(byOfficer[a.To.Officer], item)
 	}
-	return byOfficer, errmap.Wrap(err)
+	return byOfficer, nil
 }
 
 // sendAlert sends an alert and deletes it, and reports whether it did. Otherwise the alert is to be tried again.
+// An alert that is too old, or whose officer no sender reaches any more, is deleted without being sent.
 func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (isDone bool, err error) {
-	a, err := kv.Decode[alert](item)
+	stored, err := kv.Decode[alert](item)
 	if err != nil {
 		return false, err
 	}
-	settings, err := settingsOf(ctx, r.Source, r.districtID, a.To.Officer)
+	settings, err := settingsOf(ctx, r.Source, r.districtID, stored.To.Officer)
 	if err != nil {
 		return false, err
 	}
-	names := r.district.Names
-	by := names.Officer(a.By)
-	if a.By == register.CommandLine {
-		by = i18n.T("the operator").In(settings.Language)
-	}
-	about := accountNotification{name: names.Officer(a.To.Officer), login: a.Login, by: by, at: a.At, zone: r.district.Calendar().Zone()}
-	if l := a.Leave; l != nil {
-		about.substitute = names.Officer(l.Substitute)
-		about.from = l.From
-		about.to = l.To
-	}
-	for _, id := range a.Units {
-		if u := r.district.Unit(id); u != nil {
-			id = u.Title.In(settings.Language)
+
+	n := r.describeAlert(stored, settings.Language).notification(settings.Language)
+	n.ID = r.districtID + "_account_" + item.Name
+	n.To = stored.To
+
+	if now.Sub(stored.At) <= maxNotificationAge && r.plugin.reaches(stored.To) {
+		if isDone := r.attempt(ctx, n, now); !isDone {
+			return false, nil
 		}
-		about.units = append(about.units, id)
-	}
-	n := about.notification(settings.Language)
-	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
-	if now.Sub(a.At) <= maxNotificationAge && r.plugin.reaches(a.To) && !r.attempt(ctx, n, now) {
-		return false, nil
 	}
 	return true, r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))
+}
+
+// describeAlert replaces the ids in an alert by the names of the officers and the titles of the units.
+func (r *round) describeAlert(a alert, lang i18n.Lang) accountNotification {
+	names := r.district.Names
+	about := accountNotification{
+		name:  names.Officer(a.To.Officer),
+		login: a.Login,
+		by:    names.Officer(a.By),
+		at:    a.At,
+		zone:  r.district.Calendar().Zone(),
+	}
+	if a.By == register.CommandLine {
+		about.by = i18n.T("the operator").In(lang)
+	}
+
+	if leave := a.Leave; leave != nil {
+		about.substitute = names.Officer(leave.Substitute)
+		about.from = leave.From
+		about.to = leave.To
+	}
+	for _, id := range a.Units {
+		title := id
+		if unit := r.district.Unit(id); unit != nil {
+			title = unit.Title.In(lang)
+		}
+		about.units = append(about.units, title)
+	}
+	return about
 }

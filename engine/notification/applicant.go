@@ -1,7 +1,6 @@
 package notification
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -47,25 +46,39 @@ type applicant struct {
 }
 
 // applicantOf compares a case, which must have its history, with what its applicant was last told.
-func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (a *applicant, err error) {
-	a = &applicant{Case: new(*d), progress: d.Progress()}
+func (nf *notifier) applicantOf(ctx context.Context, d *presenter.Case) (*applicant, error) {
+	a := &applicant{Case: new(*d), progress: d.Progress()}
 	a.status = statusOf(d, &a.progress)
-	if a.told, _, err = kv.Get[informed](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
+
+	told, _, err := kv.Get[informed](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID)
+	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
+	a.told = told
+
+	// Only the personal values show whether a former contact has the same addresses as the current one.
 	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
-	if isFormer(a.told.Contact) || isFormer(a.told.RejectedContact) {
+	if isFormer(told.Contact) || isFormer(told.RejectedContact) {
 		if err := nf.addPrivate(ctx, a.Case); err != nil {
 			return nil, err
 		}
 	}
+
 	a.owed = a.told.differenceTo(a.status, a.Case, &a.progress)
-	if id := a.told.RejectedID; !isSameContact(a.Case, a.told.RejectedContact) || id != "" && id != a.notificationID() {
+	a.dropOutdatedRejection()
+	return a, nil
+}
+
+// dropOutdatedRejection clears a rejection that no longer applies: the address has changed, or one message was
+// rejected and the applicant is now owed another.
+func (a *applicant) dropOutdatedRejection() {
+	isOtherAddress := !isSameContact(a.Case, a.told.RejectedContact)
+	isOtherMessage := a.told.RejectedID != "" && a.told.RejectedID != a.notificationID()
+	if isOtherAddress || isOtherMessage {
 		a.told.RejectedAt = time.Time{}
 		a.told.RejectedContact = ""
 		a.told.RejectedID = ""
 	}
-	return a, nil
 }
 
 // isOwedNotification reports whether the applicant is owed a message that is still worth sending.
@@ -73,9 +86,11 @@ func (a *applicant) isOwedNotification(now time.Time) bool {
 	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNotificationAge))
 }
 
-// isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for documents.
+// isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for
+// documents. A part is a descendant of the case.
 func (a *applicant) isInDoubt() bool {
-	return a.HasUnreadParts && (a.status.isInProgress() || a.status.Part != "" && a.told.Status.Part != "")
+	isAboutParts := a.status.Part != "" && a.told.Status.Part != ""
+	return a.HasUnreadParts && (a.status.isInProgress() || isAboutParts)
 }
 
 // addPrivate adds the personal values to a case.
@@ -85,35 +100,47 @@ func (nf *notifier) addPrivate(ctx context.Context, d *presenter.Case) (err erro
 }
 
 // handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
-func (nf *notifier) handleApplicant(ctx context.Context, d subscription.Delivery) error {
-	if d.Epoch != nil {
-		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) })
+func (nf *notifier) handleApplicant(ctx context.Context, delivery subscription.Delivery) error {
+	if delivery.Epoch != nil {
+		return nf.CallHandler(ctx, applicantSubscription, delivery, func(ctx context.Context) error {
+			return nf.requeueOpenCases(ctx, delivery)
+		})
 	}
-	l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case})
+
+	loaded, err := nf.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {
 		return err
 	}
-	if mayConcernRoot(l) {
-		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueRoot(ctx, d, l.Case) })
+	if mayConcernRoot(loaded) {
+		return nf.CallHandler(ctx, applicantSubscription, delivery, func(ctx context.Context) error {
+			return nf.requeueRoot(ctx, delivery, loaded.Case)
+		})
 	}
-	if !mayBeTold(l) {
+	if !mayBeTold(loaded) {
 		return nil
 	}
-	// A mail server limits the connections of one client, and a crash repeats every message that is under way.
-	slot, _ := nf.workSlots.LoadOrStore(d.District, make(chan struct{}, 1))
+
+	// A district informs one applicant at a time. A mail server limits the connections of one
+	// client, and a crash repeats every message that is under way.
+	stored, _ := nf.workSlots.LoadOrStore(delivery.District, make(chan struct{}, 1))
+	slot := stored.(chan struct{})
 	select {
-	case slot.(chan struct{}) <- struct{}{}:
+	case slot <- struct{}{}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	releaseSlot := sync.OnceFunc(func() { <-slot.(chan struct{}) })
-	abandon := d.Abandon
+	releaseSlot := sync.OnceFunc(func() { <-slot })
 	defer releaseSlot()
-	d.Abandon = func(err error) { // the sender may never return
+
+	// The sender may never return, so abandoning the delivery frees the slot too.
+	abandon := delivery.Abandon
+	delivery.Abandon = func(err error) {
 		releaseSlot()
 		abandon(err)
 	}
-	return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.inform(ctx, d) })
+	return nf.CallHandler(ctx, applicantSubscription, delivery, func(ctx context.Context) error {
+		return nf.inform(ctx, delivery)
+	})
 }
 
 // mayBeTold reports whether a case is not confidential, and has a value that may contain its applicant's address.
@@ -135,50 +162,62 @@ func mayConcernRoot(l txn.StoredCase) bool {
 // requeueRoot has the subscription look at the root of a child case again, if its applicant is owed a message. Only the
 // root's own district sends that message, so that two parts cannot both send it.
 func (nf *notifier) requeueRoot(ctx context.Context, delivery subscription.Delivery, child *casefile.Case) error {
-	ctx, q, err := core.Begin(ctx, nf.Operator(), core.CaseQuery)
+	ctx, call, err := core.Begin(ctx, nf.Operator(), core.CaseQuery)
 	if err != nil {
 		return err
 	}
-	root, err := q.Read.RootOf(ctx, store.Key{District: delivery.District, Case: delivery.Case})
+	root, err := call.Read.RootOf(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {
 		return err
 	}
-	l, err := nf.LoadCase(ctx, root)
-	if err != nil || !mayBeTold(l) || l.Case.Ended() {
+	loaded, err := nf.LoadCase(ctx, root)
+	if err != nil {
 		return err
 	}
+	if !mayBeTold(loaded) || loaded.Case.Ended() {
+		return nil
+	}
+
+	// Wait until the child's last entry can no longer be taken back.
 	now, err := nf.Districts.Now(ctx)
 	if err != nil {
 		return err
 	}
-	if certain := child.At.Add(casefile.TakeBackWithin); certain.After(now) {
-		return &subscription.PostponedError{Until: certain}
+	if finalAt := child.At.Add(casefile.TakeBackWithin); finalAt.After(now) {
+		return &subscription.PostponedError{Until: finalAt}
 	}
-	d, err := nf.readWithParts(ctx, root, nf.Config.Language)
+
+	withParts, err := nf.readWithParts(ctx, root, nf.Config.Language)
 	if err != nil {
 		return err
 	}
-	a, err := nf.applicantOf(ctx, d)
-	if err != nil || !a.isOwedNotification(now) && !a.isInDoubt() {
+	a, err := nf.applicantOf(ctx, withParts)
+	if err != nil {
 		return err
 	}
-	if err := kv.Write(ctx, nf.Store, root.District, subscription.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
+	if !a.isOwedNotification(now) && !a.isInDoubt() {
+		return nil
+	}
+
+	retry := subscription.Requeue(applicantSubscription, root.Case, loaded.Case.Seq, now)
+	if err := kv.Write(ctx, nf.Store, root.District, retry); err != nil {
 		return errmap.Wrap(err)
 	}
 	return errmap.Wrap(nf.Node.Subscriptions.RequestRetry(ctx, root.District, applicantSubscription))
 }
 
 // readWithParts is readNow with the descendants that need something from the applicant.
-func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.Lang) (*presenter.Case, error) {
-	ctx, q, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
+func (nf *notifier) readWithParts(ctx context.Context, key store.Key, lang i18n.Lang) (*presenter.Case, error) {
+	ctx, call, err := core.Begin(ctx, nf.Operator().In(lang), core.CaseQuery)
 	if err != nil {
 		return nil, err
 	}
-	d, err := q.Read.Case(ctx, k)
+
+	d, err := call.Read.Case(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	return d, q.Read.AddParts(ctx, d)
+	return d, call.Read.AddParts(ctx, d)
 }
 
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
@@ -188,22 +227,22 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 	if err != nil {
 		return err
 	}
-	r := &round{notifier: nf, districtID: district}
-	if _, err := r.begin(ctx); err != nil {
+	sending := &round{notifier: nf, districtID: district}
+	if _, err := sending.begin(ctx); err != nil {
 		return err
 	}
-	cal, lang := r.district.Calendar(), nf.Config.Language
-	if cal.Zone().IsVietnam() { // like the printed slips
-		lang = i18n.VI
-	}
-	d, err := nf.readWithParts(ctx, store.Key{District: delivery.District, Case: delivery.Case}, lang)
+
+	key := store.Key{District: delivery.District, Case: delivery.Case}
+	withParts, err := nf.readWithParts(ctx, key, sending.applicantLanguage())
 	if err != nil {
 		return err
 	}
-	if d.File.Seq < delivery.Seq { // the entry comes from an engine whose clock is ahead, and no query sees it yet
-		return &subscription.PostponedError{Until: d.Now.Add(casefile.TakeBackWithin)}
+	if withParts.File.Seq < delivery.Seq {
+		// The entry comes from an engine whose clock is ahead, and no query sees it yet.
+		return &subscription.PostponedError{Until: withParts.Now.Add(casefile.TakeBackWithin)}
 	}
-	a, err := nf.applicantOf(ctx, d)
+
+	addressee, err := nf.applicantOf(ctx, withParts)
 	if err != nil {
 		return err
 	}
@@ -211,137 +250,229 @@ func (nf *notifier) inform(ctx context.Context, delivery subscription.Delivery) 
 	if err != nil {
 		return err
 	}
-	if a.isInDoubt() {
+	if addressee.isInDoubt() {
 		return &subscription.PostponedError{Until: now.Add(unreadPartPause)}
 	}
-	letter := subscription.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
-	if !a.isOwedNotification(now) {
-		return errmap.Wrap(subscription.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
-	}
-	if !a.told.RejectedAt.IsZero() {
+
+	// A rejected message is not sent again. Its dead letter stays for as long as that message is owed.
+	isOwed := addressee.isOwedNotification(now)
+	if isOwed && !addressee.told.RejectedAt.IsZero() {
 		return nil
 	}
+	letter := addressee.deadLetter(delivery, now)
 	if err := subscription.DropDeadLetter(ctx, nf.Store, delivery.District, letter); err != nil {
 		return errmap.Wrap(err)
 	}
-	if err := nf.addPrivate(ctx, a.Case); err != nil {
+	if !isOwed {
+		return nil
+	}
+
+	if err := nf.addPrivate(ctx, addressee.Case); err != nil {
 		return err
 	}
-	to := presenter.ParseContact(a.Values()[procedure.Phone])
+	to := presenter.ParseContact(addressee.Values()[procedure.Phone])
 	if to == (view.Recipient{}) || !nf.plugin.reaches(to) {
 		return nil
 	}
-	certain := calendar.Later(d.Entries[len(d.Entries)-1].At, d.FirstWaiting().File.At).Add(casefile.TakeBackWithin)
-	if at := calendar.Later(now, certain); at.After(now) || !isOpen(cal, now) {
-		if at = cal.NextOpen(at); !at.After(now) { // the calendar has ended
-			at = now.Add(time.Hour)
-		}
-		return &subscription.PostponedError{Until: at}
-	}
 
-	site := r.site
-	if nf.plugin.IsInternal {
-		site = ""
-	}
-	n := a.progress.Notification(a.owed.topic, a.owed.replaces, site, lang)
-	n.ID, n.To = a.notificationID(), to
-	switch err := r.deliver(ctx, n); {
-	case errors.Is(err, subscription.ErrRejected):
-		letter.Reason = subscription.ReasonOf(err)
-		a.told.RejectedAt = now
-		a.told.RejectedContact = contactOf(d.File)
-		if !isAddressRejected(err) {
-			a.told.RejectedID = n.ID
-		}
-		nf.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried", "district", district, "for", d.File.ID, "error", err)
-		return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, a.told), kv.DeadLetter.JSON(letter.Name(), letter))
-	case err != nil:
+	if err := postponeUntilFinalAndOpen(withParts, sending.district.Calendar(), now); err != nil {
 		return err
 	}
-	return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, informed{At: now, Topic: a.owed.topic, Status: a.status, Contact: contactOf(d.File)}))
+	return sending.tellApplicant(ctx, delivery, addressee, to, now)
+}
+
+// applicantLanguage returns the language of notifications to applicants. In Vietnam it is Vietnamese, like that of the
+// printed slips.
+func (r *round) applicantLanguage() i18n.Lang {
+	if r.district.Calendar().Zone().IsVietnam() {
+		return i18n.VI
+	}
+	return r.Config.Language
+}
+
+// deadLetter returns the dead letter that stands for the applicant's message, still without a reason.
+func (a *applicant) deadLetter(delivery subscription.Delivery, now time.Time) subscription.DeadLetter {
+	return subscription.DeadLetter{
+		Subscription: applicantSubscription,
+		Case:         delivery.Case,
+		Seq:          delivery.Seq,
+		Number:       a.Number,
+		Since:        now,
+	}
+}
+
+// postponeUntilFinalAndOpen returns a *subscription.PostponedError while the district is closed, or the last entry of
+// a case or of its waiting part can still be taken back. Otherwise it returns nil.
+func postponeUntilFinalAndOpen(d *presenter.Case, cal *calendar.Calendar, now time.Time) error {
+	lastEntryAt := calendar.Later(d.Entries[len(d.Entries)-1].At, d.FirstWaiting().File.At)
+	finalAt := lastEntryAt.Add(casefile.TakeBackWithin)
+	if !finalAt.After(now) && isOpen(cal, now) {
+		return nil
+	}
+
+	until := cal.NextOpen(calendar.Later(now, finalAt))
+	if !until.After(now) { // the calendar has ended
+		until = now.Add(time.Hour)
+	}
+	return &subscription.PostponedError{Until: until}
+}
+
+// tellApplicant sends an applicant the message that they are owed, and stores that it was accepted or rejected for
+// good. It returns any other failure, so that the subscription tries again.
+func (r *round) tellApplicant(
+	ctx context.Context, delivery subscription.Delivery, addressee *applicant, to view.Recipient, now time.Time,
+) error {
+	site := r.site
+	if r.plugin.IsInternal {
+		site = ""
+	}
+	owed := addressee.owed
+	message := addressee.progress.Notification(owed.topic, owed.replaces, site, r.applicantLanguage())
+	message.ID = addressee.notificationID()
+	message.To = to
+
+	caseID := addressee.File.ID
+	err := r.deliver(ctx, message)
+	if errors.Is(err, subscription.ErrRejected) {
+		letter := addressee.deadLetter(delivery, now)
+		letter.Reason = subscription.ReasonOf(err)
+
+		told := addressee.told
+		told.RejectedAt = now
+		told.RejectedContact = contactOf(addressee.File)
+		if !isAddressRejected(err) {
+			told.RejectedID = message.ID
+		}
+
+		r.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried",
+			"district", r.districtID, "for", caseID, "error", err)
+		return r.saveItems(ctx, delivery.District, kv.Sent.JSON(caseID, told), kv.DeadLetter.JSON(letter.Name(), letter))
+	}
+	if err != nil {
+		return err
+	}
+
+	told := informed{At: now, Topic: owed.topic, Status: addressee.status, Contact: contactOf(addressee.File)}
+	return r.saveItems(ctx, delivery.District, kv.Sent.JSON(caseID, told))
 }
 
 // notificationID returns the id of the message that an applicant is owed. It is the same at every attempt.
 func (a *applicant) notificationID() string {
-	s, sum := a.status, sha256.New()
-	fmt.Fprintln(sum, s.Seq, s.Due.UnixMicro(), s.Ending, a.told.At.UnixMicro(), contactOf(a.File), a.Register.LastRestore().ID)
-	fmt.Fprint(sum, s.Part)
+	current := a.status
+	restore := a.Register.LastRestore().ID
+
+	sum := sha256.New()
+	fmt.Fprintln(sum, current.Seq, current.Due.UnixMicro(), current.Ending,
+		a.told.At.UnixMicro(), contactOf(a.File), restore)
+	fmt.Fprint(sum, current.Part)
 	return fmt.Sprintf("%s_%s_%x_%s", a.File.District, a.File.ID, sum.Sum(nil)[:6], a.owed.topic)
 }
 
 // requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
 // what was sent. The subscription gets that epoch only once the district is approved.
-func (nf *notifier) requeueOpenCases(ctx context.Context, d subscription.Delivery) error {
+func (nf *notifier) requeueOpenCases(ctx context.Context, delivery subscription.Delivery) error {
 	now, err := nf.Districts.Now(ctx)
-	if err != nil || !d.Epoch.NeedsApproval {
+	if err != nil {
 		return err
 	}
-	var items []store.Item
-	for row, err := range store.All(ctx, nf.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
+	if !delivery.Epoch.NeedsApproval {
+		return nil
+	}
+
+	var retries []store.Item
+	open := store.Query{District: delivery.District, Status: store.Open, Limit: requeuePage}
+	for row, err := range store.All(ctx, nf.Store, open) {
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		items = append(items, subscription.Requeue(applicantSubscription, row.Case, row.Seq, now))
+		retries = append(retries, subscription.Requeue(applicantSubscription, row.Case, row.Seq, now))
 	}
-	for page := range slices.Chunk(items, requeuePage) {
-		if err := kv.Write(ctx, nf.Store, d.District, page...); err != nil {
+
+	for page := range slices.Chunk(retries, requeuePage) {
+		if err := kv.Write(ctx, nf.Store, delivery.District, page...); err != nil {
 			return errmap.Wrap(err)
 		}
 	}
-	return errmap.Wrap(nf.Node.Subscriptions.RequestRetry(ctx, d.District, applicantSubscription))
+	return errmap.Wrap(nf.Node.Subscriptions.RequestRetry(ctx, delivery.District, applicantSubscription))
 }
 
 // resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
 // a sender cannot know which addresses the others reach, so it counts all.
-func (nf *notifier) resends(ctx context.Context, district string) (n int, err error) {
+func (nf *notifier) resends(ctx context.Context, district string) (int, error) {
 	cases, err := nf.queuedCases(ctx, district)
 	if err != nil {
 		return 0, errmap.Wrap(err)
 	}
+
+	count := 0
 	for id := range cases {
-		k := store.Key{District: district, Case: id}
-		l, err := nf.LoadCase(ctx, k)
+		willBeTold, err := nf.willBeTold(ctx, store.Key{District: district, Case: id})
 		if err != nil {
 			return 0, err
 		}
-		if !mayBeTold(l) {
-			continue
-		}
-		d, err := nf.readWithParts(ctx, k, nf.Config.Language)
-		if errors.Is(err, errs.ErrUnavailable) {
-			return 0, err
-		} else if err != nil { // a damaged case gets no message, and must not prevent the approval
-			continue
-		}
-		a, err := nf.applicantOf(ctx, d)
-		if err := errors.Join(err, nf.addPrivate(ctx, d)); err != nil {
-			return 0, err
-		}
-		to := presenter.ParseContact(d.Values()[procedure.Phone])
-		isReached := to != (view.Recipient{}) && a.told.RejectedAt.IsZero() && (!nf.plugin.hasSender() || nf.plugin.reaches(to))
-		if isReached && a.isOwedNotification(d.Now) {
-			n++
+		if willBeTold {
+			count++
 		}
 	}
-	return n, nil
+	return count, nil
+}
+
+// willBeTold reports whether [notifier.resends] counts the applicant of a case.
+func (nf *notifier) willBeTold(ctx context.Context, key store.Key) (bool, error) {
+	loaded, err := nf.LoadCase(ctx, key)
+	if err != nil {
+		return false, err
+	}
+	if !mayBeTold(loaded) {
+		return false, nil
+	}
+
+	d, err := nf.readWithParts(ctx, key, nf.Config.Language)
+	if errors.Is(err, errs.ErrUnavailable) {
+		return false, err
+	}
+	if err != nil { // a damaged case gets no message, and must not prevent the approval
+		return false, nil
+	}
+	a, err := nf.applicantOf(ctx, d)
+	if err != nil {
+		return false, err
+	}
+	if err := nf.addPrivate(ctx, d); err != nil {
+		return false, err
+	}
+
+	to := presenter.ParseContact(d.Values()[procedure.Phone])
+	hasUsableAddress := to != (view.Recipient{}) && a.told.RejectedAt.IsZero()
+	mayBeReached := !nf.plugin.hasSender() || nf.plugin.reaches(to)
+	return hasUsableAddress && mayBeReached && a.isOwedNotification(d.Now), nil
 }
 
 // queuedCases returns the cases of a log that the applicants' subscription will look at once the district is approved:
 // those that it has parked or not read yet and, after a restore, all open ones.
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
-	state, stateErr := nf.Districts.Register(ctx, district)
-	parked, parkedErr := nf.Districts.Parked(ctx, district)
-	handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, district)
-	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
+	state, err := nf.Districts.Register(ctx, district)
+	if err != nil {
 		return nil, err
 	}
+	parked, err := nf.Districts.Parked(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, district)
+	if err != nil {
+		return nil, err
+	}
+
 	cases := map[uuid.UUID]bool{}
 	for _, p := range parked {
 		if p.Subscription == applicantSubscription && p.Case != uuid.Nil {
 			cases[p.Case] = true
 		}
 	}
-	if handled > 0 { // otherwise no engine has sent notifications here, and the past is no news
+
+	// If nothing was handled, no engine has sent notifications here, and past entries cause none.
+	if handled > 0 {
 		for rec, err := range nf.Store.Log(ctx, district, handled) {
 			if err != nil {
 				return nil, err
@@ -349,8 +480,10 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 			cases[rec.Case] = true
 		}
 	}
+
 	if !state.IsApproved(state.LastRestore()) {
-		for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+		open := store.Query{District: district, Status: store.Open, Limit: requeuePage}
+		for row, err := range store.All(ctx, nf.Store, open) {
 			if err != nil {
 				return nil, err
 			}
@@ -364,34 +497,58 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 // nothing to tell, or if neither this engine nor any other has had a sender for the district.
 func (nf *notifier) applicantNotification(ctx context.Context, d *presenter.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
-	if !isSending { // a command leaves the sending to the server
+	if !isSending { // the command line leaves the sending to the server
 		handled, err := nf.Node.Subscriptions.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
 		isSending = handled > 0
 	}
-	if d.File.Parent.Case != "" || !isSending && contactOf(d.File) == "" {
+
+	if isChild := d.File.Parent.Case != ""; isChild {
 		return nil, nil
 	}
+	if !isSending && contactOf(d.File) == "" {
+		return nil, nil
+	}
+
 	a, err := nf.applicantOf(ctx, d)
 	if err != nil {
 		return nil, err
 	}
-	switch told := &a.told; {
-	case a.isInDoubt():
-	case told.At.After(d.Now) || told.RejectedAt.After(d.Now): // what had been told by that time is not recorded
-	case a.owed.topic == "" && told.Topic != "":
-		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}, nil
-	case a.owed.topic != "" && (isSending || told.Topic != "" || !told.RejectedAt.IsZero()):
-		doc := &view.ApplicantNotification{Topic: a.owed.topic}
-		if told.Topic != "" {
-			doc.EarlierTopic, doc.EarlierSent = told.Topic, &told.At
-		}
-		if !told.RejectedAt.IsZero() {
-			doc.Rejected = &told.RejectedAt
-		}
-		return doc, nil
+	return a.describe(isSending), nil
+}
+
+// describe returns the result of [notifier.applicantNotification]. isSending says whether any engine sends
+// notifications for the district.
+func (a *applicant) describe(isSending bool) *view.ApplicantNotification {
+	told := &a.told
+	wasTold := told.Topic != ""
+	wasRejected := !told.RejectedAt.IsZero()
+
+	// Only the last notification is recorded, so a query as of an earlier time has no answer.
+	isAboutPast := told.At.After(a.Now) || told.RejectedAt.After(a.Now)
+	if a.isInDoubt() || isAboutPast {
+		return nil
 	}
-	return nil, nil
+
+	if a.owed.topic == "" {
+		if !wasTold {
+			return nil
+		}
+		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}
+	}
+	if !isSending && !wasTold && !wasRejected {
+		return nil
+	}
+
+	doc := &view.ApplicantNotification{Topic: a.owed.topic}
+	if wasTold {
+		doc.EarlierTopic = told.Topic
+		doc.EarlierSent = &told.At
+	}
+	if wasRejected {
+		doc.Rejected = &told.RejectedAt
+	}
+	return doc
 }

@@ -24,27 +24,46 @@ var readTheLog = i18n.T("Ask the server's operator to find the error in the serv
 
 // outages lists the senders that are paused, and the officers whom this engine fails to reach. Package admin lists
 // the parked cases and the dead letters.
-func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Alert, err error) {
+func (nf *notifier) outages(ctx context.Context, now time.Time) ([]view.Alert, error) {
+	var alerts []view.Alert
+
+	// An error is returned at the end, beside the alerts that need no store.
 	pauses, err := kv.All[districts.Pause](ctx, nf.Store, kv.Pause, kv.WholeStore)
-	for _, p := range pauses {
-		cause := map[string]i18n.Text{
-			mailDestination:    i18n.T("The mail server is not accepting messages, so notifications are waiting."),
-			gatewayDestination: i18n.T("The gateway is not accepting messages, so notifications are waiting."),
-		}[p.Name]
-		if !cause.IsZero() && p.Value.IsCurrent(now) {
-			all = append(all, view.Alert{
-				What: "notifications", Left: outageGrace - min(now.Sub(p.Value.Since), p.Value.Until.Sub(p.Value.Since)), Cause: cause, Err: errors.New(cmp.Or(p.Value.Error, p.Name)),
-				Remedy: readTheLog,
-			})
-		}
+	causes := map[string]i18n.Text{
+		mailDestination:    i18n.T("The mail server is not accepting messages, so notifications are waiting."),
+		gatewayDestination: i18n.T("The gateway is not accepting messages, so notifications are waiting."),
 	}
+	for _, item := range pauses {
+		pause := item.Value
+		cause, isSender := causes[item.Name]
+		if !isSender || !pause.IsCurrent(now) {
+			continue
+		}
+
+		pausedFor := min(now.Sub(pause.Since), pause.Until.Sub(pause.Since))
+		alerts = append(alerts, view.Alert{
+			What:   "notifications",
+			Left:   outageGrace - pausedFor,
+			Cause:  cause,
+			Err:    errors.New(cmp.Or(pause.Error, item.Name)),
+			Remedy: readTheLog,
+		})
+	}
+
 	for key, stored := range nf.failedAt.Range {
-		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < notificationGrace {
-			all = append(all, view.Alert{
-				What: "notifications", District: who[0], Left: notificationGrace - f.last.Sub(f.first), Remedy: readTheLog,
-				Cause: i18n.T("The notifications to %s keep failing.", who[1]),
-			})
+		who := key.(officerKey)
+		failed := stored.(failures)
+		if now.Sub(failed.last) >= notificationGrace {
+			continue
 		}
+
+		alerts = append(alerts, view.Alert{
+			What:     "notifications",
+			District: who.district,
+			Left:     notificationGrace - failed.last.Sub(failed.first),
+			Cause:    i18n.T("The notifications to %s keep failing.", who.officer),
+			Remedy:   readTheLog,
+		})
 	}
-	return all, errmap.Wrap(err)
+	return alerts, errmap.Wrap(err)
 }

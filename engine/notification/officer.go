@@ -19,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -71,19 +70,24 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 	if err != nil {
 		return err
 	}
+	staff := r.district.Organisation().People()
+	officers := slices.Sorted(maps.Keys(alerts))
+
 	if tellsOfWork {
 		if err := r.readPending(ctx, now); err != nil {
 			return err
 		}
-	}
-	staff := r.district.Organisation().People()
-	officers := slices.Sorted(maps.Keys(alerts))
-	if tellsOfWork {
-		officers = append(officers, slices.DeleteFunc(slices.Clone(staff), func(id string) bool { return alerts[id] != nil })...)
+		for _, officer := range staff {
+			if alerts[officer] == nil {
+				officers = append(officers, officer)
+			}
+		}
 	}
 	slices.SortStableFunc(officers, func(a, b string) int { return r.failuresOf(a).last.Compare(r.failuresOf(b).last) })
+
+	// An error for one officer does not keep the others from being told.
 	var failures []error
-	owed := map[string]bool{}
+	stillOwed := map[string]bool{}
 	for _, officer := range officers {
 		for _, item := range alerts[officer] {
 			_, err := r.sendAlert(ctx, item, now)
@@ -91,16 +95,23 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 		}
 		if tellsOfWork && slices.Contains(staff, officer) {
 			untold, err := r.tellOfficer(ctx, officer)
-			for _, item := range untold {
-				owed[item.key] = true
-			}
 			failures = append(failures, err)
+			for _, item := range untold {
+				stillOwed[item.key] = true
+			}
 		}
 	}
-	if err := errors.Join(failures...); err != nil || !tellsOfWork {
+
+	// After an error stillOwed may be incomplete, so nothing is deleted.
+	if err := errors.Join(failures...); err != nil {
 		return err
 	}
-	return errors.Join(r.dropPending(ctx, slices.DeleteFunc(r.pending, func(n pendingNotification) bool { return owed[n.name()] })), r.dropOldDeadLetters(ctx, now))
+	if !tellsOfWork {
+		return nil
+	}
+
+	done := slices.DeleteFunc(r.pending, func(n pendingNotification) bool { return stillOwed[n.name()] })
+	return errors.Join(r.dropPending(ctx, done), r.dropOldDeadLetters(ctx, now))
 }
 
 // tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
@@ -111,51 +122,74 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 		return nil, err
 	}
 	now, err := r.Districts.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
-	if err != nil || len(settings.Topics) == 0 || !r.plugin.reaches(to) || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+	isAway := !r.district.Organisation().AwayUntil(officer, now).IsZero()
+	if len(settings.Topics) == 0 || !r.plugin.reaches(to) || isAway {
+		return nil, nil
+	}
+	isRejected, err := r.isRejected(ctx, to)
+	if err != nil {
 		return nil, err
 	}
-	if isRejected, err := r.isRejected(ctx, to); isRejected || err != nil {
-		return nil, err
+	if isRejected {
+		return nil, nil
 	}
-	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
+
+	soFar, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if t.Items == nil {
-		t.Items = map[string]calendar.Date{}
+	if soFar.Items == nil {
+		soFar.Items = map[string]calendar.Date{}
 	}
+
+	// The day's first round sends the morning notification, unless the district was found quiet earlier today.
 	cal := r.district.Calendar()
 	today := cal.DateOf(now)
-	if t.Day != today && r.wasQuiet(today) {
-		t.Day, t.Sent = today, 0
+	isNewDay := soFar.Day != today
+	isMorning := isNewDay && !r.wasQuiet(today)
+	if isNewDay {
+		soFar.Day = today
+		soFar.Sent = 0
 	}
-	isMorning := t.Day != today
+
 	items, err := r.itemsOf(ctx, r.clientOf(officer, settings.Language), now, isMorning)
 	if err != nil {
 		return nil, err
 	}
-	untold = slices.DeleteFunc(items, func(item keyedItem) bool {
-		_, isTold := t.Items[item.key]
-		if isTold {
-			t.Items[item.key] = today
-		}
-		return isTold || !slices.Contains(settings.Topics, item.Topic)
-	})
-	switch {
-	case isMorning:
-		t.Day, t.Sent = today, 0
-	case len(untold) == 0 || !t.allows(untold, cal, now):
+	untold = soFar.sift(items, settings.Topics)
+
+	// A morning is stored even if there is nothing to tell, so that the next round does not repeat it.
+	if !isMorning && (len(untold) == 0 || !soFar.allows(untold, cal, now)) {
 		return untold, nil
 	}
 	if len(untold) > 0 {
-		if !r.send(ctx, r.workNotification(to, settings.Language, now, &t, untold)) {
+		n := r.workNotification(to, settings.Language, now, &soFar, untold)
+		if isDone := r.send(ctx, n); !isDone {
 			return untold, nil
 		}
-		t.add(untold, now)
+		soFar.add(untold, now)
 	}
-	maps.DeleteFunc(t.Items, func(_ string, last calendar.Date) bool { return today-last > toldDays })
-	return nil, r.saveItems(ctx, r.districtID, kv.Told.JSON(officer, t))
+
+	maps.DeleteFunc(soFar.Items, func(_ string, lastTrue calendar.Date) bool { return today-lastTrue > toldDays })
+	return nil, r.saveItems(ctx, r.districtID, kv.Told.JSON(officer, soFar))
+}
+
+// sift returns the items of the chosen topics that have not been told. Of each item that has been told, it notes that
+// it is still true on t.Day.
+func (t *told) sift(items []keyedItem, chosen []view.Topic) (untold []keyedItem) {
+	for _, item := range items {
+		if _, isTold := t.Items[item.key]; isTold {
+			t.Items[item.key] = t.Day
+		} else if slices.Contains(chosen, item.Topic) {
+			untold = append(untold, item)
+		}
+	}
+	return untold
 }
 
 func hasTopic(items []keyedItem, topics ...view.Topic) bool {
@@ -164,20 +198,27 @@ func hasTopic(items []keyedItem, topics ...view.Topic) bool {
 
 // allows reports whether the daily limits permit another notification with these items.
 func (t *told) allows(items []keyedItem, cal *calendar.Calendar, now time.Time) bool {
-	switch {
-	case hasTopic(items, view.TopicReminder):
+	if hasTopic(items, view.TopicReminder) {
 		return t.Sent < maxPerDay
-	case !hasTopic(items, view.TopicReturned) && cal.DateOf(t.WarnedAt) == t.Day && cal.Between(t.WarnedAt, now) < dueSpacing:
-		return false
 	}
-	return t.Sent < maxPerDay-1
+
+	if !hasTopic(items, view.TopicReturned) {
+		wasJustWarned := cal.DateOf(t.WarnedAt) == t.Day && cal.Between(t.WarnedAt, now) < dueSpacing
+		if wasJustWarned {
+			return false
+		}
+	}
+	return t.Sent < maxPerDay-1 // the last is reserved for a reminder
 }
 
 // add records that a notification with these items was sent.
 func (t *told) add(items []keyedItem, now time.Time) {
-	if t.Sent++; !hasTopic(items, view.TopicReminder, view.TopicReturned, view.TopicDigest, view.TopicLate) {
+	t.Sent++
+	isOnlyAboutLimits := !hasTopic(items, view.TopicReminder, view.TopicReturned, view.TopicDigest, view.TopicLate)
+	if isOnlyAboutLimits {
 		t.WarnedAt = now
 	}
+
 	for _, item := range items {
 		if item.key != "" {
 			t.Items[item.key] = t.Day
@@ -186,15 +227,23 @@ func (t *told) add(items []keyedItem, now time.Time) {
 }
 
 // workNotification composes an officer's notification. A repeated attempt has the same id, unless its items differ.
-func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []keyedItem) view.Notification {
-	w := workNotification{name: r.district.Names.Officer(to.Officer), site: r.site, now: now, calendar: r.district.Calendar()}
+func (r *round) workNotification(
+	to view.Recipient, lang i18n.Lang, now time.Time, soFar *told, items []keyedItem,
+) view.Notification {
+	work := workNotification{
+		name:     r.district.Names.Officer(to.Officer),
+		site:     r.site,
+		now:      now,
+		calendar: r.district.Calendar(),
+	}
 	sum := sha256.New()
-	fmt.Fprintln(sum, to.Officer, t.Day, t.Sent)
+	fmt.Fprintln(sum, to.Officer, soFar.Day, soFar.Sent)
 	for _, item := range items {
-		w.items = append(w.items, item.workItem)
+		work.items = append(work.items, item.workItem)
 		fmt.Fprintln(sum, item.Topic, item.Case.ID, item.key)
 	}
-	n := w.notification(lang)
+
+	n := work.notification(lang)
 	n.ID = fmt.Sprintf("%s_%x", r.districtID, sum.Sum(nil)[:12])
 	n.To = to
 	return n
@@ -213,55 +262,79 @@ func (r *round) clientOf(officer string, lang i18n.Lang) officerClient {
 
 // itemsOf returns all items that are true for an officer now, whether or not the officer has been told. It queries with
 // the officer's rights, so the items show only what the officer may see.
-func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Time, isMorning bool) (items []keyedItem, err error) {
+func (r *round) itemsOf(
+	ctx context.Context, officer officerClient, now time.Time, isMorning bool,
+) (items []keyedItem, err error) {
 	work, err := r.casesToTell(ctx, officer, engine.Query{Mine: officer.id})
 	if err != nil {
 		return nil, err
 	}
+
 	for i := range work {
-		c := &work[i]
-		prompts, err := r.promptsIn(ctx, c, officer.id)
+		listed := &work[i]
+		prompts, err := r.promptsIn(ctx, listed, officer.id)
 		if err != nil {
 			return nil, err
 		}
 		items = append(items, prompts...)
-		if c.Outcome != nil || *c.Why == view.WhyWaiting || isOthers(c) {
+
+		// The other topics are only for cases on which the officer can work now.
+		if listed.Outcome != nil || *listed.Why == view.WhyWaiting || isOthers(listed) {
 			continue
 		}
-		pending, err := r.pendingIn(ctx, c, officer)
+		pending, err := r.pendingIn(ctx, listed, officer)
 		if err != nil {
 			return nil, err
 		}
 		items = append(items, pending...)
-		due, cal := c.DueAt(now), r.district.Calendar()
-		if left := cal.Between(now, due); due.After(now) && left <= dueLead && left <= cal.Between(c.At, now) {
-			items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &c.Case}, fmt.Sprintf("%s_due_%d", c.ID, due.Unix())})
+
+		if due := listed.DueAt(now); r.isAboutToPass(due, listed.At, now) {
+			key := fmt.Sprintf("%s_due_%d", listed.ID, due.Unix())
+			items = append(items, keyedItem{workItem{Topic: view.TopicDue, Case: &listed.Case}, key})
 		}
 		if isMorning {
-			items = append(items, keyedItem{workItem: workItem{Topic: view.TopicDigest, Case: &c.Case}})
+			items = append(items, keyedItem{workItem: workItem{Topic: view.TopicDigest, Case: &listed.Case}})
 		}
 	}
-	if !isMorning || !r.district.Organisation().HeadsAnyUnit(officer.id) && len(r.district.Organisation().StandsInFor(officer.id, now)) == 0 {
+	if !isMorning {
+		return items, nil
+	}
+
+	org := r.district.Organisation()
+	mayActAsHead := org.HeadsAnyUnit(officer.id) || len(org.StandsInFor(officer.id, now)) > 0
+	if !mayActAsHead {
 		return items, nil
 	}
 	forHead, err := r.itemsOfHead(ctx, officer, now)
-	return append(items, forHead...), err
-}
-
-// itemsOfHead returns the findings that go to a head, and then the late cases that no finding reports. Of those, only an
-// external case is repeated every morning.
-func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
-	cases, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
 	if err != nil {
 		return nil, err
 	}
-	for i := range cases {
-		c := &cases[i]
+	return append(items, forHead...), nil
+}
+
+// isAboutToPass reports whether a time limit is about to pass in a case that was last touched at touchedAt.
+// See [dueLead].
+func (r *round) isAboutToPass(due, touchedAt, now time.Time) bool {
+	cal := r.district.Calendar()
+	left := cal.Between(now, due)
+	return due.After(now) && left <= dueLead && left <= cal.Between(touchedAt, now)
+}
+
+// itemsOfHead returns the findings that go to a head, and then the late cases that no finding reports. Of those, only
+// an external case is repeated every morning.
+func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time.Time) (items []keyedItem, err error) {
+	toFollowUp, err := r.casesToTell(ctx, officer, engine.Query{FollowUp: true, Order: view.ByDue})
+	if err != nil {
+		return nil, err
+	}
+	for i := range toFollowUp {
+		c := &toFollowUp[i]
 		for _, f := range c.FollowUp {
 			item := workItem{Topic: view.TopicLate, Case: &c.Case, Finding: &f}
 			items = append(items, keyedItem{item, c.ID + "_" + f.ID})
 		}
 	}
+
 	late, err := r.casesToTell(ctx, officer, engine.Query{Open: true, Overdue: true, Order: view.ByUrgency})
 	if err != nil {
 		return nil, err
@@ -271,11 +344,13 @@ func (r *round) itemsOfHead(ctx context.Context, officer officerClient, now time
 		if !r.staysLateUnder(officer.id, c, now) {
 			continue
 		}
+
 		item := workItem{Topic: view.TopicLate, Case: c}
 		if c.External != nil {
-			items = append(items, keyedItem{workItem: item})
+			items = append(items, keyedItem{workItem: item}) // without a key, so that it is repeated
 			continue
 		}
+
 		d, err := r.readNow(ctx, record.CaseKey(c.District, c.ID), officer.lang)
 		if err != nil {
 			return nil, err
@@ -301,30 +376,48 @@ func isOthers(c *view.ListedCase) bool { return *c.Why == view.WhyAsked || *c.Wh
 // casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, and external
 // cases that only seem overdue because no list has been loaded since their due date. An officer who may not list cases
 // gets none.
-func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine.Query) (cases []view.ListedCase, err error) {
-	found, err := officer.Cases(ctx, q)
+func (r *round) casesToTell(ctx context.Context, officer officerClient, query engine.Query) ([]view.ListedCase, error) {
+	found, err := officer.Cases(ctx, query)
 	if errors.Is(err, errs.ErrDenied) {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+
+	var cases []view.ListedCase
 	for _, c := range found.Cases {
-		if c.District != r.districtID && !slices.Contains(r.district.Organisation().Continues(), c.District) {
-			continue // their desk took it in, and an officer with the same id there is somebody else
-		}
-		if c.External != nil && c.IsLateAt(found.AsOf.At) && (!c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(found.AsOf.At))) {
+		// The officer's desk may have received a case for another district. An officer with the
+		// same id there is somebody else.
+		isInLineage := c.District == r.districtID || slices.Contains(r.district.Organisation().Continues(), c.District)
+		if !isInLineage {
 			continue
 		}
-		if c.External == nil {
-			p, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
-			if err != nil {
-				return nil, errmap.Wrap(err)
+
+		if c.External != nil {
+			if !r.onlySeemsOverdue(&c, found.AsOf.At) {
+				cases = append(cases, c)
 			}
-			if p.Machine.Confidential {
-				continue
-			}
+			continue
 		}
-		cases = append(cases, c)
+
+		proc, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		if !proc.Machine.Confidential {
+			cases = append(cases, c)
+		}
 	}
-	return cases, err
+	return cases, nil
+}
+
+// onlySeemsOverdue reports whether an external case is late, but no list from after its due date confirms that.
+func (r *round) onlySeemsOverdue(c *view.ListedCase, at time.Time) bool {
+	if !c.IsLateAt(at) {
+		return false
+	}
+	return !c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(at))
 }
 
 // promptsIn returns the reminders and questions that an officer has got from other leaders in a case on the officer's
@@ -333,53 +426,78 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	if len(c.Prompts) == 0 {
 		return nil, nil
 	}
-	var l txn.StoredCase
-	if l.Case = new(casefile.Case); c.External == nil {
-		if l, err = r.LoadCase(ctx, record.CaseKey(c.District, c.ID)); err != nil {
+
+	// The stored case has the id of each prompt's author. An external case cannot be loaded.
+	var stored []casefile.Prompt
+	if c.External == nil {
+		loaded, err := r.LoadCase(ctx, record.CaseKey(c.District, c.ID))
+		if err != nil {
 			return nil, err
 		}
+		stored = loaded.Prompts
 	}
-	for _, p := range c.Prompts {
-		isOwn := slices.ContainsFunc(l.Prompts, func(q casefile.Prompt) bool { return q.Seq == p.Seq && q.By == officer })
-		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && !isOthers(c)) {
-			items = append(items, keyedItem{workItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
+
+	for _, prompt := range c.Prompts {
+		isOwn := slices.ContainsFunc(stored, func(p casefile.Prompt) bool { return p.Seq == prompt.Seq && p.By == officer })
+		if isOwn {
+			continue
+		}
+
+		isReminderOfTheirWork := prompt.Kind == casefile.Reminded && !isOthers(c)
+		if prompt.Officer == officer || isReminderOfTheirWork {
+			item := workItem{Topic: view.TopicReminder, Case: &c.Case, Remark: prompt.Message}
+			items = append(items, keyedItem{item, fmt.Sprintf("%s_%d", c.ID, prompt.Seq)})
 		}
 	}
 	return items, nil
 }
 
-// pendingIn returns the pending notifications of a case that an officer holds, unless a later entry has made it obsolete.
-func (r *round) pendingIn(ctx context.Context, c *view.ListedCase, officer officerClient) (items []keyedItem, err error) {
-	for _, n := range r.pending {
-		if n.Case != c.ID {
+// pendingIn returns the pending notifications of a case that an officer holds, without those that a later entry has
+// made obsolete.
+func (r *round) pendingIn(ctx context.Context, listed *view.ListedCase, officer officerClient) ([]keyedItem, error) {
+	var items []keyedItem
+	for _, pending := range r.pending {
+		if pending.Case != listed.ID {
 			continue
 		}
-		d, err := r.readNow(ctx, record.CaseKey(n.log, n.Case), officer.lang)
+		d, err := r.readNow(ctx, record.CaseKey(pending.log, pending.Case), officer.lang)
 		if err != nil {
 			return nil, err
 		}
-		if n.Seq > int64(len(d.History.Entries)) { // the entry was lost in a restore
+
+		entries := d.History.Entries
+		isLostInRestore := pending.Seq > int64(len(entries))
+		if isLostInRestore || makesObsolete(entries[pending.Seq:], officer.id) {
 			continue
 		}
-		e := &d.History.Entries[n.Seq-1]
-		item := keyedItem{workItem{Topic: n.Topic, Case: &c.Case}, n.name()}
-		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
-			isTheirs := later.Actor == officer.id && later.Kind != casefile.TakenBack
-			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded
-		})
-		if n.Topic == view.TopicReturned {
-			isTrue = isTrue && e.Route.IsDetour() && e.Actor != officer.id
-			if e.ByOfficer() {
-				item.Remark = i18n.T("sent back by %s", d.OfficerAt(e.Actor, e.At)).In(officer.lang)
+
+		entry := &entries[pending.Seq-1]
+		item := keyedItem{workItem{Topic: pending.Topic, Case: &listed.Case}, pending.name()}
+		var isTrue bool
+		if pending.Topic == view.TopicReturned {
+			isTrue = entry.Route.IsDetour() && entry.Actor != officer.id
+			if entry.ByOfficer() {
+				item.Remark = i18n.T("sent back by %s", d.OfficerAt(entry.Actor, entry.At)).In(officer.lang)
 			}
 		} else {
-			isTrue = isTrue && e.Kind == casefile.Warned && !e.Refuted && !c.IsLateAt(d.Now) && isDueInForce(d.File, e.Deadline.Due)
+			isValidWarning := entry.Kind == casefile.Warned && !entry.Refuted
+			isTrue = isValidWarning && !listed.IsLateAt(d.Now) && isDueInForce(d.File, entry.Deadline.Due)
 		}
+
 		if isTrue {
 			items = append(items, item)
 		}
 	}
 	return items, nil
+}
+
+// makesObsolete reports whether the entries after that of a pending notification make it obsolete: the officer has
+// acted on the case, other than by taking a move back, or the case has moved on.
+func makesObsolete(later []history.Entry, officer string) bool {
+	return slices.ContainsFunc(later, func(e history.Entry) bool {
+		hasActed := e.Actor == officer && e.Kind != casefile.TakenBack
+		return hasActed || e.Kind.ChangesState() || e.Kind == casefile.Forwarded
+	})
 }
 
 // isDueInForce reports whether a running timer of a case still has this due date.
@@ -400,13 +518,22 @@ func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*
 // staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or
 // as a head's substitute.
 func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
-	org, cal := r.district.Organisation(), r.district.Calendar()
 	if c.Holder == nil || !c.IsLateAt(now) {
 		return false
 	}
+
+	org := r.district.Organisation()
 	unit := c.Holder.Unit
-	days, _ := cal.OpenDays(c.DueAt(now).Add(-calendar.Tick), now) // beyond the calendar nothing is late
-	return slices.ContainsFunc(append(org.StandsInFor(officer, now), officer), func(head string) bool {
-		return days >= 1 && org.IsInCharge(head, unit, now) || days >= escalationDays && org.Oversees(head, unit)
-	})
+	due := c.DueAt(now)
+	daysLate, _ := r.district.Calendar().OpenDays(due.Add(-calendar.Tick), now) // beyond the calendar nothing is late
+
+	for _, head := range append(org.StandsInFor(officer, now), officer) {
+		if daysLate >= 1 && org.IsInCharge(head, unit, now) {
+			return true
+		}
+		if daysLate >= escalationDays && org.Oversees(head, unit) {
+			return true
+		}
+	}
+	return false
 }

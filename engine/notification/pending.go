@@ -43,17 +43,26 @@ func isPrompt(e *casefile.Entry) bool {
 	return e.Kind == casefile.Reminded || e.Kind == casefile.Asked || e.Kind == casefile.AnswerReturned
 }
 
-// topicsOf returns the topics under which an entry may be notified. If m is nil, it misses work that is sent back within a
-// unit.
+// topicsOf returns the topics under which an entry may be notified. If m is nil, it misses work that is sent back
+// within a unit.
 func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
-	add := func(topic view.Topic, applies bool) {
-		if applies {
-			topics = append(topics, topic)
-		}
+	isReturn := e.Handover.ReturnNumber > 0 && e.Kind != casefile.RefusedByPolicy
+	maySendBackInUnit := m != nil && e.Kind == casefile.Moved && maySendBack(m, e.Event)
+	if isReturn || maySendBackInUnit {
+		topics = append(topics, view.TopicReturned)
 	}
-	add(view.TopicReturned, e.Handover.ReturnNumber > 0 && e.Kind != casefile.RefusedByPolicy || m != nil && e.Kind == casefile.Moved && maySendBack(m, e.Event))
-	add(view.TopicDue, e.Kind == casefile.Warned && e.Deadline.Class == casefile.AdvanceWarning)
+
+	if e.Kind == casefile.Warned && e.Deadline.Class == casefile.AdvanceWarning {
+		topics = append(topics, view.TopicDue)
+	}
 	return topics
+}
+
+// handleOfficers is the handler of the officers' subscription.
+func (nf *notifier) handleOfficers(ctx context.Context, delivery subscription.Delivery) error {
+	return nf.CallHandler(ctx, officerSubscription, delivery, func(ctx context.Context) error {
+		return nf.recordPending(ctx, delivery)
+	})
 }
 
 // maySendBack reports whether an event can send work back in any state of a procedure.
@@ -66,25 +75,31 @@ func maySendBack(m *procedure.Machine, event string) bool {
 
 // recordPending stores the pending notifications of an entry, and makes the district's next round due. A leader's
 // prompt needs no item, because the officer's work list shows it.
-func (nf *notifier) recordPending(ctx context.Context, d subscription.Delivery) error {
-	entry, err := record.DecodeEntry(d.Record)
+func (nf *notifier) recordPending(ctx context.Context, delivery subscription.Delivery) error {
+	entry, err := record.DecodeEntry(delivery.Record)
 	if err != nil {
 		return err
 	}
-	l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case})
-	if err != nil || l.Machine.Confidential {
+	loaded, err := nf.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
+	if err != nil {
 		return err
 	}
+	if loaded.Machine.Confidential {
+		return nil
+	}
+
 	var items []store.Item
-	for _, topic := range topicsOf(&entry, l.Machine) {
-		n := pendingNotification{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
+	for _, topic := range topicsOf(&entry, loaded.Machine) {
+		n := pendingNotification{Case: loaded.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
 		items = append(items, kv.PendingNotification.JSON(n.name(), n))
 	}
 	if len(items) > 0 {
-		err = kv.Write(ctx, nf.Store, d.District, items...)
+		err = kv.Write(ctx, nf.Store, delivery.District, items...)
 	}
+
 	if len(items) > 0 || isPrompt(&entry) {
-		district, _, _ := nf.Districts.LineageOf(ctx, d.District) // after an error, the notifications wait for the next regular round
+		// If the lineage cannot be read, the notifications wait for the next regular round.
+		district, _, _ := nf.Districts.LineageOf(ctx, delivery.District)
 		nf.rounds.Delete(district)
 	}
 	return errmap.Wrap(err)
@@ -94,6 +109,10 @@ func (nf *notifier) recordPending(ctx context.Context, d subscription.Delivery) 
 // is dated later than now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readPending(ctx context.Context, now time.Time) error {
 	logs, err := r.Districts.Logs(ctx, r.districtID)
+	if err != nil {
+		return err
+	}
+
 	for _, log := range logs {
 		stored, err := kv.All[pendingNotification](ctx, r.Store, kv.PendingNotification, log)
 		if err != nil {
@@ -109,10 +128,11 @@ func (r *round) readPending(ctx context.Context, now time.Time) error {
 			r.pending = append(r.pending, n)
 		}
 	}
+
 	slices.SortFunc(r.pending, func(a, b pendingNotification) int {
 		return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq))
 	})
-	return err
+	return nil
 }
 
 // dropPending deletes the pending notifications that have been sent or are no longer true.

@@ -23,8 +23,8 @@ type Plugin struct{ config Config }
 // New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and fails
-// if the store does.
+// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and
+// fails if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
@@ -32,27 +32,38 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	if !p.config.hasSender() {
 		return nil
 	}
+
 	for _, name := range []string{applicantSubscription, officerSubscription} {
 		if err := nf.Node.Subscriptions.Begin(ctx, name); err != nil {
 			return errmap.Wrap(err)
 		}
 	}
+
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.runRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
-		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
-		Wake: func(district string) { nf.rounds.Delete(district) },
+		Appended:   nf.alertOfPowers,
+		Renaming:   nf.alertsOfNames,
+		Reset:      nf.alertOfReset,
+		Forgetting: nf.alertOfErasure,
+		Alerts:     nf.outages,
+		Wake:       func(district string) { nf.rounds.Delete(district) },
 	})
+
 	// Both ignore timers, because a notification says only what is true when it is sent.
-	return cmp.Or(
-		nf.Subscribe(&subscription.Subscription{Name: applicantSubscription, WantsEpochs: true, IgnoresTimers: true, Handle: nf.handleApplicant}),
-		nf.Subscribe(&subscription.Subscription{
-			Name: officerSubscription, Wants: mayNotify, IgnoresTimers: true,
-			Handle: func(ctx context.Context, d subscription.Delivery) error {
-				return nf.CallHandler(ctx, officerSubscription, d, func(ctx context.Context) error { return nf.recordPending(ctx, d) })
-			},
-		}),
-	)
+	applicants := &subscription.Subscription{
+		Name:          applicantSubscription,
+		WantsEpochs:   true,
+		IgnoresTimers: true,
+		Handle:        nf.handleApplicant,
+	}
+	officers := &subscription.Subscription{
+		Name:          officerSubscription,
+		Wants:         mayNotify,
+		IgnoresTimers: true,
+		Handle:        nf.handleOfficers,
+	}
+	return cmp.Or(nf.Subscribe(applicants), nf.Subscribe(officers))
 }
 
 // Config configures the plugin. If it has neither Mail nor Gateway, this engine sends nothing.

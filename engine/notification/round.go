@@ -42,37 +42,50 @@ type round struct {
 
 // begin reads the district of a round, and returns a context that caches registers.
 func (r *round) begin(ctx context.Context) (context.Context, error) {
-	ctx, q, err := core.Begin(ctx, r.Operator(), core.Present)
-	if r.site = strings.TrimSuffix(r.plugin.URL, "/"); err == nil {
-		r.district, err = q.District(ctx, r.districtID)
+	ctx, call, err := core.Begin(ctx, r.Operator(), core.Present)
+	if err != nil {
+		return ctx, err
 	}
+
+	r.site = strings.TrimSuffix(r.plugin.URL, "/")
+	r.district, err = call.District(ctx, r.districtID)
 	return ctx, err
 }
 
-// run holds the round, unless another engine is holding one for the district. A district that is closed at this hour,
-// or that has merged into another, sends only alerts.
+// run performs the round, unless another engine is running one for the district. A district that is closed at this
+// hour, or that has merged into another, sends only alerts.
 func (r *round) run(ctx context.Context) error {
 	ctx, err := r.begin(ctx)
-	if errors.Is(err, errs.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) { // the directory may list a district that does not exist
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if isPaused, err := r.Node.Epochs.IsOutboundPaused(ctx, r.districtID); isPaused {
+
+	isPaused, err := r.Node.Epochs.IsOutboundPaused(ctx, r.districtID)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if isPaused {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
-		return errmap.Wrap(err)
+		return nil
 	}
+
 	now, isOpen, err := r.clock(ctx)
 	if err != nil {
 		return err
 	}
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
-	if alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
+
+	// Take no lease if there is nothing to send. Otherwise tellOfficers reads the alerts again, and reports an error.
+	alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID)
+	if !tellsOfWork && len(alerts) == 0 {
 		return errmap.Wrap(err)
 	}
+
 	isDone, err := r.Node.Leases.Exclusively(ctx, r.districtID, "notifications", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
@@ -93,9 +106,11 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
-	if now, err = r.Node.Clock.Now(ctx); err != nil {
+	now, err = r.Node.Clock.Now(ctx)
+	if err != nil {
 		return now, false, errmap.Wrap(err)
 	}
+
 	cal := r.district.Calendar()
 	if opens := cal.NextOpen(now); opens.After(now) {
 		r.comeBack(opens)
@@ -123,11 +138,13 @@ func (r *round) saveItems(ctx context.Context, district string, items ...store.I
 	return errmap.Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
-// deliver hands a notification to the sender that reaches its recipient. The errors are those of [districts.Service.Send].
+// deliver hands a notification to the sender that reaches its recipient. The errors are those of
+// [districts.Service.Send].
 func (r *round) deliver(ctx context.Context, n view.Notification) error {
 	n.District = r.districtID
 	n.Sender = r.district.Names.District.In(n.Language)
 	sender, destination := r.plugin.senderTo(n.To)
+
 	ctx, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
 	defer cancel()
 	return r.Districts.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
@@ -142,38 +159,62 @@ func (r *round) send(ctx context.Context, n view.Notification) bool {
 // attempt sends a notification to an officer at any hour, and reports whether it was accepted or has become a dead
 // letter. Otherwise a later round finds that it is still owed.
 func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time) bool {
+	officer := n.To.Officer
 	err := r.deliver(ctx, n)
-	if key := [2]string{r.districtID, n.To.Officer}; err == nil || errors.Is(err, subscription.ErrRejected) {
-		r.failedAt.Delete(key)
-	} else if subscription.WasTried(err) {
-		f := r.failuresOf(n.To.Officer)
-		if now.Sub(f.last) >= notificationGrace { // what failed then has not been owed since
-			f.first = now
-		}
-		r.failedAt.Store(key, failures{f.first, now})
+	if err == nil {
+		r.failedAt.Delete(officerKey{r.districtID, officer})
+		return true
 	}
 	if postponed, ok := errors.AsType[*subscription.PostponedError](err); ok {
 		r.comeBack(postponed.Until)
 	}
-	if errors.Is(err, subscription.ErrRejected) {
-		r.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
-		letter := subscription.DeadLetter{Officer: n.To.Officer, Since: now, Reason: subscription.ReasonOf(err)}
-		if isAddressRejected(err) {
-			letter.Address = addressOf(n.To)
+
+	switch {
+	case errors.Is(err, subscription.ErrRejected):
+		// A rejection is final. It is listed as a dead letter, and not as a failure that goes on.
+		r.failedAt.Delete(officerKey{r.districtID, officer})
+		err = r.recordRejection(ctx, n.To, err, now)
+		if err == nil {
+			return true
 		}
-		err = r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
+	case subscription.WasTried(err):
+		r.recordFailure(officer, now)
+	default: // the sender is paused, so nothing was tried
+		return false
 	}
-	if err != nil && subscription.WasTried(err) {
-		r.Config.Log.WarnContext(ctx, "a notification was not sent and will be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
+
+	r.Config.Log.WarnContext(ctx, "a notification was not sent and will be retried",
+		"district", r.districtID, "for", officer, "error", err)
+	return false
+}
+
+// recordRejection logs that a notification to an officer was rejected, and stores its dead letter.
+func (r *round) recordRejection(ctx context.Context, to view.Recipient, rejection error, now time.Time) error {
+	r.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried",
+		"district", r.districtID, "for", to.Officer, "error", rejection)
+
+	letter := subscription.DeadLetter{Officer: to.Officer, Since: now, Reason: subscription.ReasonOf(rejection)}
+	if isAddressRejected(rejection) {
+		letter.Address = addressOf(to)
 	}
-	return err == nil
+	return r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
+}
+
+// recordFailure notes in memory that an attempt to notify an officer has failed.
+func (r *round) recordFailure(officer string, now time.Time) {
+	failed := r.failuresOf(officer)
+	if now.Sub(failed.last) >= notificationGrace { // what failed then has not been owed since
+		failed.first = now
+	}
+	failed.last = now
+	r.failedAt.Store(officerKey{r.districtID, officer}, failed)
 }
 
 // failuresOf returns when an officer's notifications have failed since the last one that did not.
 func (r *round) failuresOf(officer string) failures {
-	stored, _ := r.failedAt.Load([2]string{r.districtID, officer})
-	f, _ := stored.(failures)
-	return f
+	stored, _ := r.failedAt.Load(officerKey{r.districtID, officer})
+	failed, _ := stored.(failures)
+	return failed
 }
 
 // isAddressRejected reports whether an error says that a recipient does not exist.
@@ -200,12 +241,18 @@ func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, l := range letters {
-		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > subscription.DeadLetterAge
-		if isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer) {
-			if err := kv.DeadLetter.Delete(ctx, r.Store, r.districtID, l.Name()); err != nil {
-				return errmap.Wrap(err)
-			}
+
+	for _, letter := range letters {
+		isForOfficer := letter.Officer != ""
+		canExpire := letter.Subscription == applicantSubscription || (isForOfficer && letter.Address == "")
+		hasExpired := canExpire && now.Sub(letter.Since) > subscription.DeadLetterAge
+		isForFormerOfficer := isForOfficer && !r.district.Organisation().IsServing(letter.Officer)
+		if !hasExpired && !isForFormerOfficer {
+			continue
+		}
+
+		if err := kv.DeadLetter.Delete(ctx, r.Store, r.districtID, letter.Name()); err != nil {
+			return errmap.Wrap(err)
 		}
 	}
 	return nil

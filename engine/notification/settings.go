@@ -65,24 +65,39 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 	if err != nil {
 		return doc, err
 	}
-	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: presenter.ParseContact(s.Phone).Phone}
+
+	choice, err := choicesOf(s)
+	if err != nil {
+		return doc, err
+	}
+
+	// Without its dead letter, a rejected address is tried again.
+	err = kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer))
+	if err != nil {
+		return doc, errmap.Wrap(err)
+	}
+	return settingsOf(ctx, call.Source, district, officer)
+}
+
+// choicesOf returns the stored form of settings, or ErrInvalid.
+func choicesOf(s NotificationSettings) (choices, error) {
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
-			return doc, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
+			return choices{}, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
 				WithHint("choose among reminder, returned, due, digest and late")
 		}
 	}
 	if s.Language != "" && !slices.Contains(i18n.Languages(), s.Language) {
-		return doc, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
+		return choices{}, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
 			WithHint("choose one of %v", i18n.Languages())
 	}
-	if choice.Phone != presenter.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
-		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
+
+	// ParseContact finds a number in any text, but here the number must be all of it.
+	phone := presenter.ParseContact(s.Phone).Phone
+	if phone != presenter.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
+		return choices{}, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
-		return doc, errmap.Wrap(err)
-	}
-	return settingsOf(ctx, call.Source, district, officer)
+	return choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: phone}, nil
 }
 
 // choices is what an officer has chosen, as the table kv.Choice holds it. The zero value is the default.
@@ -94,20 +109,27 @@ type choices struct {
 
 // otherTopics returns the elements of [view.OfficerTopics] that are not among topics.
 func otherTopics(topics []view.Topic) []view.Topic {
-	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), func(t view.Topic) bool { return slices.Contains(topics, t) })
+	isAmong := func(topic view.Topic) bool { return slices.Contains(topics, topic) }
+	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), isAmong)
 }
 
 // settingsOf returns the settings of an officer.
-func settingsOf(ctx context.Context, from *snapshot.Source, district, officer string) (doc NotificationSettings, err error) {
+func settingsOf(ctx context.Context, from *snapshot.Source, district, officer string) (NotificationSettings, error) {
 	names, err := from.Districts.DisplayNames(ctx, district)
 	if err != nil {
-		return doc, err
+		return NotificationSettings{}, err
 	}
+
+	// If the choices cannot be read, the defaults are returned beside the error.
 	choice, _, err := kv.Get[choices](ctx, from.Store, kv.Choice, district, officer)
 	senders := from.Hooks.Senders()
 	return NotificationSettings{
-		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, from.Config.Language),
-		Email: names.Officers[officer].Email, Phone: choice.Phone,
-		HasMail: senders.HasMail, HasGateway: senders.HasGateway,
+		Officer:    officer,
+		Topics:     otherTopics(choice.Off),
+		Language:   cmp.Or(choice.Language, from.Config.Language),
+		Email:      names.Officers[officer].Email,
+		Phone:      choice.Phone,
+		HasMail:    senders.HasMail,
+		HasGateway: senders.HasGateway,
 	}, errmap.Wrap(err)
 }

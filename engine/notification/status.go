@@ -30,39 +30,38 @@ type status struct {
 // voided is the Ending of a voided case. No state can have this name.
 const voided = "(voided)"
 
-// statusOf returns the status of a case whose progress is p.
-func statusOf(d *presenter.Case, p *view.Progress) status {
-	s := status{Topic: view.TopicStatus}
+// statusOf returns the status of a case with the given progress.
+func statusOf(d *presenter.Case, progress *view.Progress) status {
 	switch {
-	case p.IsVoided:
-		s.Ending = voided
-		return s
+	case progress.IsVoided:
+		return status{Topic: view.TopicStatus, Ending: voided}
 	case d.File.Ended():
-		s.Topic, s.Ending = view.TopicResult, d.File.State
-	case p.IsReady:
-		s.Topic = view.TopicResult
-	case p.Promised != nil:
-		s.Due = *p.Promised
+		return status{Topic: view.TopicResult, Seq: lastDecision(d), Ending: d.File.State}
+	case progress.IsReady:
+		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
-	if s.Topic == view.TopicResult {
-		for _, e := range slices.Backward(d.History.Entries) {
-			if e.Settles {
-				s.Seq = e.Seq
-				break
-			}
-		}
-		return s
-	}
+
 	waiting := d.FirstWaiting()
-	seq := requestForDocuments(waiting)
-	if seq == 0 {
-		return s
+	request := requestForDocuments(waiting)
+	if request == 0 {
+		return status{Topic: view.TopicStatus, Due: deref(progress.Promised)}
 	}
-	s = status{Topic: view.TopicSupplement, Seq: seq, Due: waiting.File.Visit.Due}
+
+	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.Visit.Due}
 	if waiting != d {
-		s.Part = waiting.File.ID
+		supplement.Part = waiting.File.ID
 	}
-	return s
+	return supplement
+}
+
+// lastDecision returns the last entry that decided a case, or 0 if there is none.
+func lastDecision(d *presenter.Case) int64 {
+	for _, e := range slices.Backward(d.History.Entries) {
+		if e.Settles {
+			return e.Seq
+		}
+	}
+	return 0
 }
 
 // requestForDocuments returns the entry that asked for the documents which a case waits for, or 0 if it waits for none.
@@ -89,30 +88,43 @@ func asksForDocuments(e *casefile.Entry) bool {
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.
-func (s status) follows(told status, d *presenter.Case, p *view.Progress) bool {
-	if s.isInProgress() && told.isInProgress() { // a date is news only if the applicant can rely on it
-		return s.Due.Equal(told.Due) || s.Due.IsZero() || p.IsLate || p.Awaits != ""
+func (s status) follows(told status, d *presenter.Case, progress *view.Progress) bool {
+	hasNoNewDate := s.Due.Equal(told.Due) || s.Due.IsZero()
+	if s.isInProgress() && told.isInProgress() { // a date is worth telling only if the applicant can rely on it
+		return hasNoNewDate || !isDateReliable(progress)
 	}
+
 	isCollected := told.Ending == "" && s.isCollected(d)
 	isSameEntry := s.Seq == told.Seq && s.Part == told.Part
-	return s.Topic == told.Topic && isSameEntry && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
+	hasNoNewEnding := s.Ending == told.Ending || isCollected
+	return s.Topic == told.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
 }
 
-// isNotWorthTelling reports whether the case has ended in a way that matters only to an applicant who was told something else:
-// it was voided or withdrawn, or its result was collected.
+// isDateReliable reports whether an applicant can rely on the promised date: the case is not late, and does not wait
+// for the applicant.
+func isDateReliable(progress *view.Progress) bool { return !progress.IsLate && progress.Awaits == "" }
+
+// isNotWorthTelling reports whether the case has ended in a way that matters only to an applicant who was told
+// something else: it was voided or withdrawn, or its result was collected.
 func (s status) isNotWorthTelling(d *presenter.Case) bool {
 	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
 }
 
 // isCollected reports whether the case has ended with the handing over of a result that was ready.
 func (s status) isCollected(d *presenter.Case) bool {
-	isAbandoned := slices.Contains([]procedure.Outcome{procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn}, d.File.Outcome)
-	return s.Ending != "" && !isAbandoned && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
+	switch d.File.Outcome {
+	case procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn:
+		return false
+	}
+
+	// If the entry that decided the case did not also end it, the result was ready in between.
+	return s.Ending != "" && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
 }
 
 // hasEndedBefore reports whether a case has ended, and did so before a time.
 func hasEndedBefore(d *presenter.Case, at time.Time) bool {
-	return d.File.Ended() && !slices.ContainsFunc(d.Entries, func(e casefile.Entry) bool { return e.Outcome != "" && !e.At.Before(at) })
+	endsLater := func(e casefile.Entry) bool { return e.Outcome != "" && !e.At.Before(at) }
+	return d.File.Ended() && !slices.ContainsFunc(d.Entries, endsLater)
 }
 
 // informed records what an applicant was last told, and at which address. The table kv.Sent holds one for each case.
@@ -137,50 +149,76 @@ type difference struct {
 	replaces view.Topic
 }
 
-// differenceTo compares what an applicant was told with the status s, and returns the message that they are owed. Its
-// topic is "" if there is none. The case must have its personal values if its contact has changed.
-func (i *informed) differenceTo(s status, d *presenter.Case, p *view.Progress) difference {
-	owed := difference{topic: s.Topic}
-	if s.isInProgress() && p.PromisedBefore != nil && !p.IsLate && p.Awaits == "" {
+// differenceTo compares what an applicant was told with the current status, and returns the message that they are
+// owed. Its topic is "" if there is none. The case must have its personal values if its contact has changed.
+func (i *informed) differenceTo(current status, presented *presenter.Case, progress *view.Progress) difference {
+	owed := difference{topic: current.Topic}
+	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
 	}
-	restore := d.Register.LastRestore().At
-	wasOpen := d.Entries[0].At.Before(restore) && !hasEndedBefore(d, restore)
-	if wasOpen && i.At.Before(restore) && contactOf(d.File) != "" && !d.Machine.Confidential { // whatever was told in the lost hours is not recorded
+	if i.mayBeLostInRestore(presented) {
 		owed.replaces = view.TopicStatus
 		return owed
 	}
+
+	// If nothing has been sent to the current address, the recorded status does not count.
 	told := i.Status
-	if i.Topic == "" || !isSameContact(d, i.Contact) {
-		if s.isNotWorthTelling(d) {
+	if i.Topic == "" || !isSameContact(presented, i.Contact) {
+		if current.isNotWorthTelling(presented) {
 			return difference{}
 		}
-		isReplacement := !d.File.Predecessor.Receipt.IsZero() // the applicant may know only the number of the voided case
-		if i.Topic != "" || !s.isInProgress() || isReplacement {
+
+		// The applicant of a replacement may know only the number of the voided case.
+		isReplacement := !presented.File.Predecessor.Receipt.IsZero()
+		isNewAddress := i.Topic != ""
+		if isNewAddress || !current.isInProgress() || isReplacement {
 			return owed
 		}
-		receipt := slices.IndexFunc(d.History.Entries, func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) })
-		if receipt < 0 {
+
+		// Otherwise they know what their receipt says.
+		onReceipt, hasReceipt := statusOnReceipt(presented)
+		if !hasReceipt {
 			return difference{}
 		}
-		told = status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(receipt) + 1)}
+		told = onReceipt
 	}
+
+	isSameResult := told.Ending == "" && told.Seq == current.Seq && current.Part == ""
 	switch {
-	case s.follows(told, d, p):
+	case current.follows(told, presented, progress):
 		return difference{}
-	case told.Topic == view.TopicResult && told.Ending == "" && told.Seq == s.Seq && s.Part == "": // it was true, but was not collected
+	case told.Topic == view.TopicResult && isSameResult:
+		// What they were told was true, so it is not replaced. The result was just not collected.
 	case told.Topic == view.TopicResult:
 		owed.replaces = view.TopicResult
 	case told.Ending != "":
 		owed.replaces = view.TopicStatus
-	case told.isInProgress() && s.isInProgress():
+	case told.isInProgress() && current.isInProgress():
 		owed.topic = view.TopicNewDate
 	}
 	return owed
 }
 
-// contactOf identifies the value of a case that may contain its applicant's address, without revealing it. It returns ""
-// if the case has no such value. A child case has none.
+// mayBeLostInRestore reports whether the applicant may have been told something that is not recorded: the case was
+// open when the database was last restored, and nothing has been sent since.
+func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
+	restoredAt := d.Register.LastRestore().At
+	wasOpen := d.Entries[0].At.Before(restoredAt) && !hasEndedBefore(d, restoredAt)
+	return wasOpen && i.At.Before(restoredAt) && contactOf(d.File) != "" && !d.Machine.Confidential
+}
+
+// statusOnReceipt returns the status that the first receipt of a case has told its applicant, if one was issued.
+func statusOnReceipt(d *presenter.Case) (_ status, hasReceipt bool) {
+	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
+	i := slices.IndexFunc(d.History.Entries, issuesReceipt)
+	if i < 0 {
+		return status{}, false
+	}
+	return status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(i) + 1)}, true
+}
+
+// contactOf identifies the value of a case that may contain its applicant's address, without revealing it. It returns
+// "" if the case has no such value. A child case has none.
 func contactOf(c *casefile.Case) string {
 	if c.Parent.Case != "" {
 		return ""
@@ -194,6 +232,7 @@ func contactIn(data []casefile.Datum) string {
 	if i < 0 {
 		return ""
 	}
+
 	commitment := data[i].Commitment
 	if commitment.IsZero() { // the procedure does not treat it as personal, so the journal has its text
 		commitment = sha256.Sum256([]byte(data[i].Value.Text))
@@ -207,6 +246,8 @@ func isSameContact(d *presenter.Case, earlier string) bool {
 	if earlier == "" || earlier == contactOf(d.File) {
 		return true
 	}
+
+	// Two texts can differ and still have the same addresses, so look up the earlier text.
 	var commitment casefile.Commitment
 	decoded, _ := hex.DecodeString(earlier)
 	copy(commitment[:], decoded)

@@ -37,48 +37,65 @@ type workItem struct {
 // notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic, and
 // once for each finding.
 func (n *workNotification) notification(lang i18n.Lang) view.Notification {
-	p, doc := &view.Printer{Lang: lang}, view.Notification{Language: lang}
-	p.Line("%s", p.Say("Hello %s,", n.name))
-	var summary []string
-	listed := map[string]bool{}
+	doc := view.Notification{Language: lang}
+	printer := &view.Printer{Lang: lang}
+	printer.Line("%s", printer.Say("Hello %s,", n.name))
+
+	var summaries []string
+	listed := map[string]bool{} // by the id of the case
 	for _, topic := range view.OfficerTopics {
 		items := slices.DeleteFunc(slices.Clone(n.items), func(item workItem) bool { return item.Topic != topic })
 		if len(items) == 0 {
 			continue
 		}
+
+		// The subject also counts the cases that are listed under an earlier topic.
 		doc.Topics = append(doc.Topics, topic)
-		summary = append(summary, n.summary(p, items))
-		before := len(listed)
-		items = slices.DeleteFunc(items, func(item workItem) bool {
-			isListed := listed[item.Case.ID]
-			listed[item.Case.ID] = true
-			return isListed && item.Finding == nil
-		})
-		if len(items) > 0 {
-			p.Line("\n%s", workHeading(p, topic, before > 0))
-		}
-		rows := 0
+		summaries = append(summaries, n.summary(printer, items))
+
+		followsOthers := len(listed) > 0
+		var rows []workItem
 		for _, item := range items {
-			if item.Finding == nil {
-				rows++
+			if !listed[item.Case.ID] || item.Finding != nil {
+				rows = append(rows, item)
 			}
-			if item.Finding != nil || rows <= notificationRows {
-				n.writeItem(p, item)
-			}
+			listed[item.Case.ID] = true
 		}
-		if more := rows - notificationRows; more > 0 {
-			p.Line("%s", p.Say("- and %s more", p.Cases(more)))
+		if len(rows) > 0 {
+			printer.Line("\n%s", workHeading(printer, topic, followsOthers))
+			n.writeItems(printer, rows)
 		}
 	}
+
 	if n.site != "" {
-		p.Line("%s", p.Say("\nMy work: %s/", n.site))
-		p.Line("%s", p.Say("Choose your notifications: %s/notifications", n.site))
+		printer.Line("%s", printer.Say("\nMy work: %s/", n.site))
+		printer.Line("%s", printer.Say("Choose your notifications: %s/notifications", n.site))
 	}
-	if doc.Subject = view.Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
-		doc.Subject += " (" + n.items[0].Case.Number + ")"
+	doc.Text = printer.String()
+
+	subject := view.Capitalise(strings.Join(summaries, "; "))
+	if len(listed) == 1 {
+		subject += " (" + n.items[0].Case.Number + ")"
 	}
-	doc.Subject, doc.Text = view.OneLine(doc.Subject), p.String()
+	doc.Subject = view.OneLine(subject)
 	return doc
+}
+
+// writeItems lists the items under one heading: every finding, and the first notificationRows of the others.
+func (n *workNotification) writeItems(p *view.Printer, items []workItem) {
+	rows := 0
+	for _, item := range items {
+		if item.Finding == nil {
+			rows++
+		}
+		if item.Finding != nil || rows <= notificationRows {
+			n.writeItem(p, item)
+		}
+	}
+
+	if more := rows - notificationRows; more > 0 {
+		p.Line("%s", p.Say("- and %s more", p.Cases(more)))
+	}
 }
 
 func workHeading(p *view.Printer, topic view.Topic, isRest bool) string {
@@ -123,32 +140,42 @@ func (n *workNotification) summary(p *view.Printer, items []workItem) string {
 	}
 }
 
+// writeItem writes the heading of an item's case, a line for each sentence about it, and its link.
 func (n *workNotification) writeItem(p *view.Printer, item workItem) {
-	c, lang := item.Case, p.Lang
+	c := item.Case
 	p.Line("- %s, %s", view.OneLine(c.Heading()), c.Number)
+	for _, sentence := range n.sentencesAbout(p, item) {
+		if sentence != "" {
+			p.Line("  %s.", view.Capitalise(view.OneLine(sentence)))
+		}
+	}
+
+	if n.site != "" {
+		p.Line("  %s/cases/%s", n.site, url.PathEscape(c.Number))
+	}
+}
+
+// sentencesAbout returns what is said about an item. Some of the sentences may be "".
+func (n *workNotification) sentencesAbout(p *view.Printer, item workItem) []string {
+	c := item.Case
 	sentences := []string{item.Remark, deref(item.Finding).Message}
 	switch {
-	case c.Outcome != nil:
+	case c.Outcome != nil: // the case has ended, so nothing is left to do
 	case item.Topic == view.TopicLate && c.Holder != nil:
 		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
 	case c.Duty != nil || c.StateTitle != "":
 		sentences = append(sentences, p.Say("to do: ")+view.Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
+
 	sentences = append(sentences, n.dueSentences(p, c)...)
 	if c.External != nil {
-		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+view.ShortDate(c.External.Listed).In(lang))
+		listedOn := view.ShortDate(c.External.Listed).In(p.Lang)
+		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+listedOn)
 	}
 	if item.Finding == nil { // a finding says itself who is responsible
 		sentences = append(sentences, deref(c.Inherited).Message)
 	}
-	for _, s := range sentences {
-		if s != "" {
-			p.Line("  %s.", view.Capitalise(view.OneLine(s)))
-		}
-	}
-	if n.site != "" {
-		p.Line("  %s/cases/%s", n.site, url.PathEscape(c.Number))
-	}
+	return sentences
 }
 
 // dueSentences names the deadline of a case, and the applicant's due date if that is another. It does not measure a
@@ -158,6 +185,7 @@ func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string 
 	if deadline.IsZero() {
 		return nil
 	}
+
 	date := c.LongDue(n.calendar, deadline, n.now).In(p.Lang)
 	var sentence string
 	switch c.Standing(n.calendar, n.now).Urgency {
@@ -168,6 +196,7 @@ func (n *workNotification) dueSentences(p *view.Printer, c *view.Case) []string 
 	default:
 		sentence = p.Say("due by %s, %s", date, view.TimeLeft(n.calendar, deadline, n.now).In(p.Lang))
 	}
+
 	if c.ResultDue == nil || c.ResultDue.Equal(deadline) {
 		return []string{sentence}
 	}
