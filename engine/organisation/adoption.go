@@ -49,9 +49,11 @@ func (t *Timeline) Adoptions() iter.Seq2[string, Adoption] {
 // DiffFile returns the changes that recording a file makes. They undo no adoption, whatever the file
 // says; but a continued district takes its successor's versions. The file must have passed Check.
 func (t *Timeline) DiffFile(f *File) []Fact {
-	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool {
-		return (change.Kind == ProcedureFact && f.ContinuedBy == "" || change.Kind == AdoptionFact) && t.Adoption(change.Key) != nil
-	})
+	undoesAdoption := func(change Fact) bool {
+		setsOwnVersion := change.Kind == ProcedureFact && f.ContinuedBy == ""
+		return (setsOwnVersion || change.Kind == AdoptionFact) && t.Adoption(change.Key) != nil
+	}
+	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), undoesAdoption)
 }
 
 // Versions returns the versions of a procedure that the district has run, in that order. 0 stands

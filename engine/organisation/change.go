@@ -28,10 +28,13 @@ func (e *ChangeError) Unwrap() error { return e.Err }
 // not touch.
 func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, error) {
 	next := *v
-	next.position, next.zone = position, zone
+	next.position = position
+	next.zone = zone
+
+	// A view is immutable, so each table that changes is copied first.
 	counts := map[Kind]int{}
-	for _, ch := range changes {
-		counts[ch.Kind]++
+	for _, change := range changes {
+		counts[change.Kind]++
 	}
 	next.units.unshare(counts[UnitFact])
 	next.successors.unshare(counts[UnitFact])
@@ -42,11 +45,13 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 	next.continues.unshare(counts[ContinuesFact])
 	next.answers.unshare(counts[AnswersFact])
 	next.continuedBy.unshare(counts[ContinuedByFact])
-	for i, ch := range changes {
-		if err := next.apply(ch); err != nil {
-			return nil, &ChangeError{Index: i, Kind: ch.Kind, Key: ch.Key, Err: err}
+
+	for i, change := range changes {
+		if err := next.apply(change); err != nil {
+			return nil, &ChangeError{Index: i, Kind: change.Kind, Key: change.Key, Err: err}
 		}
 	}
+
 	if counts[UnitFact] > 0 {
 		next.resolveDivisions()
 	}
@@ -54,50 +59,68 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 }
 
 // apply applies one change to a view that is not shared yet.
-func (v *View) apply(f Fact) (err error) {
-	owner, name := "", f.Key
-	if before, after, ok := strings.Cut(f.Key, "/"); ok {
-		owner, name = before, after
+func (v *View) apply(change Fact) (err error) {
+	key, body := change.Key, change.Body
+
+	// The key of a binding or a tightening may begin with a procedure.
+	owner, name, hasOwner := strings.Cut(key, "/")
+	if !hasOwner {
+		owner = ""
+		name = key
 	}
-	switch f.Kind {
+
+	switch change.Kind {
 	case UnitFact:
-		if err = v.units.apply("", f.Key, f.Body); err == nil && f.Body != "" {
-			u := v.units.find("", f.Key)
-			u.ID = f.Key
-			for _, old := range u.Succeeds {
-				v.addSuccessor(old, f.Key)
-			}
-		}
+		err = v.applyUnit(key, body)
 	case CodeFact:
-		v.code = ""
-		if f.Body != "" {
-			v.code, err = ParseBody[string](f.Body)
-		}
+		v.code, err = parseTextBody(body)
 	case ProvinceFact:
-		v.province = ""
-		if f.Body != "" {
-			v.province, err = ParseBody[string](f.Body)
-		}
+		v.province, err = parseTextBody(body)
 	case AnswersFact:
-		err = v.answers.apply("", f.Key, f.Body)
+		err = v.answers.apply("", key, body)
 	case LeaveFact:
-		err = v.leave.apply("", f.Key, f.Body)
+		err = v.leave.apply("", key, body)
 	case BindingFact:
-		err = v.bindings.apply(owner, name, f.Body)
+		err = v.bindings.apply(owner, name, body)
 	case ProcedureFact:
-		err = v.procedures.apply("", f.Key, f.Body)
+		err = v.procedures.apply("", key, body)
 	case AdoptionFact: // no decision reads it
-		_, err = ParseBody[Adoption](f.Body)
+		_, err = ParseBody[Adoption](body)
 	case TighteningFact:
-		err = v.tightenings.apply(owner, name, f.Body)
+		err = v.tightenings.apply(owner, name, body)
 	case ContinuesFact:
-		err = v.continues.apply("", f.Key, f.Body)
+		err = v.continues.apply("", key, body)
 	case ContinuedByFact:
-		err = v.continuedBy.apply("", f.Key, f.Body)
+		err = v.continuedBy.apply("", key, body)
 	default:
 		err = errors.New("unknown kind of fact")
 	}
 	return err
+}
+
+// applyUnit stores a unit and links the units that it succeeds to it. An empty body removes the unit.
+func (v *View) applyUnit(id, body string) error {
+	if err := v.units.apply("", id, body); err != nil {
+		return err
+	}
+	if body == "" {
+		return nil
+	}
+
+	unit := v.units.find("", id)
+	unit.ID = id // the body does not repeat the key
+	for _, old := range unit.Succeeds {
+		v.addSuccessor(old, id)
+	}
+	return nil
+}
+
+// parseTextBody parses the body of a fact that is a single string. It returns "" for a removal.
+func parseTextBody(body string) (string, error) {
+	if body == "" {
+		return "", nil
+	}
+	return ParseBody[string](body)
 }
 
 // addSuccessor records that unit succeeds old. The link outlasts its mention in the
@@ -120,14 +143,15 @@ func ParseBody[T any](body string) (value T, err error) {
 		err = json.Unmarshal([]byte(body), v)
 		return value, err
 	}
+
 	// Unknown fields are errors: an older program must not decide without facts that it
 	// cannot read.
-	d := json.NewDecoder(strings.NewReader(body))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&value); err != nil {
+	decoder := json.NewDecoder(strings.NewReader(body))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&value); err != nil {
 		return value, err
 	}
-	if d.InputOffset() != int64(len(body)) {
+	if decoder.InputOffset() != int64(len(body)) {
 		return value, errors.New("more than one value")
 	}
 	return value, nil
@@ -138,17 +162,18 @@ func ParseBody[T any](body string) (value T, err error) {
 func (v *View) resolveDivisions() {
 	v.resolved = make([]Unit, len(v.units))
 	for i := range v.units {
-		u := v.units[i].value
-		at := &u
+		unit := v.units[i].value
+		nearest := &unit
 		for range v.units { // bounded, in case the parents form a cycle
-			up := v.units.find("", at.Parent)
-			if at.Division != "" || up == nil {
+			parent := v.units.find("", nearest.Parent)
+			if nearest.Division != "" || parent == nil {
 				break
 			}
-			at = up
+			nearest = parent
 		}
-		u.Division = cmp.Or(at.Division, at.ID)
-		v.resolved[i] = u
+
+		unit.Division = cmp.Or(nearest.Division, nearest.ID)
+		v.resolved[i] = unit
 	}
 }
 
@@ -195,6 +220,7 @@ func (t *table[T]) apply(owner, name, body string) error {
 		*t = slices.Delete(*t, at, at+1)
 		return nil
 	}
+
 	value, err := ParseBody[T](body)
 	if err != nil {
 		return err

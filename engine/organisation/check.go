@@ -25,42 +25,63 @@ type Fault struct {
 // check what depends on the procedures, such as unbound roles or tightened limits. If it returns
 // only warnings, the file's Facts have unique keys.
 func (f *File) Check() []Fault {
-	c := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
+	check := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {
-		c.units[f.Units[i].ID] = &f.Units[i]
+		check.units[f.Units[i].ID] = &f.Units[i]
 		for _, o := range f.Units[i].Officers {
-			c.officers[o.ID] = true
+			check.officers[o.ID] = true
 		}
 	}
-	if f.Code != "" && strings.Trim(f.Code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || strings.HasSuffix(f.Code, ".") {
-		c.fault("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", f.Code)
-	}
-	checkNames(&c, "units.", f.Units, func(u *Unit) string { return u.ID })
+
+	check.checkCode(f.Code)
+
+	checkNames(&check, "units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
-		c.checkUnit(&f.Units[i])
+		check.checkUnit(&f.Units[i])
 	}
-	c.checkHeads(f)
-	begun := map[string]bool{}
-	for i, l := range f.Leave {
+	check.checkHeads(f)
+
+	check.checkAllLeave(f)
+	check.checkBindings("roles.", f.Roles)
+	check.checkProcedures(f.Procedures)
+	return check.faults
+}
+
+// checkCode checks the office's code, which may be empty.
+func (c *checker) checkCode(code string) {
+	hasOtherCharacters := strings.Trim(code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != ""
+	if hasOtherCharacters || strings.HasSuffix(code, ".") {
+		c.fault("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
+	}
+}
+
+// checkAllLeave checks each leave of a file, and that no two of them would have the same key as facts.
+func (c *checker) checkAllLeave(f *File) {
+	seen := map[string]bool{}
+	for i, leave := range f.Leave {
 		path := "leave." + strconv.Itoa(i)
-		c.checkLeave(path, l)
+		c.checkLeave(path, leave)
 		c.checkSubstitute(path, f, i)
-		key := l.key()
-		if begun[key] {
-			c.fault(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", l.Officer, l.From)
+
+		key := leave.key()
+		if seen[key] {
+			c.fault(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", leave.Officer, leave.From)
 		}
-		begun[key] = true
+		seen[key] = true
 	}
-	c.checkBindings("roles.", f.Roles)
-	checkNames(&c, "procedures.", f.Procedures, func(p *Procedure) string { return p.Name })
-	for _, p := range f.Procedures {
-		if parent, _, isOpinion := strings.Cut(p.Name, "--"); isOpinion {
-			c.fault("procedures."+p.Name, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
+}
+
+func (c *checker) checkProcedures(procedures []Procedure) {
+	checkNames(c, "procedures.", procedures, func(p *Procedure) string { return p.Name })
+
+	for _, proc := range procedures {
+		path := "procedures." + proc.Name
+		if parent, _, isOpinion := strings.Cut(proc.Name, "--"); isOpinion {
+			c.fault(path, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 		}
-		c.checkBindings("procedures."+p.Name+".roles.", p.Roles)
-		checkNames(&c, "procedures."+p.Name+".within.", p.Within, func(t *Tightening) string { return t.Name })
+		c.checkBindings(path+".roles.", proc.Roles)
+		checkNames(c, path+".within.", proc.Within, func(t *Tightening) string { return t.Name })
 	}
-	return c.faults
 }
 
 // checkNames checks names that become keys of facts. Each must be unique, non-empty and
@@ -96,34 +117,41 @@ func (c *checker) unknown(path string, text i18n.Text, name string) {
 	})
 }
 
-func (c *checker) checkUnit(u *Unit) {
-	path := "units." + u.ID
-	if u.Parent != "" && c.units[u.Parent] == nil {
-		c.unknown(path+".parent", i18n.T("unit"), u.Parent)
+// checkUnit checks a unit's place in the tree, the units that it succeeds, its head and its officers.
+func (c *checker) checkUnit(unit *Unit) {
+	path := "units." + unit.ID
+	if unit.Parent != "" && c.units[unit.Parent] == nil {
+		c.unknown(path+".parent", i18n.T("unit"), unit.Parent)
 	}
-	if c.isInCycle(u) {
-		c.fault(path+".parent", "unit «%s» is its own superior; correct parent", u.ID)
+	if c.isInCycle(unit) {
+		c.fault(path+".parent", "unit «%s» is its own superior; correct parent", unit.ID)
 	}
-	for _, old := range u.Succeeds {
-		if _, unit, elsewhere := strings.Cut(old, ":"); elsewhere {
-			old = unit
+
+	for _, old := range unit.Succeeds {
+		// "district:unit" names the unit of one continued district.
+		if _, id, hasDistrict := strings.Cut(old, ":"); hasDistrict {
+			old = id
 		}
 		if c.units[old] != nil {
 			c.fault(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
 		}
 	}
-	if u.Head != "" && !c.officers[u.Head] {
-		c.unknown(path+".head", i18n.T("officer"), u.Head)
+
+	if unit.Head != "" && !c.officers[unit.Head] {
+		c.unknown(path+".head", i18n.T("officer"), unit.Head)
 	}
-	for i, o := range u.Officers {
-		if !isOfficerID(o.ID) {
-			c.fault(path+".officers."+o.ID, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", o.ID)
+
+	for i, officer := range unit.Officers {
+		id := officer.ID
+		officerPath := path + ".officers." + id
+		if !isOfficerID(id) {
+			c.fault(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
 		}
-		if isReserved(o.ID) {
-			c.fault(path+".officers."+o.ID, "«%s» is reserved and cannot be an officer's id; choose another", o.ID)
+		if isReserved(id) {
+			c.fault(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
 		}
-		if slices.ContainsFunc(u.Officers[:i], func(p Officer) bool { return p.ID == o.ID }) {
-			c.fault(path+".officers."+o.ID, "officer «%s» appears twice in this unit; keep one", o.ID)
+		if slices.ContainsFunc(unit.Officers[:i], func(earlier Officer) bool { return earlier.ID == id }) {
+			c.fault(officerPath, "officer «%s» appears twice in this unit; keep one", id)
 		}
 	}
 }
@@ -133,34 +161,47 @@ func (c *checker) checkUnit(u *Unit) {
 func (c *checker) checkHeads(f *File) {
 	warned := map[string]bool{}
 	for i := range f.Units {
-		u := &f.Units[i]
-		top := u
-		above := c.units[u.Parent]
-		hasHead := len(u.Officers) == 0
-		for range len(c.units) {
-			if above == nil || hasHead {
-				break
-			}
-			top, hasHead = above, above.Head != ""
-			above = c.units[above.Parent]
-		}
-		if hasHead || above != nil || top == u || warned[top.ID] { // above is non-nil in a cycle
+		unit := &f.Units[i]
+		if len(unit.Officers) == 0 {
 			continue
 		}
-		warned[top.ID] = true
-		c.fault("units."+top.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", top.ID, u.ID)
+		root := c.headlessRootAbove(unit)
+		if root == nil || warned[root.ID] {
+			continue
+		}
+
+		warned[root.ID] = true
+		c.fault("units."+root.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", root.ID, unit.ID)
 		c.faults[len(c.faults)-1].Warning = true
 	}
 }
 
-// isInCycle reports whether a unit is its own ancestor.
-func (c *checker) isInCycle(u *Unit) bool {
-	at := u
+// headlessRootAbove returns the highest unit above a unit, if none of those above it has a head. It returns nil if one
+// has, if the unit is a root itself, or if its parents form a cycle.
+func (c *checker) headlessRootAbove(unit *Unit) *Unit {
+	above := c.units[unit.Parent]
 	for range len(c.units) {
-		if at = c.units[at.Parent]; at == nil {
+		if above == nil || above.Head != "" {
+			return nil
+		}
+		next := c.units[above.Parent]
+		if next == nil {
+			return above
+		}
+		above = next
+	}
+	return nil
+}
+
+// isInCycle reports whether a unit is its own ancestor.
+func (c *checker) isInCycle(unit *Unit) bool {
+	above := unit
+	for range len(c.units) {
+		above = c.units[above.Parent]
+		if above == nil {
 			return false
 		}
-		if at.ID == u.ID {
+		if above.ID == unit.ID {
 			return true
 		}
 	}
@@ -185,32 +226,45 @@ func (c *checker) checkLeave(path string, l Leave) {
 // checkSubstitute warns if the substitute of leave i is on leave too, or if two officers
 // substitute for each other.
 func (c *checker) checkSubstitute(path string, f *File, i int) {
-	l := &f.Leave[i]
+	leave := &f.Leave[i]
+	if leave.Substitute == leave.Officer { // checkLeave reports that
+		return
+	}
+
 	for j := range f.Leave {
-		o := &f.Leave[j]
-		mutual := o.Substitute == l.Officer
-		if o.Officer != l.Substitute || l.Substitute == l.Officer || !l.overlaps(o) || mutual && j < i {
+		other := &f.Leave[j]
+		if other.Officer != leave.Substitute || !leave.overlaps(other) {
 			continue
 		}
-		from, to := max(l.From, o.From), min(l.To, o.To)
-		who := f.DisplayName(l.Officer)
-		other := f.DisplayName(l.Substitute)
-		c.fault(path+".substitute", "%s substitutes for %s but is also away from %s to %s; name someone else", other, who, from, to)
-		fault := &c.faults[len(c.faults)-1]
-		fault.Warning = true
-		if mutual {
-			fault.Text = i18n.T("%s and %s substitute for each other from %s to %s, so both are away; name someone else", who, other, from, to)
+		isMutual := other.Substitute == leave.Officer
+		if isMutual && j < i { // the pair was reported with the earlier leave
+			continue
 		}
+
+		from, to := max(leave.From, other.From), min(leave.To, other.To)
+		officer := f.DisplayName(leave.Officer)
+		substitute := f.DisplayName(leave.Substitute)
+		text := i18n.T("%s substitutes for %s but is also away from %s to %s; name someone else",
+			substitute, officer, from, to)
+		if isMutual {
+			text = i18n.T("%s and %s substitute for each other from %s to %s, so both are away; name someone else",
+				officer, substitute, from, to)
+		}
+		c.faults = append(c.faults, Fault{Path: path + ".substitute", Warning: true, Text: text})
 	}
 }
 
 // overlaps reports whether two leaves have any time in common.
-func (l *Leave) overlaps(o *Leave) bool {
-	if l.To < o.From || o.To < l.From {
+func (l *Leave) overlaps(other *Leave) bool {
+	if l.To < other.From || other.To < l.From {
 		return false
 	}
-	return len(l.Hours) == 0 || len(o.Hours) == 0 || slices.ContainsFunc(l.Hours, func(a calendar.Span) bool {
-		return slices.ContainsFunc(o.Hours, func(b calendar.Span) bool { return a.From < b.To && b.From < a.To })
+	if len(l.Hours) == 0 || len(other.Hours) == 0 { // one of them lasts all day
+		return true
+	}
+
+	return slices.ContainsFunc(l.Hours, func(a calendar.Span) bool {
+		return slices.ContainsFunc(other.Hours, func(b calendar.Span) bool { return a.From < b.To && b.From < a.To })
 	})
 }
 

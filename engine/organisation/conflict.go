@@ -13,10 +13,11 @@ import (
 // a change to an officer, a unit or a procedure that the other file has removed. If there are none, [Merge] keeps
 // the changes of both. The result is sorted.
 func Conflicts(base, edited, current *File) []i18n.Text {
-	b := base.parts(nil)
-	return differing(edited.parts(base), current.parts(base), func(p part, e, c any) bool {
-		return !reflect.DeepEqual(b[p], e) && !reflect.DeepEqual(b[p], c)
-	})
+	inBase := base.parts(nil)
+	bothChanged := func(p part, inEdited, inCurrent any) bool {
+		return !reflect.DeepEqual(inBase[p], inEdited) && !reflect.DeepEqual(inBase[p], inCurrent)
+	}
+	return differing(edited.parts(base), current.parts(base), bothChanged)
 }
 
 // Differences names the things in which a file differs from current, in the same terms as [Conflicts]. It ignores
@@ -25,18 +26,19 @@ func Differences(file, current *File) []i18n.Text {
 	return differing(file.parts(current), current.parts(nil), func(part, any, any) bool { return true })
 }
 
-// differing names the things that have a part which differs between e and c, and which counts.
-func differing(e, c map[part]any, counts func(p part, e, c any) bool) (names []i18n.Text) {
-	for _, parts := range []map[part]any{e, c} {
+// differing names the things that have a part which differs between edited and current, and which counts.
+func differing(edited, current map[part]any, counts func(p part, inEdited, inCurrent any) bool) (names []i18n.Text) {
+	for _, parts := range []map[part]any{edited, current} {
 		for _, p := range slices.SortedFunc(maps.Keys(parts), func(x, y part) int { return byEnglish(x.of, y.of) }) {
-			if p.field == wholePart && e[p] != nil && c[p] != nil {
+			if p.field == wholePart && edited[p] != nil && current[p] != nil {
 				continue // its fields are compared one by one
 			}
-			if !reflect.DeepEqual(e[p], c[p]) && counts(p, e[p], c[p]) {
+			if !reflect.DeepEqual(edited[p], current[p]) && counts(p, edited[p], current[p]) {
 				names = append(names, p.of)
 			}
 		}
 	}
+
 	slices.SortFunc(names, byEnglish)
 	return slices.Compact(names)
 }
@@ -62,34 +64,61 @@ func (f *File) parts(base *File) map[part]any {
 		{i18n.T("the calendar"), ""}:            f.Calendar,
 		{i18n.T("the working hours"), ""}:       f.Sessions,
 	}
-	for _, x := range f.Closures {
-		all[part{i18n.T("the closure on %s", x.Date), ""}] = x
+	for _, closure := range f.Closures {
+		all[part{i18n.T("the closure on %s", closure.Date), ""}] = closure
 	}
-	for _, x := range f.Worked {
-		all[part{i18n.T("the worked day %s", x.Date), ""}] = x
+	for _, day := range f.Worked {
+		all[part{i18n.T("the worked day %s", day.Date), ""}] = day
 	}
-	for _, x := range f.Leave {
-		all[part{i18n.T("the leave of «%s»", x.Officer), x.key()}] = x
+	for _, leave := range f.Leave {
+		all[part{i18n.T("the leave of «%s»", leave.Officer), leave.key()}] = leave
 	}
-	posts := map[string]map[string]any{} // by officer and unit
+
+	f.addUnitParts(all)
+	f.addOfficerParts(all)
+	f.addProcedureParts(all, base)
+	return all
+}
+
+// addUnitParts adds the fields of each unit. Its officers belong only to the whole, because their posts are parts of
+// the officers.
+func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
 		unit := i18n.T("the unit «%s»", u.ID)
-		officers := map[string][]string{}
-		for _, o := range u.Officers {
-			officers[o.ID] = o.Roles
-			if posts[o.ID] == nil {
-				posts[o.ID] = map[string]any{}
-			}
-			posts[o.ID][u.ID] = []any{o.Roles, u.Head == o.ID}
-		}
 		fields := map[string]any{
-			"title": u.Title, "parent": u.Parent, "level": u.Level, "division": u.Division, "head": u.Head, "phone": u.Phone, "address": u.Address,
+			"title":    u.Title,
+			"parent":   u.Parent,
+			"level":    u.Level,
+			"division": u.Division,
+			"head":     u.Head,
+			"phone":    u.Phone,
+			"address":  u.Address,
 		}
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
 			all[part{unit, field}] = fields[field]
 		}
-		all[part{unit, wholePart}] = []any{fields, officers}
+
+		roles := map[string][]string{} // by officer
+		for _, o := range u.Officers {
+			roles[o.ID] = o.Roles
+		}
+		all[part{unit, wholePart}] = []any{fields, roles}
 	}
+}
+
+// addOfficerParts adds the personal details of each officer, and all their posts as one part.
+func (f *File) addOfficerParts(all map[part]any) {
+	posts := map[string]map[string]any{} // by officer and unit
+	for _, u := range f.Units {
+		for _, o := range u.Officers {
+			if posts[o.ID] == nil {
+				posts[o.ID] = map[string]any{}
+			}
+			isHead := u.Head == o.ID
+			posts[o.ID][u.ID] = []any{o.Roles, isHead}
+		}
+	}
+
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		officer := i18n.T("the officer «%s»", id)
@@ -98,20 +127,24 @@ func (f *File) parts(base *File) map[part]any {
 		all[part{officer, "posts"}] = posts[id]
 		all[part{officer, wholePart}] = []any{person, posts[id]}
 	}
+}
+
+// addProcedureParts adds the version and the tightenings of each procedure. base is as in [File.parts].
+func (f *File) addProcedureParts(all map[part]any, base *File) {
 	for _, p := range f.Procedures {
 		if p.Version == 0 && base != nil {
 			if i := slices.IndexFunc(base.Procedures, func(x Procedure) bool { return x.Name == p.Name }); i >= 0 {
 				p.Version = base.Procedures[i].Version
 			}
 		}
+
 		procedure := i18n.T("the procedure «%s»", p.Name)
 		all[part{procedure, wholePart}] = p
 		if p.Version != 0 {
 			all[part{procedure, "version"}] = p.Version
 		}
-		for _, t := range p.Within {
-			all[part{procedure, "within " + t.Name}] = t
+		for _, tightening := range p.Within {
+			all[part{procedure, "within " + tightening.Name}] = tightening
 		}
 	}
-	return all
 }

@@ -35,6 +35,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	if u == nil {
 		return
 	}
+
 	i := slices.IndexFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
 	if i < 0 {
 		i = len(u.Officers)
@@ -42,9 +43,12 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	}
 	old := u.Officers[i].Roles
 	u.Officers[i].Roles = roles
+
 	for _, role := range slices.Concat(old, roles) {
-		switch had, has := slices.Contains(old, role), slices.Contains(roles, role); {
-		case role == Auditor || role == Administrator || role == ListKeeper || role == ListReader: // they count wherever their holder is
+		had := slices.Contains(old, role)
+		has := slices.Contains(roles, role)
+		switch {
+		case IsBuiltInRole(role): // it counts wherever its holder is
 		case has && !had:
 			f.Bind(role, unit)
 		case had && !has:
@@ -65,11 +69,14 @@ func (f *File) Bind(role, unit string) {
 	f.unbindVacant(role)
 }
 
+// unbindVacant unbinds from a role the file's units in which nobody has it, unless nobody has it in any bound unit.
 func (f *File) unbindVacant(role string) {
 	isStaffed := func(id string) bool { return f.Unit(id) != nil && len(f.Unit(id).OfficersInRole(role)) > 0 }
-	for i, b := range f.Roles {
-		if b.Role == role && slices.ContainsFunc(b.Units, isStaffed) {
-			f.Roles[i].Units = slices.DeleteFunc(b.Units, func(id string) bool { return f.Unit(id) != nil && !isStaffed(id) })
+	isVacant := func(id string) bool { return f.Unit(id) != nil && !isStaffed(id) }
+
+	for i, binding := range f.Roles {
+		if binding.Role == role && slices.ContainsFunc(binding.Units, isStaffed) {
+			f.Roles[i].Units = slices.DeleteFunc(binding.Units, isVacant)
 		}
 	}
 }
@@ -86,11 +93,13 @@ func (f *File) RemovePost(unit, officer string) {
 // RemoveOfficer removes every mention of an officer: posts, headships, leave and substitutions.
 func (f *File) RemoveOfficer(officer string) {
 	for i := range f.Units {
-		u := &f.Units[i]
-		if f.RemovePost(u.ID, officer); u.Head == officer {
-			u.Head = ""
+		unit := &f.Units[i]
+		f.RemovePost(unit.ID, officer)
+		if unit.Head == officer {
+			unit.Head = ""
 		}
 	}
+
 	f.Leave = slices.DeleteFunc(f.Leave, func(l Leave) bool { return l.Officer == officer })
 	for i := range f.Leave {
 		if f.Leave[i].Substitute == officer {
@@ -107,10 +116,13 @@ func (f *File) Dissolve(unit, successor string) {
 	if old == nil || heir == nil || old == heir {
 		return
 	}
+
 	heir.Succeeds = append(heir.Succeeds, unit)
 	heir.Head = cmp.Or(heir.Head, old.Head)
+	// A merge without a base keeps the officers of both units, and all their roles.
 	heir.Officers = mergeList(false, nil, old.Officers, heir.Officers, officerID, mergeOfficer)
-	replace := func(bindings []Binding) {
+
+	rebind := func(bindings []Binding) {
 		for i := range bindings {
 			if at := slices.Index(bindings[i].Units, unit); at >= 0 {
 				bindings[i].Units[at] = successor
@@ -118,10 +130,11 @@ func (f *File) Dissolve(unit, successor string) {
 			}
 		}
 	}
-	replace(f.Roles)
+	rebind(f.Roles)
 	for _, p := range f.Procedures {
-		replace(p.Roles)
+		rebind(p.Roles)
 	}
+
 	for i := range f.Units {
 		if f.Units[i].Parent == unit {
 			f.Units[i].Parent = old.Parent
@@ -142,22 +155,28 @@ func withoutRepeats(list []string) (first []string) {
 // NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ
 // Thị My, followed by a number from 2 while the id is reserved or isTaken reports true.
 func NewID(name string, isTaken func(id string) bool) string {
+	const maxStem = 24
+	keepASCII := func(c rune) rune {
+		if c > 'z' {
+			return -1
+		}
+		return c
+	}
+
 	var last, initials string
 	for word := range strings.FieldsSeq(name) {
-		word = strings.Map(func(c rune) rune {
-			if c > 'z' {
-				return -1
-			}
-			return c
-		}, i18n.Fold(word))
-		if word != "" {
-			last, initials = word, initials+last[:min(1, len(last))]
+		word = strings.Map(keepASCII, i18n.Fold(word))
+		if word == "" {
+			continue
 		}
+		if last != "" {
+			initials += last[:1]
+		}
+		last = word
 	}
-	stem := last + initials
-	if stem = stem[:min(len(stem), 24)]; stem == "" {
-		stem = "id"
-	}
+	stem := cmp.Or(last+initials, "id")
+	stem = stem[:min(len(stem), maxStem)]
+
 	id := stem
 	for n := 2; isReserved(id) || isTaken(id); n++ {
 		id = stem + strconv.Itoa(n)

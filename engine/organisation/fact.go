@@ -22,8 +22,8 @@ const (
 	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
 	AdoptionFact    Kind = "adoption"     // an Adoption; key: the procedure's name, or BaseCalendar
 	TighteningFact  Kind = "tightening"   // a shorter allowance; key: "procedure/name"
-	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district whose open cases this one has taken over
-	ContinuedByFact Kind = "continued by" // a merger into another district; key: the district that has taken over this one's cases
+	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district that it has taken over
+	ContinuedByFact Kind = "continued by" // a merger into another district; key: that district
 )
 
 // Fact is one piece of an organisation that can change independently. Body is canonical
@@ -38,13 +38,14 @@ type Fact struct {
 // them, because package register stores it whole. The file must have passed Check.
 func (f *File) Facts() []Fact {
 	var list []Fact
-	add := func(kind Kind, key string, v any) {
-		body, err := json.Marshal(v)
+	add := func(kind Kind, key string, value any) {
+		body, err := json.Marshal(value)
 		if err != nil {
 			panic(err) // cannot happen for plain structs of strings and numbers
 		}
 		list = append(list, Fact{kind, key, string(body)})
 	}
+
 	for _, name := range f.Continues {
 		add(ContinuesFact, name, true)
 	}
@@ -60,28 +61,31 @@ func (f *File) Facts() []Fact {
 	for _, name := range withoutRepeats(f.Answers) {
 		add(AnswersFact, name, true)
 	}
-	for _, u := range f.Units {
-		u.Succeeds = f.ownUnits(u.Succeeds)
-		add(UnitFact, u.ID, u)
+
+	for _, unit := range f.Units {
+		unit.Succeeds = f.ownUnits(unit.Succeeds)
+		add(UnitFact, unit.ID, unit)
 	}
-	for _, l := range f.Leave {
-		add(LeaveFact, l.key(), l)
+	for _, leave := range f.Leave {
+		add(LeaveFact, leave.key(), leave)
 	}
-	for _, b := range f.Roles {
-		add(BindingFact, b.Role, b.Units)
+	for _, binding := range f.Roles {
+		add(BindingFact, binding.Role, binding.Units)
 	}
-	for _, p := range f.Procedures {
-		add(ProcedureFact, p.Name, p.Version)
-		for _, b := range p.Roles {
-			add(BindingFact, p.Name+"/"+b.Role, b.Units)
+
+	for _, proc := range f.Procedures {
+		add(ProcedureFact, proc.Name, proc.Version)
+		for _, binding := range proc.Roles {
+			add(BindingFact, proc.Name+"/"+binding.Role, binding.Units)
 		}
-		for _, t := range p.Within {
-			add(TighteningFact, p.Name+"/"+t.Name, t.Items)
+		for _, tightening := range proc.Within {
+			add(TighteningFact, proc.Name+"/"+tightening.Name, tightening.Items)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.Inherited)) {
 		add(AdoptionFact, key, f.Inherited[key])
 	}
+
 	slices.SortFunc(list, compareFacts)
 	return list
 }
@@ -93,23 +97,25 @@ func (l *Leave) key() string { return l.Officer + " " + l.From.String() }
 // and an empty body for each that was removed. Both must be sorted like the result of
 // Facts.
 func Diff(old, new []Fact) []Fact {
-	var list []Fact
+	var changes []Fact
 	for len(old) > 0 || len(new) > 0 {
+		isRemoved := len(new) == 0 || (len(old) > 0 && compareFacts(old[0], new[0]) < 0)
 		switch {
-		case len(new) == 0 || len(old) > 0 && compareFacts(old[0], new[0]) < 0:
-			list = append(list, Fact{Kind: old[0].Kind, Key: old[0].Key})
+		case isRemoved:
+			changes = append(changes, Fact{Kind: old[0].Kind, Key: old[0].Key})
 			old = old[1:]
-		case len(old) == 0 || compareFacts(new[0], old[0]) < 0:
-			list = append(list, new[0])
+		case len(old) == 0 || compareFacts(new[0], old[0]) < 0: // added
+			changes = append(changes, new[0])
 			new = new[1:]
-		default:
+		default: // in both
 			if new[0].Body != old[0].Body {
-				list = append(list, new[0])
+				changes = append(changes, new[0])
 			}
-			old, new = old[1:], new[1:]
+			old = old[1:]
+			new = new[1:]
 		}
 	}
-	return list
+	return changes
 }
 
 // applyChanges returns a copy of facts with the changes applied. facts must be sorted like the

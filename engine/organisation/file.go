@@ -110,7 +110,13 @@ func (f *File) DisplayName(officer string) string {
 
 // Overrides returns the file's changes to its base calendar.
 func (f *File) Overrides() calendar.Overrides {
-	return calendar.Overrides{District: f.District, Sessions: f.Sessions, Closures: f.Closures, Worked: f.Worked, Announced: f.Announced}
+	return calendar.Overrides{
+		District:  f.District,
+		Sessions:  f.Sessions,
+		Closures:  f.Closures,
+		Worked:    f.Worked,
+		Announced: f.Announced,
+	}
 }
 
 // Unit is an office of the district.
@@ -152,8 +158,10 @@ func (u *Unit) OfficersInRole(role string) []string {
 
 // HasMember reports whether a person heads the unit or has a role in it.
 func (u *Unit) HasMember(officer string) bool {
-	return officer != "" && u.Head == officer ||
-		slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer && len(o.Roles) > 0 })
+	if officer != "" && u.Head == officer {
+		return true
+	}
+	return slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer && len(o.Roles) > 0 })
 }
 
 // Roles that no procedure declares. They grant the rights to query and to maintain the
@@ -198,8 +206,12 @@ func (o *Officer) HasRole(role string) bool {
 	if role == AnyRole {
 		return slices.ContainsFunc(o.Roles, func(held string) bool { return held == ListReader || !IsBuiltInRole(held) })
 	}
+	if slices.Contains(o.Roles, role) {
+		return true
+	}
+
 	rank, _, hasBody := strings.Cut(role, "@")
-	return slices.Contains(o.Roles, role) || hasBody && slices.Contains(o.Roles, rank)
+	return hasBody && slices.Contains(o.Roles, rank)
 }
 
 // MaxOfficerID is the maximum length of an officer's id, in bytes.
@@ -209,9 +221,13 @@ const MaxOfficerID = 128
 // composed form, with a letter or digit and without a space or colon. An e-mail address is valid.
 // Ids are compared exactly.
 func isOfficerID(id string) bool {
-	return len(id) <= MaxOfficerID && utf8.ValidString(id) && norm.NFC.IsNormalString(id) &&
-		!strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' || r == ':' }) &&
-		strings.ContainsFunc(id, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	if len(id) > MaxOfficerID || !utf8.ValidString(id) || !norm.NFC.IsNormalString(id) {
+		return false
+	}
+
+	isForbidden := func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' || r == ':' }
+	isLetterOrDigit := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	return !strings.ContainsFunc(id, isForbidden) && strings.ContainsFunc(id, isLetterOrDigit)
 }
 
 // isReserved reports whether id names an actor who is no officer.

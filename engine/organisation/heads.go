@@ -7,7 +7,8 @@ import (
 
 // HeadsOver returns, sorted, who can act at a given time on a matter that concerns some units and names some officers.
 // That is the head of the lowest unit that contains all the units, or the substitute of an absent head. If the post is
-// vacant, if nobody is present, or if that person is named, it is the next head above. The highest head acts in any case.
+// vacant, if nobody is present, or if that person is named, it is the next head above. The highest head acts in any
+// case.
 //
 // Units under different roots have one such person for each root. A dissolved unit stands for its successor. A unit
 // that the district does not have is a matter for its highest heads.
@@ -18,6 +19,7 @@ func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 			heads = append(heads, v.firstImpartial(v.lowestOver(root, units), named, now)...)
 		}
 	}
+
 	slices.Sort(heads)
 	return slices.Compact(heads)
 }
@@ -26,40 +28,46 @@ func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	contains := func(a, b *Unit) bool { return a.ID == b.ID || v.IsAbove(a.ID, b.ID) }
 	for _, id := range units {
-		u := v.Unit(v.CurrentUnit(id))
-		if u == nil {
+		unit := v.Unit(v.CurrentUnit(id))
+		if unit == nil { // an unknown unit is a matter for the highest head
 			return root
 		}
-		if !contains(root, u) {
+		if !contains(root, unit) {
 			continue
 		}
+
 		if lowest == nil {
-			lowest = u
+			lowest = unit
 		}
-		for !contains(lowest, u) {
+		for !contains(lowest, unit) {
 			lowest = v.Unit(lowest.Parent)
 		}
 	}
 	return lowest
 }
 
-// firstImpartial returns who acts for the first head, from a unit upwards, who is not named.
-func (v *View) firstImpartial(from *Unit, named []string, now time.Time) (highest []string) {
-	for u := from; u != nil; u = v.Unit(u.Parent) {
-		if u.Head == "" {
+// firstImpartial returns who acts for the first head, from a unit upwards, who is not named. If nobody does, it falls
+// back on the highest head.
+func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
+	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
+
+	var fallback []string
+	for unit := from; unit != nil; unit = v.Unit(unit.Parent) {
+		if unit.Head == "" {
 			continue
 		}
-		present := slices.DeleteFunc(v.presentFor(u.Head, now), func(officer string) bool { return slices.Contains(named, officer) })
+
+		present := slices.DeleteFunc(v.presentFor(unit.Head, now), isNamed)
 		switch {
 		case len(present) == 0:
-			highest = []string{u.Head}
-		case slices.Contains(named, u.Head):
-			highest = present
+			fallback = []string{unit.Head}
+		case isNamed(unit.Head): // the substitutes of a named head act only if there is no head above
+			fallback = present
 		default:
 			return present
 		}
 	}
-	return highest
+	return fallback
 }
 
 // presentFor returns an officer who is present, or else those of their substitutes who are.

@@ -17,49 +17,78 @@ func Merge(base, edited, current *File) (*File, error) {
 	return mergeFiles(false, base, edited, current)
 }
 
-// MergeYielding is [Merge], except that current wins where both changed one value. What edited removes is still removed.
+// MergeYielding is [Merge], except that current wins where both changed one value. What edited removes is still
+// removed.
 func MergeYielding(base, edited, current *File) (*File, error) {
 	return mergeFiles(true, base, edited, current)
 }
 
-func mergeFiles(yields bool, b, e, c *File) (*File, error) {
-	before := b.People()
-	planned := e.People()
-	now := c.People()
-	ignoreSpelling(b, e)
-	f := &File{
-		District: c.District, Title: pick(yields, b.Title, e.Title, c.Title), Code: pick(yields, b.Code, e.Code, c.Code),
-		Province:  pick(yields, b.Province, e.Province, c.Province),
-		Answers:   mergeSet(b.Answers, e.Answers, c.Answers),
-		Calendar:  pick(yields, b.Calendar, e.Calendar, c.Calendar),
-		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(yields, b.Sessions, e.Sessions, c.Sessions),
-		Closures:   mergeList(yields, b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),
-		Worked:     mergeList(yields, b.Worked, e.Worked, c.Worked, func(x calendar.WorkedDay) calendar.Date { return x.Date }, pick),
-		Announced:  mergeSet(b.Announced, e.Announced, c.Announced),
-		Units:      mergeList(yields, b.Units, e.Units, c.Units, func(u Unit) string { return u.ID }, mergeUnit),
-		Leave:      mergeList(yields, b.Leave, e.Leave, c.Leave, func(l Leave) string { return l.key() }, pick),
-		Roles:      mergeBindings(b.Roles, e.Roles, c.Roles),
-		Procedures: mergeList(yields, b.Procedures, e.Procedures, c.Procedures, func(p Procedure) string { return p.Name }, mergeProcedure),
-	}
-	for _, id := range slices.Sorted(maps.Keys(f.People())) {
-		old, wasListed := before[id]
-		p, isPlanned := planned[id]
-		q, isListed := now[id]
-		if !wasListed && isPlanned && isListed && i18n.Fold(p.Name) != i18n.Fold(q.Name) {
+// mergeFiles is [Merge] or, with yields, [MergeYielding].
+func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
+	// People are merged apart from their units, and must be read before ignoreSpelling clears them.
+	basePeople := base.People()
+	editedPeople := edited.People()
+	currentPeople := current.People()
+	ignoreSpelling(base, edited)
+	merged := mergeFileFields(yields, base, edited, current)
+
+	for _, id := range slices.Sorted(maps.Keys(merged.People())) {
+		basePerson, inBase := basePeople[id]
+		editedPerson, inEdited := editedPeople[id]
+		currentPerson, inCurrent := currentPeople[id]
+
+		isAddedByBoth := !inBase && inEdited && inCurrent
+		if isAddedByBoth && i18n.Fold(editedPerson.Name) != i18n.Fold(currentPerson.Name) {
 			return nil, i18n.NewError("the id «%s» has been given to somebody else; choose another", id)
 		}
-		f.SetPerson(id, Person{
-			pick(yields, old.Name, p.Name, q.Name), pick(yields, old.Login, p.Login, q.Login),
-			pick(yields, old.Email, p.Email, q.Email), pick(yields, old.ListedAs, p.ListedAs, q.ListedAs),
-		})
+		merged.SetPerson(id, mergePerson(yields, basePerson, editedPerson, currentPerson))
 	}
-	for _, id := range slices.Sorted(maps.Keys(before)) {
-		_, isPlanned := planned[id]
-		if _, isListed := now[id]; !isPlanned || !isListed {
-			f.RemoveOfficer(id)
+
+	// An officer whom one file has removed also loses what the other has given them.
+	for _, id := range slices.Sorted(maps.Keys(basePeople)) {
+		_, inEdited := editedPeople[id]
+		_, inCurrent := currentPeople[id]
+		if !inEdited || !inCurrent {
+			merged.RemoveOfficer(id)
 		}
 	}
-	return f, nil
+	return merged, nil
+}
+
+// mergeFileFields merges three files field by field. It leaves the officers' personal details to the caller.
+func mergeFileFields(yields bool, base, edited, current *File) *File {
+	closureDate := func(c calendar.Closure) calendar.Date { return c.Date }
+	workedDate := func(d calendar.WorkedDay) calendar.Date { return d.Date }
+	unitID := func(u Unit) string { return u.ID }
+	leaveKey := func(l Leave) string { return l.key() }
+	procedureName := func(p Procedure) string { return p.Name }
+
+	return &File{
+		District:   current.District,
+		Title:      pick(yields, base.Title, edited.Title, current.Title),
+		Code:       pick(yields, base.Code, edited.Code, current.Code),
+		Province:   pick(yields, base.Province, edited.Province, current.Province),
+		Answers:    mergeSet(base.Answers, edited.Answers, current.Answers),
+		Calendar:   pick(yields, base.Calendar, edited.Calendar, current.Calendar),
+		Continues:  mergeSet(base.Continues, edited.Continues, current.Continues),
+		Sessions:   pick(yields, base.Sessions, edited.Sessions, current.Sessions),
+		Closures:   mergeList(yields, base.Closures, edited.Closures, current.Closures, closureDate, pick),
+		Worked:     mergeList(yields, base.Worked, edited.Worked, current.Worked, workedDate, pick),
+		Announced:  mergeSet(base.Announced, edited.Announced, current.Announced),
+		Units:      mergeList(yields, base.Units, edited.Units, current.Units, unitID, mergeUnit),
+		Leave:      mergeList(yields, base.Leave, edited.Leave, current.Leave, leaveKey, pick),
+		Roles:      mergeBindings(base.Roles, edited.Roles, current.Roles),
+		Procedures: mergeList(yields, base.Procedures, edited.Procedures, current.Procedures, procedureName, mergeProcedure),
+	}
+}
+
+func mergePerson(yields bool, base, edited, current Person) Person {
+	return Person{
+		Name:     pick(yields, base.Name, edited.Name, current.Name),
+		Login:    pick(yields, base.Login, edited.Login, current.Login),
+		Email:    pick(yields, base.Email, edited.Email, current.Email),
+		ListedAs: pick(yields, base.ListedAs, edited.ListedAs, current.ListedAs),
+	}
 }
 
 // ignoreSpelling removes the differences that change no post and no procedure: under which unit an
@@ -79,14 +108,19 @@ func ignoreSpelling(base, edited *File) {
 
 // pick merges a value that has no parts. yields lets current win if both have changed it.
 func pick[T any](yields bool, base, edited, current T) T {
-	if reflect.DeepEqual(base, edited) || yields && !reflect.DeepEqual(base, current) {
+	if reflect.DeepEqual(base, edited) {
+		return current
+	}
+	if yields && !reflect.DeepEqual(base, current) {
 		return current
 	}
 	return edited
 }
 
 // mergeList merges lists whose items have keys. An item that both added is merged from the zero value.
-func mergeList[T any, K comparable](yields bool, base, edited, current []T, key func(T) K, merge func(yields bool, base, edited, current T) T) (merged []T) {
+func mergeList[T any, K comparable](
+	yields bool, base, edited, current []T, key func(T) K, merge func(yields bool, base, edited, current T) T,
+) (merged []T) {
 	if reflect.DeepEqual(base, current) {
 		return edited // in its order
 	}
@@ -96,18 +130,27 @@ func mergeList[T any, K comparable](yields bool, base, edited, current []T, key 
 		}
 		return item, false
 	}
-	for _, c := range current {
-		b, wasThere := find(base, c)
-		if e, isKept := find(edited, c); isKept {
-			merged = append(merged, merge(yields, b, e, c))
-		} else if !wasThere {
-			merged = append(merged, c)
+
+	// The items of current keep their order. One that edited has removed is dropped.
+	for _, item := range current {
+		baseItem, inBase := find(base, item)
+		editedItem, inEdited := find(edited, item)
+		switch {
+		case inEdited:
+			merged = append(merged, merge(yields, baseItem, editedItem, item))
+		case !inBase:
+			merged = append(merged, item)
 		}
 	}
-	for _, e := range edited {
-		b, wasThere := find(base, e)
-		if _, isThere := find(current, e); !isThere && !(wasThere && reflect.DeepEqual(b, e)) {
-			merged = append(merged, e)
+
+	// Then come those that edited has added, or has changed while current has removed them.
+	for _, item := range edited {
+		if _, inCurrent := find(current, item); inCurrent {
+			continue
+		}
+		baseItem, inBase := find(base, item)
+		if !inBase || !reflect.DeepEqual(baseItem, item) {
+			merged = append(merged, item)
 		}
 	}
 	return merged
@@ -117,31 +160,41 @@ func mergeSet[T comparable](base, edited, current []T) []T {
 	return mergeList(false, base, edited, current, func(x T) T { return x }, func(_ bool, _, _, x T) T { return x })
 }
 
-func mergeUnit(yields bool, b, e, c Unit) Unit {
+func mergeUnit(yields bool, base, edited, current Unit) Unit {
 	return Unit{
-		ID: c.ID, Title: pick(yields, b.Title, e.Title, c.Title), Parent: pick(yields, b.Parent, e.Parent, c.Parent), Level: pick(yields, b.Level, e.Level, c.Level),
-		Division: pick(yields, b.Division, e.Division, c.Division), Head: pick(yields, b.Head, e.Head, c.Head),
-		Phone: pick(yields, b.Phone, e.Phone, c.Phone), Address: pick(yields, b.Address, e.Address, c.Address),
-		Officers: mergeList(yields, b.Officers, e.Officers, c.Officers, officerID, mergeOfficer), Succeeds: mergeSet(b.Succeeds, e.Succeeds, c.Succeeds),
+		ID:       current.ID,
+		Title:    pick(yields, base.Title, edited.Title, current.Title),
+		Parent:   pick(yields, base.Parent, edited.Parent, current.Parent),
+		Level:    pick(yields, base.Level, edited.Level, current.Level),
+		Division: pick(yields, base.Division, edited.Division, current.Division),
+		Head:     pick(yields, base.Head, edited.Head, current.Head),
+		Phone:    pick(yields, base.Phone, edited.Phone, current.Phone),
+		Address:  pick(yields, base.Address, edited.Address, current.Address),
+		Officers: mergeList(yields, base.Officers, edited.Officers, current.Officers, officerID, mergeOfficer),
+		Succeeds: mergeSet(base.Succeeds, edited.Succeeds, current.Succeeds),
 	}
 }
 
 func officerID(o Officer) string { return o.ID }
 
-func mergeOfficer(_ bool, b, e, c Officer) Officer {
-	c.Roles = mergeSet(b.Roles, e.Roles, c.Roles)
-	return c
+func mergeOfficer(_ bool, base, edited, current Officer) Officer {
+	current.Roles = mergeSet(base.Roles, edited.Roles, current.Roles)
+	return current
 }
 
 func mergeBindings(base, edited, current []Binding) []Binding {
-	return mergeList(false, base, edited, current, func(b Binding) string { return b.Role }, func(_ bool, b, e, c Binding) Binding {
-		return Binding{c.Role, mergeSet(b.Units, e.Units, c.Units)}
-	})
+	return mergeList(false, base, edited, current, func(b Binding) string { return b.Role }, mergeBinding)
 }
 
-func mergeProcedure(yields bool, b, e, c Procedure) Procedure {
-	c.Version = pick(yields, b.Version, e.Version, c.Version)
-	c.Roles = mergeBindings(b.Roles, e.Roles, c.Roles)
-	c.Within = mergeList(yields, b.Within, e.Within, c.Within, func(t Tightening) string { return t.Name }, pick)
-	return c
+func mergeBinding(_ bool, base, edited, current Binding) Binding {
+	return Binding{Role: current.Role, Units: mergeSet(base.Units, edited.Units, current.Units)}
+}
+
+func mergeProcedure(yields bool, base, edited, current Procedure) Procedure {
+	tighteningName := func(t Tightening) string { return t.Name }
+
+	current.Version = pick(yields, base.Version, edited.Version, current.Version)
+	current.Roles = mergeBindings(base.Roles, edited.Roles, current.Roles)
+	current.Within = mergeList(yields, base.Within, edited.Within, current.Within, tighteningName, pick)
+	return current
 }

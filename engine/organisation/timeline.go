@@ -67,15 +67,17 @@ func (t *Timeline) countBefore(instant time.Time) int {
 func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	version := t.Latest().Version(procedure)
 	if version == 0 {
-		return since
+		return time.Time{}
 	}
+
 	for _, m := range slices.Backward(t.moments) {
-		if !m.isIdle && m.view.Version(procedure) != version {
+		if m.isIdle {
+			continue
+		}
+		if m.view.Version(procedure) != version {
 			break
 		}
-		if !m.isIdle {
-			since = m.at
-		}
+		since = m.at
 	}
 	return since
 }
@@ -129,22 +131,26 @@ func (t *Timeline) FormerUnits() []Unit {
 	if t == nil {
 		return nil
 	}
-	var list, seen []Unit
-	now := t.Latest()
+	latest := t.Latest()
+	compareID := func(unit Unit, id string) int { return strings.Compare(unit.ID, id) }
+
+	// Going backwards meets the last version of each unit first.
+	var former, justRead []Unit
 	for _, m := range slices.Backward(t.moments) {
 		units := m.view.resolved
-		if len(units) > 0 && len(seen) > 0 && &units[0] == &seen[0] {
+		if len(units) > 0 && len(justRead) > 0 && &units[0] == &justRead[0] {
 			continue // this view shares its units with the one just read
 		}
-		seen = units
-		for _, u := range units {
-			at, known := slices.BinarySearchFunc(list, u.ID, func(x Unit, id string) int { return strings.Compare(x.ID, id) })
-			if !known && now.Unit(u.ID) == nil {
-				list = slices.Insert(list, at, u)
+		justRead = units
+
+		for _, unit := range units {
+			at, isKnown := slices.BinarySearchFunc(former, unit.ID, compareID)
+			if !isKnown && latest.Unit(unit.ID) == nil {
+				former = slices.Insert(former, at, unit)
 			}
 		}
 	}
-	return list
+	return former
 }
 
 // Facts returns the facts after the last record, sorted.
@@ -171,15 +177,23 @@ func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, change
 	if t != nil {
 		moments = t.moments
 	}
-	n := len(moments)
-	if n > 0 && (at.Before(moments[n-1].at) || position <= moments[n-1].view.position) {
-		return nil, ErrOrder
+	if len(moments) > 0 {
+		last := moments[len(moments)-1]
+		if at.Before(last.at) || position <= last.view.position {
+			return nil, ErrOrder
+		}
 	}
+
 	view, err := t.Latest().with(position, zone, changes)
 	if err != nil {
 		return nil, err
 	}
-	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: view}), facts: applyChanges(t.Facts(), changes)}, nil
+
+	// Clip makes append copy, so that two timelines that extend t do not overwrite each other.
+	return &Timeline{
+		moments: append(slices.Clip(moments), moment{at: at, view: view}),
+		facts:   applyChanges(t.Facts(), changes),
+	}, nil
 }
 
 // WithPosition is [Timeline.With] for records that do not change the organisation: only the

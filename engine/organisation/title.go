@@ -8,42 +8,56 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// UnitsTitled returns the ids of the units that have a title, in either language and in any case. If there are none, it
-// returns the only unit whose title is the same word for word, in full or by initials, with or without a leading "Phòng".
-// Failing that, one of the titles may end where the other goes on with a comma or a dash, like "Phòng Kinh tế, Hạ tầng và Đô thị".
-// Nobody confirms this match, so unlike [Abbreviates] it lets no other word be left out: "Văn phòng" is not "Văn phòng đăng ký đất đai".
-func UnitsTitled(units []Unit, title string) (ids []string) {
-	for _, u := range units {
-		if title != "" && (strings.EqualFold(u.Title.VI, title) || strings.EqualFold(u.Title.EN, title)) {
-			ids = append(ids, u.ID)
+// UnitsTitled returns the ids of the units that have a title, in either language and in any case. If there are none,
+// it returns the only unit whose title is the same word for word, in full or by initials, with or without a leading
+// "Phòng". Failing that, one of the titles may end where the other goes on with a comma or a dash, like "Phòng Kinh
+// tế, Hạ tầng và Đô thị". Nobody confirms this match, so unlike [Abbreviates] it lets no other word be left out:
+// "Văn phòng" is not "Văn phòng đăng ký đất đai".
+func UnitsTitled(units []Unit, title string) []string {
+	var exact []string
+	for _, unit := range units {
+		if title != "" && (strings.EqualFold(unit.Title.VI, title) || strings.EqualFold(unit.Title.EN, title)) {
+			exact = append(exact, unit.ID)
 		}
 	}
-	if ids != nil {
-		return ids
+	if exact != nil {
+		return exact
 	}
-	isSame := func(a, b []string) bool {
-		if len(a) < len(b) {
-			a, b = b, a
-		}
-		return len(b) > 1 && (slices.EqualFunc(a, b, isAlike) || a[0] == "phong" && slices.EqualFunc(a[1:], b, isAlike))
-	}
-	var partly []string
+
+	var wholly, partly []string
 	words := wordsOfTitle(title)
-	first := wordsOfTitle(firstField(title))
-	for _, u := range units {
-		if own := wordsOfTitle(u.Title.VI); isSame(own, words) {
-			ids = append(ids, u.ID)
-		} else if isSame(own, first) || isSame(wordsOfTitle(firstField(u.Title.VI)), words) {
-			partly = append(partly, u.ID)
+	firstWords := wordsOfTitle(firstField(title))
+	for _, unit := range units {
+		own := wordsOfTitle(unit.Title.VI)
+		switch {
+		case isSameTitle(own, words):
+			wholly = append(wholly, unit.ID)
+		case isSameTitle(own, firstWords) || isSameTitle(wordsOfTitle(firstField(unit.Title.VI)), words):
+			partly = append(partly, unit.ID)
 		}
 	}
-	if ids == nil {
-		ids = partly
+
+	// An inexact match counts only if it is the only one of its kind.
+	matches := wholly
+	if matches == nil {
+		matches = partly
 	}
-	if len(ids) > 1 {
+	if len(matches) > 1 {
 		return nil
 	}
-	return ids
+	return matches
+}
+
+// isSameTitle reports whether two titles of at least two words are alike word for word, apart from a leading "Phòng"
+// (office) in the longer one.
+func isSameTitle(a, b []string) bool {
+	if len(a) < len(b) {
+		return isSameTitle(b, a)
+	}
+	if len(b) < 2 {
+		return false
+	}
+	return slices.EqualFunc(a, b, isAlike) || (a[0] == "phong" && slices.EqualFunc(a[1:], b, isAlike))
 }
 
 // firstField returns a title up to its first comma or dash.
@@ -57,25 +71,35 @@ func firstField(title string) string {
 // Abbreviates reports whether one title of a unit may be short for another: its words, or their initials, occur in
 // the other in the same order. Both must begin alike, apart from the word "Phòng".
 func Abbreviates(short, long string) bool {
-	some, all := wordsOfTitle(short), wordsOfTitle(long)
-	if len(some) < 2 || len(all) < 2 || !isAlike(some[0], all[0]) && (all[0] != "phong" || !isAlike(some[0], all[1])) {
+	unmatched := wordsOfTitle(short)
+	all := wordsOfTitle(long)
+	if len(unmatched) < 2 || len(all) < 2 {
 		return false
 	}
+	beginsAlike := isAlike(unmatched[0], all[0]) || (all[0] == "phong" && isAlike(unmatched[0], all[1]))
+	if !beginsAlike {
+		return false
+	}
+
 	for _, word := range all {
-		if len(some) > 0 && isAlike(some[0], word) {
-			some = some[1:]
+		if len(unmatched) > 0 && isAlike(unmatched[0], word) {
+			unmatched = unmatched[1:]
 		}
 	}
-	return len(some) == 0
+	return len(unmatched) == 0
 }
 
-// wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a word.
+// wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a
+// word.
 //
 //i18n:keep vocabulary
 func wordsOfTitle(title string) (words []string) {
-	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
-		switch folded := i18n.Fold(word); {
-		case strings.Trim(word, "ABCDĐEFGHIJKLMNOPQRSTUVWXYZ") == "":
+	isSeparator := func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }
+	for word := range strings.FieldsFuncSeq(title, isSeparator) {
+		folded := i18n.Fold(word)
+		isAbbreviation := strings.Trim(word, "ABCDĐEFGHIJKLMNOPQRSTUVWXYZ") == ""
+		switch {
+		case isAbbreviation:
 			words = append(words, strings.Split(folded, "")...)
 		case folded != "va" && folded != "":
 			words = append(words, folded)
@@ -85,4 +109,7 @@ func wordsOfTitle(title string) (words []string) {
 }
 
 // isAlike reports whether two words are equal, or one is the initial of the other.
-func isAlike(a, b string) bool { return a == b || (len(a) == 1 || len(b) == 1) && a[0] == b[0] }
+func isAlike(a, b string) bool {
+	hasInitial := len(a) == 1 || len(b) == 1
+	return a == b || (hasInitial && a[0] == b[0])
+}

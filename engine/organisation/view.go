@@ -88,19 +88,20 @@ func (v *View) Leave() []Leave {
 func (v *View) Successors(unit string) []string { return v.findSuccessors(unit, len(v.successors)) }
 
 func (v *View) findSuccessors(unit string, maxDepth int) []string {
-	units := v.successors.find("", unit)
-	if units == nil || maxDepth < 0 || v.Unit(unit) != nil {
+	direct := v.successors.find("", unit)
+	if direct == nil || maxDepth < 0 || v.Unit(unit) != nil {
 		return nil
 	}
-	var list []string
-	for _, h := range *units {
-		if v.Unit(h) != nil {
-			list = append(list, h)
+
+	var existing []string
+	for _, successor := range *direct {
+		if v.Unit(successor) != nil {
+			existing = append(existing, successor)
 		} else {
-			list = append(list, v.findSuccessors(h, maxDepth-1)...)
+			existing = append(existing, v.findSuccessors(successor, maxDepth-1)...)
 		}
 	}
-	return list
+	return existing
 }
 
 // CurrentUnit returns the first successor of a dissolved unit, and any other unit
@@ -114,14 +115,16 @@ func (v *View) CurrentUnit(unit string) string {
 
 // IsAbove reports whether unit a is an ancestor of unit b.
 func (v *View) IsAbove(a, b string) bool {
+	current := b
 	for range v.units { // bounded, in case the parents form a cycle
-		u := v.Unit(b)
+		u := v.Unit(current)
 		if u == nil || u.Parent == "" {
 			return false
 		}
-		if b = u.Parent; b == a {
+		if u.Parent == a {
 			return true
 		}
+		current = u.Parent
 	}
 	return false
 }
@@ -153,6 +156,7 @@ func UnitsOfBody(units []string, role string, find func(id string) *Unit) []stri
 	if len(units) < 2 {
 		return units
 	}
+
 	staffed := slices.DeleteFunc(slices.Clone(units), func(id string) bool {
 		u := find(id)
 		return u == nil || len(u.OfficersInRole(role)) == 0
@@ -248,7 +252,8 @@ func (v *View) IsInCharge(officer, unit string, now time.Time) bool {
 // Leads reports whether an officer heads a unit or, if it was dissolved, one of its
 // successors.
 func (v *View) Leads(officer, unit string) bool {
-	return v.IsHead(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(successor string) bool { return v.IsHead(officer, successor) })
+	heads := func(id string) bool { return v.IsHead(officer, id) }
+	return heads(unit) || slices.ContainsFunc(v.Successors(unit), heads)
 }
 
 // StandsInFor returns the officers for whom an officer substitutes at a given time, sorted.
@@ -276,18 +281,21 @@ func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 // isDuring reports whether an instant falls within a leave, by local time.
 func (v *View) isDuring(l *Leave, now time.Time) bool { return !v.leaveEnd(l, now).IsZero() }
 
-// leaveEnd returns when the absence under l that contains now ends, or zero if now is
-// not within l.
-func (v *View) leaveEnd(l *Leave, now time.Time) time.Time {
-	d := v.zone.DateOf(now)
-	if d < l.From || l.To < d {
+// leaveEnd returns when the absence under a leave that contains now ends, or zero if now is
+// not within that leave.
+func (v *View) leaveEnd(leave *Leave, now time.Time) time.Time {
+	today := v.zone.DateOf(now)
+	if today < leave.From || leave.To < today {
 		return time.Time{}
 	}
-	if len(l.Hours) == 0 {
-		return v.zone.At(l.To+1, 0)
+	if len(leave.Hours) == 0 { // whole days
+		return v.zone.At(leave.To+1, 0)
 	}
-	for _, h := range l.Hours {
-		if to := v.zone.At(d, h.To); !now.Before(v.zone.At(d, h.From)) && now.Before(to) {
+
+	for _, hours := range leave.Hours {
+		from := v.zone.At(today, hours.From)
+		to := v.zone.At(today, hours.To)
+		if !now.Before(from) && now.Before(to) {
 			return to
 		}
 	}
@@ -339,7 +347,8 @@ func (v *View) Procedures() []string {
 // OnlyOversees reports whether the district runs no procedure and binds no role of one, as the
 // offices of a province do.
 func (v *View) OnlyOversees() bool {
-	return len(v.procedures) == 0 && !slices.ContainsFunc(v.bindings, func(b row[[]string]) bool { return !IsBuiltInRole(b.name) })
+	bindsProcedureRole := func(binding row[[]string]) bool { return !IsBuiltInRole(binding.name) }
+	return len(v.procedures) == 0 && !slices.ContainsFunc(v.bindings, bindsProcedureRole)
 }
 
 // Tightened returns the district's shorter limits for a clock or state of a procedure,
@@ -354,7 +363,8 @@ func (v *View) Tightened(procedure, name string) []TightenedLimit {
 // TightenedNames returns the clocks and states of a procedure whose limits the district has
 // shortened, sorted.
 func (v *View) TightenedNames(procedure string) (names []string) {
-	for at, _ := v.tightenings.search(procedure, ""); at < len(v.tightenings) && v.tightenings[at].owner == procedure; at++ {
+	first, _ := v.tightenings.search(procedure, "")
+	for at := first; at < len(v.tightenings) && v.tightenings[at].owner == procedure; at++ {
 		names = append(names, v.tightenings[at].name)
 	}
 	return names
@@ -365,11 +375,12 @@ func (v *View) TightenedNames(procedure string) (names []string) {
 // leave without a present substitute. Times at which the unit did not exist are not
 // vacancies. The barred officers do not count as having the role.
 func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...string) []calendar.Pause {
+	isBarred := func(officer string) bool { return slices.Contains(barred, officer) }
 	return t.periodsWithout(from, to, (*View).IsCovered, func(v *View) []string {
 		if v.Unit(unit) == nil {
 			return []string{""} // a placeholder who is never on leave
 		}
-		return slices.DeleteFunc(v.OfficersInRole(unit, role), func(officer string) bool { return slices.Contains(barred, officer) })
+		return slices.DeleteFunc(v.OfficersInRole(unit, role), isBarred)
 	})
 }
 
@@ -384,22 +395,29 @@ func (v *View) isPresent(officer string, at time.Time) bool {
 }
 
 // periodsWithout returns the intervals in which none of the given people was available.
-func (t *Timeline) periodsWithout(from, to time.Time, isAvailable func(*View, string, time.Time) bool, people func(*View) []string) (all []calendar.Pause) {
+func (t *Timeline) periodsWithout(
+	from, to time.Time, isAvailable func(*View, string, time.Time) bool, people func(*View) []string,
+) []calendar.Pause {
+	var periods []calendar.Pause
 	for from.Before(to) {
-		end, v := to, t.At(from)
+		// Each pass covers the time for which one view is in force.
+		view := t.At(from)
+		end := to
 		if next := t.NextChange(from); !next.IsZero() && next.Before(to) {
 			end = next.Add(calendar.Tick) // a record takes effect one tick after its instant
 		}
-		who := people(v)
-		bounds := v.leaveBoundaries(who, from, end)
+
+		// Nobody comes or goes between two boundaries, so it is enough to look at the first.
+		officers := people(view)
+		bounds := view.leaveBoundaries(officers, from, end)
 		for i, at := range bounds[:len(bounds)-1] {
-			if !slices.ContainsFunc(who, func(o string) bool { return isAvailable(v, o, at) }) {
-				all = append(all, calendar.Pause{From: at, To: bounds[i+1]})
+			if !slices.ContainsFunc(officers, func(officer string) bool { return isAvailable(view, officer, at) }) {
+				periods = append(periods, calendar.Pause{From: at, To: bounds[i+1]})
 			}
 		}
 		from = end
 	}
-	return calendar.MergePauses(all)
+	return calendar.MergePauses(periods)
 }
 
 // IsCovered reports whether an officer, or a substitute for them, is present at a given time.
@@ -413,33 +431,36 @@ func (v *View) IsCovered(officer string, at time.Time) bool {
 // leaveBoundaries returns, sorted, from, to and the instants between them at which a
 // leave of the people or of their substitutes begins or ends.
 func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time {
-	bounds := []time.Time{from, to}
-	who := slices.Clone(people)
+	withSubstitutes := slices.Clone(people)
 	for i := range v.leave {
-		if l := &v.leave[i].value; slices.Contains(people, l.Officer) {
-			who = append(who, l.Substitute)
+		if leave := &v.leave[i].value; slices.Contains(people, leave.Officer) {
+			withSubstitutes = append(withSubstitutes, leave.Substitute)
 		}
 	}
-	add := func(d calendar.Date, minute int) {
-		at := v.zone.At(d, minute)
+
+	bounds := []time.Time{from, to}
+	add := func(day calendar.Date, minute int) {
+		at := v.zone.At(day, minute)
 		if at.After(from) && at.Before(to) {
 			bounds = append(bounds, at)
 		}
 	}
+
 	for i := range v.leave {
-		l := &v.leave[i].value
-		if !slices.Contains(who, l.Officer) {
+		leave := &v.leave[i].value
+		if !slices.Contains(withSubstitutes, leave.Officer) {
 			continue
 		}
-		add(l.From, 0)
-		add(l.To+1, 0)
-		for d := l.From; d <= l.To && len(l.Hours) > 0; d++ {
-			for _, h := range l.Hours {
-				add(d, h.From)
-				add(d, h.To)
+		add(leave.From, 0)
+		add(leave.To+1, 0)
+		for day := leave.From; day <= leave.To && len(leave.Hours) > 0; day++ {
+			for _, hours := range leave.Hours {
+				add(day, hours.From)
+				add(day, hours.To)
 			}
 		}
 	}
+
 	slices.SortFunc(bounds, time.Time.Compare)
 	return slices.CompactFunc(bounds, time.Time.Equal)
 }
@@ -447,27 +468,39 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 // File returns the view as the file of a district, whose officers have the names of people. It says
 // nothing of the title and the calendar. The caller may change it.
 func (v *View) File(district string, people map[string]Person) *File {
-	f := &File{District: district, Continues: v.Continues(), Code: v.code, Province: v.province, Answers: v.Answers(), Leave: v.Leave()}
-	for _, r := range v.units {
-		u := r.value
-		u.Officers = slices.Clone(u.Officers)
-		u.Succeeds = slices.Clone(u.Succeeds)
-		for i, o := range u.Officers {
-			u.Officers[i] = Officer{ID: o.ID, Roles: slices.Clone(o.Roles), Person: people[o.ID]}
-		}
-		f.Units = append(f.Units, u)
+	file := &File{
+		District:  district,
+		Continues: v.Continues(),
+		Code:      v.code,
+		Province:  v.province,
+		Answers:   v.Answers(),
+		Leave:     v.Leave(),
 	}
-	bindings := map[string][]Binding{} // by procedure
+
+	// The lists are cloned, because the caller may change the file and the view is immutable.
+	for _, r := range v.units {
+		unit := r.value
+		unit.Officers = slices.Clone(unit.Officers)
+		unit.Succeeds = slices.Clone(unit.Succeeds)
+		for i, o := range unit.Officers {
+			unit.Officers[i] = Officer{ID: o.ID, Roles: slices.Clone(o.Roles), Person: people[o.ID]}
+		}
+		file.Units = append(file.Units, unit)
+	}
+
+	bindings := map[string][]Binding{} // by procedure; the district's own are under ""
 	for _, r := range v.bindings {
 		bindings[r.owner] = append(bindings[r.owner], Binding{r.name, slices.Clone(r.value)})
 	}
-	within := map[string][]Tightening{}
+	within := map[string][]Tightening{} // by procedure
 	for _, r := range v.tightenings {
 		within[r.owner] = append(within[r.owner], Tightening{r.name, slices.Clone(r.value)})
 	}
-	f.Roles = bindings[""]
+
+	file.Roles = bindings[""]
 	for _, r := range v.procedures {
-		f.Procedures = append(f.Procedures, Procedure{Name: r.name, Version: r.value, Roles: bindings[r.name], Within: within[r.name]})
+		proc := Procedure{Name: r.name, Version: r.value, Roles: bindings[r.name], Within: within[r.name]}
+		file.Procedures = append(file.Procedures, proc)
 	}
-	return f
+	return file
 }
