@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"testing"
 )
@@ -23,11 +24,14 @@ const EnvCitusDSN = "MOTCUA_TEST_CITUS_DSN"
 func CitusDatabase(t testing.TB) string {
 	t.Helper()
 	skipIfShort(t)
+
 	address := os.Getenv(EnvCitusDSN)
 	if address == "" {
 		return OwnCitus(t).Address("motcua")
 	}
-	if err := Exec(address, `create schema motcua; drop schema motcua`); err != nil { // fails rather than drop somebody's cases
+
+	// This fails if the schema exists, so that the cleanup never drops somebody's cases.
+	if err := Exec(address, `create schema motcua; drop schema motcua`); err != nil {
 		t.Fatalf("%s: %v", EnvCitusDSN, err)
 	}
 	t.Cleanup(func() {
@@ -47,7 +51,10 @@ type Citus struct {
 
 // citusSettings keep the servers small. None of them weakens durability.
 var citusSettings = []string{
-	"shared_preload_libraries = citus", "wal_level = logical", "citus.shard_count = 8", "citus.node_conninfo = 'sslmode=disable'",
+	"shared_preload_libraries = citus",
+	"wal_level = logical",
+	"citus.shard_count = 8",
+	"citus.node_conninfo = 'sslmode=disable'",
 }
 
 // OwnCitus starts a coordinator and two workers for a single test, which may crash or stop them.
@@ -68,30 +75,43 @@ func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	if os.Getenv(EnvCitus) == "" {
 		t.Skipf("SKIPPED: this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
 	}
-	servers, errs := make([]*Cluster, 3), make([]error, 3)
+
+	allSettings := slices.Concat(settings, citusSettings)
+	servers := make([]*Cluster, 3)
+	errs := make([]error, len(servers))
 	var wg sync.WaitGroup
 	for i := range servers {
-		wg.Go(func() {
-			if servers[i], errs[i] = NewCluster(append(settings[:len(settings):len(settings)], citusSettings...)...); servers[i] != nil {
-				t.Cleanup(func() { _ = servers[i].Close() })
-			}
-			if errs[i] == nil {
-				errs[i] = setUpForCitus(servers[i])
-			}
-		})
+		wg.Go(func() { servers[i], errs[i] = startCitusServer(t, allSettings) })
 	}
 	wg.Wait()
+
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
 	}
 	return &Citus{Coordinator: servers[0], Workers: servers[1:]}
 }
 
+// startCitusServer starts a server that is ready to join others, and that lasts until the test ends.
+func startCitusServer(t testing.TB, settings []string) (*Cluster, error) {
+	server, err := NewCluster(settings...)
+	if server != nil { // a server that does not answer comes with an error, and must be closed too
+		t.Cleanup(func() { _ = server.Close() })
+	}
+	if err != nil {
+		return nil, err
+	}
+	return server, setUpForCitus(server)
+}
+
 // Join creates the extension on all servers, and adds the workers to the coordinator.
 func (c *Citus) Join() error {
-	err := errors.Join(c.Exec(`create extension citus`), c.Exec(`select citus_set_coordinator_host('127.0.0.1', $1)`, c.Coordinator.port))
-	for _, w := range c.Workers {
-		err = errors.Join(err, Exec(w.Address("motcua"), `create extension citus`), c.Exec(`select citus_add_node('127.0.0.1', $1)`, w.port))
+	err := errors.Join(
+		c.Exec(`create extension citus`),
+		c.Exec(`select citus_set_coordinator_host('127.0.0.1', $1)`, c.Coordinator.port))
+	for _, worker := range c.Workers {
+		err = errors.Join(err,
+			Exec(worker.Address("motcua"), `create extension citus`),
+			c.Exec(`select citus_add_node('127.0.0.1', $1)`, worker.port))
 	}
 	return err
 }
@@ -127,24 +147,31 @@ func (c *Cluster) log() (string, error) {
 
 // RemoteCommands returns the commands that any server sent to another on behalf of motcua_node while
 // do ran, in order for each server. Their texts end at the first line break.
-func (c *Citus) RemoteCommands(do func() error) (commands []string, err error) {
+func (c *Citus) RemoteCommands(do func() error) ([]string, error) {
 	servers := append([]*Cluster{c.Coordinator}, c.Workers...)
-	before := make([]string, len(servers))
-	for i, s := range servers {
-		if before[i], err = s.log(); err != nil {
-			return nil, err
-		}
-	}
-	if err := do(); err != nil {
-		return nil, err
-	}
-	for i, s := range servers {
-		after, err := s.log()
+	sizesBefore := make([]int, len(servers))
+	for i, server := range servers {
+		log, err := server.log()
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range remoteCommand.FindAllStringSubmatch(after[len(before[i]):], -1) {
-			commands = append(commands, m[1])
+		sizesBefore[i] = len(log)
+	}
+
+	if err := do(); err != nil {
+		return nil, err
+	}
+
+	// setUpForCitus has every server log the commands that it sends for motcua_node.
+	var commands []string
+	for i, server := range servers {
+		log, err := server.log()
+		if err != nil {
+			return nil, err
+		}
+		added := log[sizesBefore[i]:]
+		for _, match := range remoteCommand.FindAllStringSubmatch(added, -1) {
+			commands = append(commands, match[1])
 		}
 	}
 	return commands, nil

@@ -81,7 +81,8 @@ func NewCluster(lines ...string) (*Cluster, error) {
 
 // NewStandby creates and starts a standby of the cluster, with lines appended to its configuration.
 func (c *Cluster) NewStandby(lines ...string) (*Cluster, error) {
-	return newCluster(c.bin, lines, "pg_basebackup", "--dbname", c.Address("postgres"), "--write-recovery-conf", "--checkpoint=fast")
+	return newCluster(c.bin, lines,
+		"pg_basebackup", "--dbname", c.Address("postgres"), "--write-recovery-conf", "--checkpoint=fast")
 }
 
 // Promote makes a standby the primary, and waits until it accepts writes.
@@ -90,61 +91,76 @@ func (c *Cluster) Promote() error { return Exec(c.Address("postgres"), "select p
 // Tool returns the path of one of the server's programs, such as pg_dump.
 func (c *Cluster) Tool(name string) string { return filepath.Join(c.bin, name) }
 
-// newCluster starts a cluster on the files that a program creates.
-func newCluster(bin string, lines []string, program string, args ...string) (_ *Cluster, err error) {
-	c := &Cluster{bin: bin, done: make(chan error, 1)}
+// newCluster starts a cluster on the files that a program creates. If the server then does not answer, it returns
+// the cluster together with the error.
+func newCluster(bin string, lines []string, program string, args ...string) (*Cluster, error) {
+	cluster := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 {
-		if c.user, err = serverUser(); err != nil {
+		credential, err := serverUser()
+		if err != nil {
 			return nil, err
 		}
+		cluster.user = credential
 	}
-	if err := c.init(lines, program, args); err != nil {
-		_ = os.RemoveAll(c.dir)
+
+	// Once the supervisor runs, it is the one that removes the folder.
+	if err := cluster.init(lines, program, args); err != nil {
+		_ = os.RemoveAll(cluster.dir)
 		return nil, err
 	}
-	if err := c.startSupervisor(); err != nil {
-		_ = os.RemoveAll(c.dir)
+	if err := cluster.startSupervisor(); err != nil {
+		_ = os.RemoveAll(cluster.dir)
 		return nil, err
 	}
-	return c, c.Start()
+	return cluster, cluster.Start()
 }
 
-// findBinaries returns the folder of the newest installed version.
+// findBinaries returns the folder of the newest version that is installed in Debian's layout, or else the folder of
+// the initdb on the PATH.
 func findBinaries() (string, error) {
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil {
 		return "", err
 	}
 	if len(found) == 0 {
-		if path, err := exec.LookPath("initdb"); err == nil {
-			return filepath.Dir(path), nil
+		path, err := exec.LookPath("initdb")
+		if err != nil {
+			return "", ErrMissing
 		}
-		return "", ErrMissing
+		return filepath.Dir(path), nil
 	}
+
 	version := func(path string) int {
-		n, _ := strconv.Atoi(strings.Split(path, "/")[4])
+		n, _ := strconv.Atoi(strings.Split(path, "/")[4]) // what the star has matched
 		return n
 	}
-	return filepath.Dir(slices.MaxFunc(found, func(a, b string) int { return version(a) - version(b) })), nil
+	newest := slices.MaxFunc(found, func(a, b string) int { return version(a) - version(b) })
+	return filepath.Dir(newest), nil
 }
 
 // serverUser returns the user postgres, or ErrMissing.
 func serverUser() (*syscall.Credential, error) {
-	u, err := user.Lookup("postgres")
+	account, err := user.Lookup("postgres")
 	if err != nil {
 		return nil, fmt.Errorf("%w: root cannot run it, and there is no user postgres", ErrMissing)
 	}
-	uid, err := strconv.ParseUint(u.Uid, 10, 32)
+
+	uid, err := strconv.ParseUint(account.Uid, 10, 32)
 	if err != nil {
 		return nil, err
 	}
-	gid, err := strconv.ParseUint(u.Gid, 10, 32)
-	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, err
+	gid, err := strconv.ParseUint(account.Gid, 10, 32)
+	if err != nil {
+		return nil, err
+	}
+	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
 }
 
-// init creates the cluster's folder and files.
+// init creates the cluster's folder, has a program create the data files in it, and appends lines to the
+// configuration.
 func (c *Cluster) init(lines []string, program string, args []string) (err error) {
-	if c.dir, err = os.MkdirTemp("", "motcua-postgres-"); err != nil {
+	c.dir, err = os.MkdirTemp("", "motcua-postgres-")
+	if err != nil {
 		return err
 	}
 	if c.user != nil {
@@ -152,26 +168,34 @@ func (c *Cluster) init(lines []string, program string, args []string) (err error
 			return err
 		}
 	}
+
 	data := filepath.Join(c.dir, "data")
-	out, err := c.command(program, append(args, "-D", data, "--no-sync")...).CombinedOutput()
+	args = append(args, "-D", data, "--no-sync")
+	output, err := c.command(program, args...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("%s: %w: %s", program, err, out)
+		return fmt.Errorf("%s: %w: %s", program, err, output)
 	}
-	if c.port, err = FreePort(); err != nil {
+
+	c.port, err = FreePort()
+	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(filepath.Join(data, "postgresql.conf"), os.O_APPEND|os.O_WRONLY, 0)
+
+	conf, err := os.OpenFile(filepath.Join(data, "postgresql.conf"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(f, baseSettings+strings.Join(lines, "\n")+"\n", c.port, c.dir)
-	return errors.Join(err, f.Close())
+	_, err = fmt.Fprintf(conf, baseSettings+strings.Join(lines, "\n")+"\n", c.port, c.dir)
+	return errors.Join(err, conf.Close())
 }
 
+// command returns a command that runs as the server's user, in the cluster's folder. A name without a slash is one
+// of the server's programs.
 func (c *Cluster) command(name string, args ...string) *exec.Cmd {
 	if !strings.Contains(name, "/") {
 		name = filepath.Join(c.bin, name)
 	}
+
 	cmd := exec.Command(name, args...)
 	cmd.Dir = c.dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: c.user}
@@ -189,10 +213,13 @@ func (c *Cluster) startSupervisor() error {
 	if err != nil {
 		return err
 	}
+
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	c.stdin, c.stdout = stdin, bufio.NewReader(stdout)
+
+	c.stdin = stdin
+	c.stdout = bufio.NewReader(stdout)
 	pipes = append(pipes, c.stdin)
 	go func() { c.done <- cmd.Wait() }()
 	return nil
@@ -201,6 +228,7 @@ func (c *Cluster) startSupervisor() error {
 // pipes keeps the supervisors' inputs from being garbage collected, which would close them.
 var pipes []io.WriteCloser
 
+// send gives the supervisor a command, and waits for the echo which says that it is done.
 func (c *Cluster) send(word string) error {
 	if _, err := fmt.Fprintln(c.stdin, word); err != nil {
 		return err
@@ -214,12 +242,17 @@ func (c *Cluster) Start() error {
 	if err := c.send("start"); err != nil {
 		return err
 	}
+
 	var err error
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		if err = Exec(c.Address("postgres"), "select 1"); err == nil {
+	deadline := time.Now().Add(time.Minute)
+	for time.Now().Before(deadline) {
+		err = Exec(c.Address("postgres"), "select 1")
+		if err == nil {
 			return nil
 		}
+		time.Sleep(20 * time.Millisecond)
 	}
+
 	log, _ := os.ReadFile(filepath.Join(c.dir, "log"))
 	return fmt.Errorf("the server does not answer: %w\n%s", err, log)
 }
@@ -256,6 +289,7 @@ func Exec(address, statement string, args ...any) error {
 		return err
 	}
 	defer db.Close()
+
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	_, err = db.ExecContext(ctx, statement, args...)
@@ -267,12 +301,13 @@ func Exec(address, statement string, args ...any) error {
 func FreePort() (int, error) {
 	for {
 		port := 20000 + rand.IntN(10000)
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		if err == nil {
-			return port, l.Close()
+		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		if errors.Is(err, syscall.EADDRINUSE) {
+			continue
 		}
-		if !errors.Is(err, syscall.EADDRINUSE) {
+		if err != nil {
 			return 0, err
 		}
+		return port, listener.Close()
 	}
 }

@@ -29,11 +29,12 @@ const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 // EnvEnable names the environment variable that, if not empty, lets tests start their own server.
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
+// shared is the server that [Start] uses for all tests of the process.
 var shared struct {
 	once    sync.Once
 	address string
 	err     error
-	next    atomic.Int64
+	next    atomic.Int64 // numbers the databases
 }
 
 // OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
@@ -79,41 +80,50 @@ func skipOrFail(t testing.TB, err error) {
 func Start(t testing.TB) string {
 	t.Helper()
 	skipIfShort(t)
-	shared.once.Do(func() {
-		if shared.address = os.Getenv(EnvDSN); shared.address != "" {
-			return
-		}
-		var c *Cluster
-		if c, shared.err = clusterIfAllowed(); shared.err == nil {
-			shared.address = c.Address("postgres")
-		}
-	})
+
+	shared.once.Do(func() { shared.address, shared.err = findOrStartServer() })
 	skipOrFail(t, shared.err)
 	return create(t, shared.address, "")
+}
+
+// findOrStartServer returns the URL in [EnvDSN], or else that of a new cluster.
+func findOrStartServer() (string, error) {
+	if address := os.Getenv(EnvDSN); address != "" {
+		return address, nil
+	}
+
+	cluster, err := clusterIfAllowed()
+	if err != nil {
+		return "", err
+	}
+	return cluster.Address("postgres"), nil
 }
 
 // Copy returns the URL of a copy of the database at address, which must have no connections. This
 // is faster than migrating a new one.
 func Copy(t testing.TB, address string) string {
 	t.Helper()
-	u, err := url.Parse(address)
+	original, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return create(t, address, ` template `+strings.TrimPrefix(u.Path, "/"))
+	return create(t, address, ` template `+strings.TrimPrefix(original.Path, "/"))
 }
 
-// create makes a database on the server at address.
-func create(t testing.TB, address, how string) string {
+// create makes a database on the server at address, and returns its URL. options end the statement that creates it.
+func create(t testing.TB, address, options string) string {
 	t.Helper()
-	u, err := url.Parse(address)
+	parsed, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	u.Path = "/postgres"
-	server := u.String()
+
+	// Connect to the maintenance database, because a database that has a connection cannot be copied or dropped.
+	parsed.Path = "/postgres"
+	server := parsed.String()
+
 	name := fmt.Sprintf("motcua_test_%d_%d", os.Getpid(), shared.next.Add(1))
-	if err := Exec(server, `create database `+name+how); err != nil {
+	if err := Exec(server, `create database `+name+options); err != nil {
 		t.Fatal(err)
 	}
 	if os.Getenv(EnvDSN) != "" { // otherwise it is removed with the cluster
@@ -123,8 +133,9 @@ func create(t testing.TB, address, how string) string {
 			}
 		})
 	}
-	u.Path = "/" + name
-	return u.String()
+
+	parsed.Path = "/" + name
+	return parsed.String()
 }
 
 // bouncerSupervisor runs pgbouncer until its input ends. It uses KILL because a shell's background
@@ -154,14 +165,15 @@ ignore_startup_parameters = extra_float_digits
 // pgbouncer is not installed.
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
-	path, err := exec.LookPath("pgbouncer")
+	program, err := exec.LookPath("pgbouncer")
 	if err != nil {
-		path, err = exec.LookPath("/usr/sbin/pgbouncer")
+		program, err = exec.LookPath("/usr/sbin/pgbouncer")
 	}
 	if err != nil {
 		t.Skip("SKIPPED: no pgbouncer on this machine; install it (pgbouncer)")
 	}
-	u, err := url.Parse(address)
+
+	parsed, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,21 +185,48 @@ func Bouncer(t testing.TB, address, user string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ini := fmt.Sprintf(bouncerSettings, u.Hostname(), u.Port(), user, port)
+
+	ini := fmt.Sprintf(bouncerSettings, parsed.Hostname(), parsed.Port(), user, port)
 	if err := os.WriteFile(filepath.Join(dir, "pgbouncer.ini"), []byte(ini), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", path, dir)
+	runBouncer(t, program, dir)
+
+	parsed.Host = fmt.Sprintf("127.0.0.1:%d", port)
+	pooled := parsed.String()
+	deadline := time.Now().Add(20 * time.Second)
+	for {
+		err := Exec(pooled+"&binary_parameters=yes", "select 1")
+		if err == nil {
+			return pooled
+		}
+		if time.Now().After(deadline) {
+			log, _ := os.ReadFile(filepath.Join(dir, "log"))
+			t.Fatalf("pgbouncer does not answer: %v\n%s", err, log)
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+// runBouncer starts pgbouncer with the configuration in dir. When the test ends, it stops the program and removes dir.
+func runBouncer(t testing.TB, program, dir string) {
+	t.Helper()
+	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", program, dir)
 	cmd.Dir = dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+
+	// Like PostgreSQL, pgbouncer refuses to run as root.
 	if os.Getuid() == 0 {
-		if cmd.SysProcAttr.Credential, err = serverUser(); err != nil {
+		credential, err := serverUser()
+		if err != nil {
 			t.Skip("SKIPPED: ", err)
 		}
-		if err := os.Chown(dir, int(cmd.SysProcAttr.Credential.Uid), int(cmd.SysProcAttr.Credential.Gid)); err != nil {
+		if err := os.Chown(dir, int(credential.Uid), int(credential.Gid)); err != nil {
 			t.Fatal(err)
 		}
+		cmd.SysProcAttr.Credential = credential
 	}
+
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -199,14 +238,4 @@ func Bouncer(t testing.TB, address, user string) string {
 		_ = stdin.Close()
 		_ = cmd.Wait()
 	})
-	u.Host = fmt.Sprintf("127.0.0.1:%d", port)
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		if err = Exec(u.String()+"&binary_parameters=yes", "select 1"); err == nil {
-			return u.String()
-		}
-		if time.Now().After(deadline) {
-			log, _ := os.ReadFile(filepath.Join(dir, "log"))
-			t.Fatalf("pgbouncer does not answer: %v\n%s", err, log)
-		}
-	}
 }

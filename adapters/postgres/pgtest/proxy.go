@@ -47,18 +47,19 @@ type link struct {
 
 // NewProxy starts a proxy for the database at address on a free loopback port.
 func NewProxy(address string) (*Proxy, error) {
-	u, err := url.Parse(address)
+	parsed, err := url.Parse(address)
 	if err != nil {
 		return nil, err
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	p := &Proxy{listener: l, server: u.Host, address: *u}
-	p.address.Host = l.Addr().String()
-	go p.serve()
-	return p, nil
+
+	proxy := &Proxy{listener: listener, server: parsed.Host, address: *parsed}
+	proxy.address.Host = listener.Addr().String()
+	go proxy.serve()
+	return proxy, nil
 }
 
 // URL returns the address of the database through the proxy.
@@ -69,12 +70,13 @@ func (p *Proxy) URL() string { return p.address.String() }
 func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.text = []byte(text)
+
+	p.text = nil
+	if text != "" {
+		p.text = []byte(text)
+	}
 	p.how = how
 	p.pause = pause
-	if text == "" {
-		p.text = nil
-	}
 }
 
 // CutOne cuts one of the n live connections, chosen by pick, whatever it is doing. It reports
@@ -85,9 +87,10 @@ func (p *Proxy) CutOne(how Cut, pick func(n int) int) bool {
 		p.mu.Unlock()
 		return false
 	}
-	l := p.live[pick(len(p.live))]
+	picked := p.live[pick(len(p.live))]
 	p.mu.Unlock()
-	p.cut(l, how)
+
+	p.cut(picked, how)
 	return true
 }
 
@@ -96,8 +99,9 @@ func (p *Proxy) CutAll(how Cut) int {
 	p.mu.Lock()
 	all := slices.Clone(p.live)
 	p.mu.Unlock()
-	for _, l := range all {
-		p.cut(l, how)
+
+	for _, conn := range all {
+		p.cut(conn, how)
 	}
 	return len(all)
 }
@@ -108,10 +112,11 @@ func (p *Proxy) Cuts() int { return int(p.cuts.Load()) }
 // Close stops the proxy and closes its connections.
 func (p *Proxy) Close() error {
 	err := p.listener.Close()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, l := range p.live {
-		_, _ = l.client.Close(), l.server.Close()
+	for _, conn := range p.live {
+		conn.close()
 	}
 	return err
 }
@@ -127,6 +132,7 @@ func (p *Proxy) trigger(sent []byte) (Cut, time.Duration, bool) {
 	return p.how, p.pause, true
 }
 
+// serve accepts clients until the listener is closed.
 func (p *Proxy) serve() {
 	for {
 		client, err := p.listener.Accept()
@@ -138,75 +144,94 @@ func (p *Proxy) serve() {
 			_ = client.Close()
 			continue
 		}
-		l := &link{client: client, server: server}
+
+		conn := &link{client: client, server: server}
 		p.mu.Lock()
-		p.live = append(p.live, l)
+		p.live = append(p.live, conn)
 		p.mu.Unlock()
-		go p.forwardReplies(l)
-		go p.forwardRequests(l)
+
+		go p.forwardReplies(conn)
+		go p.forwardRequests(conn)
 	}
 }
 
-func (p *Proxy) forwardReplies(l *link) {
-	defer p.drop(l)
-	b := make([]byte, 1<<16)
+// forwardReplies copies from the server to the client, until the server's side ends.
+func (p *Proxy) forwardReplies(conn *link) {
+	defer p.drop(conn)
+
+	buffer := make([]byte, 1<<16)
 	for {
-		n, err := l.server.Read(b)
+		n, err := conn.server.Read(buffer)
 		if err != nil {
 			return
 		}
-		if !l.dropReplies.Load() {
-			_, _ = l.client.Write(b[:n])
+		if !conn.dropReplies.Load() {
+			_, _ = conn.client.Write(buffer[:n])
 		}
 	}
 }
 
-func (p *Proxy) forwardRequests(l *link) {
-	b := make([]byte, 1<<20)
+// forwardRequests copies from the client to the server, until the client's side ends. It cuts the connection if the
+// client sends the text of CutOn.
+func (p *Proxy) forwardRequests(conn *link) {
+	buffer := make([]byte, 1<<20)
 	for {
-		n, err := l.client.Read(b)
+		n, err := conn.client.Read(buffer)
 		if err != nil {
-			if l.dropReplies.Load() { // the server notices later
-				time.AfterFunc(disconnectDelay, func() { _ = l.server.Close() })
+			if wasCut := conn.dropReplies.Load(); wasCut { // the server notices later
+				time.AfterFunc(disconnectDelay, func() { _ = conn.server.Close() })
 			} else {
-				_ = l.server.Close()
+				_ = conn.server.Close()
 			}
 			return
 		}
-		how, pause, triggered := p.trigger(b[:n])
+		request := buffer[:n]
+
+		how, pause, triggered := p.trigger(request)
 		if triggered {
-			l.dropReplies.Store(true) // drop the reply, however soon it comes
+			conn.dropReplies.Store(true) // drop the reply, however soon it comes
 		}
-		if !l.dropRequests.Load() && (!triggered || how != CutBeforeSend) {
-			_, _ = l.server.Write(b[:n])
+
+		isWithheld := triggered && how == CutBeforeSend
+		if !conn.dropRequests.Load() && !isWithheld {
+			_, _ = conn.server.Write(request)
 		}
+
 		if triggered {
 			time.Sleep(pause)
-			p.cut(l, how)
+			p.cut(conn, how)
 		}
 	}
 }
 
-// cut ends a connection on the client's side. The server does not notice yet.
-func (p *Proxy) cut(l *link, how Cut) {
+// cut ends a connection on the client's side. Except with CutBeforeSend, the server does not notice yet.
+func (p *Proxy) cut(conn *link, how Cut) {
 	p.cuts.Add(1)
-	l.dropReplies.Store(true)
-	l.dropRequests.Store(true)
+	conn.dropReplies.Store(true)
+	conn.dropRequests.Store(true)
+
 	switch how {
 	case CutBlackHole:
 		return
 	case CutBeforeSend:
-		_ = l.server.Close()
+		_ = conn.server.Close()
 	case CutReset:
-		_ = l.client.(*net.TCPConn).SetLinger(0)
+		_ = conn.client.(*net.TCPConn).SetLinger(0) // makes Close send a reset
 	}
-	_ = l.client.Close()
+	_ = conn.client.Close()
 }
 
 // drop removes a connection whose server has gone.
-func (p *Proxy) drop(l *link) {
-	_, _ = l.client.Close(), l.server.Close()
+func (p *Proxy) drop(conn *link) {
+	conn.close()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.live = slices.DeleteFunc(p.live, func(other *link) bool { return other == l })
+	p.live = slices.DeleteFunc(p.live, func(other *link) bool { return other == conn })
+}
+
+// close closes both sides of the connection.
+func (l *link) close() {
+	_ = l.client.Close()
+	_ = l.server.Close()
 }
