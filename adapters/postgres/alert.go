@@ -26,18 +26,20 @@ const passwordNotice = 14 * 24 * time.Hour
 const (
 	// standbyTimeout is how long a commit may wait for a standby before further writes are refused.
 	standbyTimeout = 5 * time.Second
-	// standbyMemory is how long a standby that has gone is missed.
+	// standbyMemory is how long the alert about a missing standby lasts after the last one has gone.
 	standbyMemory = 24 * time.Hour
-	// probeInterval is how often a server with a synchronous standby gets a commit, and probeWait how long Alerts waits for it.
+	// probeInterval is how often a server with a synchronous standby gets an empty commit, the probe.
 	probeInterval = 10 * time.Second
-	probeWait     = 200 * time.Millisecond
+	// probeWait is how long Alerts waits for a probe.
+	probeWait = 200 * time.Millisecond
 )
 
 // watch is what [Store.Alerts] remembers between its calls.
 type watch struct {
-	mu                  sync.Mutex
-	firstSeen           map[string]time.Time // of the troubles that have no start time, by a key
-	probedAt, standbyAt time.Time
+	mu        sync.Mutex
+	firstSeen map[string]time.Time // of the problems that have no start time, by the key of alertList.addTimed
+	probedAt  time.Time            // when the last probe was committed
+	standbyAt time.Time            // when a standby was last seen connected
 
 	isStandbyUnreachable atomic.Bool // as last seen; it needs no lock
 }
@@ -54,115 +56,215 @@ type watch struct {
 // It also asks all hosts of the URL for their timelines, and moves the store to a later one.
 //
 // Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
-func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
+func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
-	now, seen := s.wall(), map[string]time.Time{}
-	// addTimed adds an alert whose Left is its grace. key identifies the trouble from one call to the next.
-	addTimed := func(a view.Alert, key string) {
-		since, ok := s.watch.firstSeen[key]
-		if !ok {
-			since = now
-		}
-		seen[key], a.Left = since, a.Left-now.Sub(since)
-		all = append(all, a)
+	alerts := &alertList{now: s.wall(), seenBefore: s.watch.firstSeen, seenNow: map[string]time.Time{}}
+
+	if primary := s.connector.primary; primary != nil {
+		_ = primary.askAll(ctx, s.connector.hosts) // if no host may be used, the next statement says why
 	}
 
-	if c := s.connector; c.primary != nil {
-		_ = c.primary.askAll(ctx, c.hosts) // if no host may be used, the next statement says why
+	if err := s.addStandbyAlerts(ctx, alerts); err != nil {
+		return alerts.all, err
 	}
-	v, err := s.readServer(ctx)
-	if err != nil {
-		return nil, err
+	if err := s.addLockAlerts(ctx, alerts); err != nil {
+		return alerts.all, err
 	}
-	waited, err := s.waitForStandby(ctx, v, now)
+	if err := s.addWorkerAlerts(ctx, alerts); err != nil {
+		return alerts.all, err
+	}
+
+	// Every check that uses addTimed has succeeded, so a problem that was not seen again is over.
+	s.watch.firstSeen = alerts.seenNow
+
+	if err := s.addWorkerStandbyAlerts(ctx, alerts); err != nil {
+		return alerts.all, err
+	}
+	if err := s.addPasswordAlerts(ctx, alerts); err != nil {
+		return alerts.all, err
+	}
+	err := s.addVacuumAlerts(ctx, alerts)
+	return alerts.all, err
+}
+
+// alertList collects the alerts of one call of [Store.Alerts].
+type alertList struct {
+	all []view.Alert
+	now time.Time
+
+	// seenBefore and seenNow say when each problem was first seen. They hold the problems of the previous call, and
+	// those of this one.
+	seenBefore, seenNow map[string]time.Time
+}
+
+func (l *alertList) add(alert view.Alert) { l.all = append(l.all, alert) }
+
+// addTimed adds an alert for a problem that has no start time of its own. alert.Left is the whole grace period, which
+// runs from the first call that saw the problem. key identifies the problem from one call to the next.
+func (l *alertList) addTimed(alert view.Alert, key string) {
+	since, ok := l.seenBefore[key]
+	if !ok {
+		since = l.now
+	}
+	l.seenNow[key] = since
+
+	alert.Left -= l.now.Sub(since)
+	l.add(alert)
+}
+
+// addStandbyAlerts reports a synchronous standby that does not answer, and standbys of which none is synchronous.
+// The caller holds s.watch.mu.
+func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
+	current, err := s.readServer(ctx)
 	if err != nil {
-		return nil, err
+		return err
+	}
+
+	waited, err := s.waitForStandby(ctx, current, alerts.now)
+	if err != nil {
+		return err
 	}
 	if waited > 0 {
-		all = append(all, view.Alert{What: "write_standby", Left: stallGrace - waited, Cause: standbyUnreachable, Remedy: standbyRemedy})
+		alerts.add(view.Alert{
+			What:   "write_standby",
+			Left:   stallGrace - waited,
+			Cause:  standbyUnreachable,
+			Remedy: standbyRemedy,
+		})
 	}
-	if v.standbys > 0 {
-		s.watch.standbyAt = now
+
+	// A server that runs alone gets no alert, unless it had a standby until recently.
+	if current.standbys > 0 {
+		s.watch.standbyAt = alerts.now
 	}
-	if !v.waitsForStandby && now.Sub(s.watch.standbyAt) < standbyMemory {
-		addTimed(noSynchronousStandby, "standby")
+	expectsStandby := alerts.now.Sub(s.watch.standbyAt) < standbyMemory
+	if expectsStandby && !current.waitsForStandby {
+		alerts.addTimed(noSynchronousStandby, "standby")
+	}
+	return nil
+}
+
+// addLockAlerts reports the districts whose rows are locked. On Citus it finds none.
+func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
+	if s.distributed {
+		return nil
 	}
 
 	var locks []struct {
 		Name, XID string
 		PID       int64
 	}
-	if !s.distributed {
-		if err := s.all(ctx, &locks, sqlLockedDistricts); err != nil {
-			return all, err
-		}
-	}
-	for _, l := range locks {
-		addTimed(view.LockAlert(l.Name, stallGrace, fmt.Errorf("the backend with pid %d holds the lock", l.PID)), "lock "+l.Name+" "+l.XID)
+	if err := s.all(ctx, &locks, sqlLockedDistricts); err != nil {
+		return err
 	}
 
-	workers, err := s.CheckWorkers(ctx)
-	if err != nil {
-		return all, err
+	// Every commit locks its district briefly. The key names the transaction, so only one that lasts uses up the grace.
+	for _, lock := range locks {
+		holder := fmt.Errorf("the backend with pid %d holds the lock", lock.PID)
+		alerts.addTimed(view.LockAlert(lock.Name, stallGrace, holder), "lock "+lock.Name+" "+lock.XID)
 	}
-	for _, w := range workers {
-		a := noSynchronousStandby
-		if w.Alarm {
-			a = view.Alert{What: "worker", Left: stallGrace, Remedy: followTheLog, Cause: i18n.T("A worker of Citus is at fault: %v.", w.Why)}
+	return nil
+}
+
+// addWorkerAlerts reports the findings of [Store.CheckWorkers].
+func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
+	findings, err := s.CheckWorkers(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, finding := range findings {
+		alert := noSynchronousStandby // the only finding without Alarm
+		if finding.Alarm {
+			alert = view.Alert{
+				What:   "worker",
+				Left:   stallGrace,
+				Cause:  i18n.T("A worker of Citus is at fault: %v.", finding.Why),
+				Remedy: followTheLog,
+			}
 		}
-		a.Err = errors.New(w.Text().EN)
-		addTimed(a, w.Name)
+		alert.Err = errors.New(finding.Text().EN)
+		alerts.addTimed(alert, finding.Name)
 	}
-	s.watch.firstSeen = seen
-	waits, err := askWorkers[standbyWait](ctx, s, sqlWorkerWait)
+	return nil
+}
+
+// addWorkerStandbyAlerts reports the workers of Citus on which a commit waits for a standby.
+func (s *Store) addWorkerStandbyAlerts(ctx context.Context, alerts *alertList) error {
+	answers, err := askWorkers[standbyWait](ctx, s, sqlWorkerWait)
 	if err != nil {
-		return all, err
+		return err
 	}
-	for _, w := range waits {
-		if waited := w.value.duration(); waited > 0 {
-			all = append(all, view.Alert{
-				What: "worker", Left: stallGrace - waited, Remedy: standbyRemedy, Err: errors.New(w.host),
-				Cause: i18n.T("The synchronous standby of a Citus worker does not answer."),
+
+	for _, answer := range answers {
+		if waited := answer.value.duration(); waited > 0 {
+			alerts.add(view.Alert{
+				What:   "worker",
+				Left:   stallGrace - waited,
+				Cause:  i18n.T("The synchronous standby of a Citus worker does not answer."),
+				Remedy: standbyRemedy,
+				Err:    errors.New(answer.host),
 			})
 		}
 	}
+	return nil
+}
 
-	var passwordEnds []time.Time
-	if err := s.all(ctx, &passwordEnds, sqlPasswordEnd); err != nil {
-		return all, err
+// addPasswordAlerts reports when the password of the role that logged in expires, if it ever does.
+func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error {
+	var expiries []time.Time
+	if err := s.all(ctx, &expiries, sqlPasswordEnd); err != nil {
+		return err
 	}
-	for _, end := range passwordEnds {
-		all = append(all, view.Alert{
-			What: "password", Left: end.Sub(now) - passwordNotice,
-			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", end.Local().Format(time.DateOnly)),
+
+	for _, expiry := range expiries {
+		date := expiry.Local().Format(time.DateOnly)
+		alerts.add(view.Alert{
+			What:   "password",
+			Left:   expiry.Sub(alerts.now) - passwordNotice,
+			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", date),
 			Remedy: i18n.T("The operator extends it with alter role … valid until."),
 		})
 	}
+	return nil
+}
 
-	blockers, err := s.Health(ctx)
-	for _, b := range blockers {
-		if b.held > 0 {
-			all = append(all, view.Alert{
-				What: "vacuum", Left: vacuumGrace - b.held, Remedy: followTheLog, Err: errors.New(b.Text().EN),
-				Cause: i18n.T("PostgreSQL cannot remove dead rows, and is getting slower."),
+// addVacuumAlerts reports whatever blocks vacuum.
+func (s *Store) addVacuumAlerts(ctx context.Context, alerts *alertList) error {
+	findings, err := s.Health(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, finding := range findings {
+		if finding.held > 0 { // Health also reports a missing privilege, which blocks nothing
+			alerts.add(view.Alert{
+				What:   "vacuum",
+				Left:   vacuumGrace - finding.held,
+				Cause:  i18n.T("PostgreSQL cannot remove dead rows, and is getting slower."),
+				Remedy: followTheLog,
+				Err:    errors.New(finding.Text().EN),
 			})
 		}
 	}
-	return all, err
+	return nil
 }
 
 // waitForStandby returns how long the oldest commit has waited for a standby. If none waits, it starts one when a probe
 // is due. So an unreachable standby costs one connection of the server, and no more. The caller holds s.watch.mu.
-func (s *Store) waitForStandby(ctx context.Context, v server, now time.Time) (time.Duration, error) {
-	if !v.waitsForStandby {
+func (s *Store) waitForStandby(ctx context.Context, current server, now time.Time) (time.Duration, error) {
+	if !current.waitsForStandby {
 		return 0, nil
 	}
+
 	waited, err := s.readStandbyWait(ctx)
 	if err != nil {
-		return waited, err
+		return 0, err
 	}
-	if waited == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
+
+	isProbeDue := now.Sub(s.watch.probedAt) >= probeInterval
+	if waited == 0 && isProbeDue {
 		s.watch.probedAt = now
 		ctx, cancel := context.WithTimeout(ctx, probeWait)
 		defer cancel()
@@ -178,35 +280,45 @@ func (w standbyWait) duration() time.Duration { return max(0, w.Now.Sub(w.Since)
 
 // readStandbyWait returns how long the oldest commit has waited for a standby, and notes whether that is too long.
 func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
-	var w standbyWait
+	var wait standbyWait
 	err := s.read(ctx, sqlStandbyWait, nil, func() error {
-		t, err := s.db.BeginTxx(ctx, nil)
+		tx, err := s.db.BeginTxx(ctx, nil)
 		if err != nil {
 			return err
 		}
-		defer func() { _ = t.Rollback() }() // undoes the switch of role
-		if _, err := t.ExecContext(ctx, sqlAsLogin); err != nil {
+		defer func() { _ = tx.Rollback() }() // undoes the switch of role
+
+		// Only the role that logged in may see what its sessions wait for.
+		if _, err := tx.ExecContext(ctx, sqlAsLogin); err != nil {
 			return err
 		}
-		return t.GetContext(ctx, &w, sqlStandbyWait)
+		return tx.GetContext(ctx, &wait, sqlStandbyWait)
 	})
 	if err != nil {
 		return 0, err
 	}
-	s.watch.isStandbyUnreachable.Store(w.duration() > standbyTimeout)
-	return w.duration(), nil
+
+	waited := wait.duration()
+	s.watch.isStandbyUnreachable.Store(waited > standbyTimeout)
+	return waited, nil
 }
 
-// checkStandby refuses a write while the standby is known to be unreachable. Each write that waits for it keeps a process of
-// the server, even after its connection is closed, so a province would soon leave none for reading.
+// checkStandby refuses a write while the standby is known to be unreachable. Each write that waits for it keeps a
+// process of the server, even after its connection is closed, so a province would soon leave none for reading.
 func (s *Store) checkStandby(ctx context.Context) error {
 	if !s.watch.isStandbyUnreachable.Load() {
 		return nil
 	}
-	if waited, err := s.readStandbyWait(ctx); err != nil || waited <= standbyTimeout {
+
+	// The standby may have come back since it was last checked.
+	waited, err := s.readStandbyWait(ctx)
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("%w: the synchronous standby does not answer", store.ErrUnavailable)
+	if waited > standbyTimeout {
+		return fmt.Errorf("%w: the synchronous standby does not answer", store.ErrUnavailable)
+	}
+	return nil
 }
 
 var (

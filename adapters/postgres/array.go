@@ -17,11 +17,11 @@ import (
 )
 
 // array is a one-dimensional array in PostgreSQL's binary format. It takes a quarter less work than
-// the text format.
+// the text format. After a header, each element is its size in four bytes, or -1 for NULL, followed by its value.
 type array struct {
 	elem     oid.Oid
-	sizeHint int // expected size of the elements in bytes, to avoid regrowing
-	n        uint32
+	sizeHint int    // expected size of the elements in bytes, to avoid regrowing
+	n        uint32 // the number of elements
 	nulls    uint32 // 1 when an element is NULL
 	body     []byte // the header, which the method bytes fills in, and the elements
 }
@@ -34,8 +34,11 @@ func (a *array) bytes() encodedArray {
 	if a.body == nil {
 		a.body = make([]byte, headerSize)
 	}
-	for i, v := range [...]uint32{1, a.nulls, uint32(a.elem), a.n, 1} {
-		binary.BigEndian.PutUint32(a.body[4*i:], v)
+
+	const dimensions, lowerBound = 1, 1
+	header := [...]uint32{dimensions, a.nulls, uint32(a.elem), a.n, lowerBound}
+	for i, word := range header {
+		binary.BigEndian.PutUint32(a.body[4*i:], word)
 	}
 	return a.body
 }
@@ -48,50 +51,59 @@ func (a encodedArray) Value() (driver.Value, error) { return []byte(a), nil }
 
 // text returns the array in the text format, for a connection that cannot send the binary one.
 func (a encodedArray) text() string {
-	elem := oid.Oid(binary.BigEndian.Uint32(a[8:]))
+	elem := oid.Oid(binary.BigEndian.Uint32(a[8:])) // the third word of the header
+
 	literal := []byte{'{'}
 	for rest := a[headerSize:]; len(rest) > 0; {
-		n := int32(binary.BigEndian.Uint32(rest))
-		if rest = rest[4:]; len(literal) > 1 {
+		if len(literal) > 1 {
 			literal = append(literal, ',')
 		}
-		if n < 0 {
+
+		size := int32(binary.BigEndian.Uint32(rest))
+		rest = rest[4:]
+		if size < 0 {
 			literal = append(literal, "NULL"...)
 			continue
 		}
-		literal = fmt.Appendf(literal, `"%s"`, escapeElement.Replace(elementText(elem, rest[:n])))
-		rest = rest[n:]
+
+		element := elementText(elem, rest[:size])
+		literal = fmt.Appendf(literal, `"%s"`, escapeElement.Replace(element))
+		rest = rest[size:]
 	}
 	return string(append(literal, '}'))
 }
 
 var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
-func elementText(elem oid.Oid, b []byte) string {
+// elementText converts one element from the binary format of its type to the text format.
+func elementText(elem oid.Oid, value []byte) string {
 	switch elem {
 	case oid.T_bool:
-		return strconv.FormatBool(b[0] == 1)
+		return strconv.FormatBool(value[0] == 1)
 	case oid.T_bytea:
-		return `\x` + hex.EncodeToString(b)
+		return `\x` + hex.EncodeToString(value)
 	case oid.T_uuid:
-		return hex.EncodeToString(b)
+		return hex.EncodeToString(value)
 	case oid.T_int8:
-		return strconv.FormatInt(int64(binary.BigEndian.Uint64(b)), 10)
+		return strconv.FormatInt(int64(binary.BigEndian.Uint64(value)), 10)
 	case oid.T_timestamptz:
-		if micros := int64(binary.BigEndian.Uint64(b)); micros != math.MinInt64 {
-			return time.UnixMicro(micros + epoch).UTC().Format(time.RFC3339Nano)
+		micros := int64(binary.BigEndian.Uint64(value))
+		if micros == math.MinInt64 {
+			return "-infinity"
 		}
-		return "-infinity"
+		return time.UnixMicro(micros + epoch).UTC().Format(time.RFC3339Nano)
+	default: // text is the same in both formats
+		return string(value)
 	}
-	return string(b)
 }
 
-func (a *array) beginElement(n int) {
+// beginElement counts an element and writes its size, which is -1 for NULL. The caller appends the value.
+func (a *array) beginElement(size int) {
 	if a.body == nil {
-		a.body = make([]byte, headerSize, headerSize+max(a.sizeHint, 4+n))
+		a.body = make([]byte, headerSize, headerSize+max(a.sizeHint, 4+size))
 	}
 	a.n++
-	a.body = binary.BigEndian.AppendUint32(a.body, uint32(n))
+	a.body = binary.BigEndian.AppendUint32(a.body, uint32(size))
 }
 
 func (a *array) null() {
@@ -161,23 +173,26 @@ func (a *intArray) Scan(value any) error {
 	if text, ok := value.(string); ok { // as pgx gives it
 		value = []byte(text)
 	}
-	b, ok := value.([]byte)
-	if !ok || len(b) < 2 || b[0] != '{' {
+	literal, ok := value.([]byte)
+	if !ok || len(literal) < 2 || literal[0] != '{' {
 		return fmt.Errorf("%w: got %T, expected an array of numbers", store.ErrCorrupt, value)
 	}
-	*a = make(intArray, 0, len(b)/2)
-	n, sign := int64(0), int64(1)
-	for _, c := range b[1:] {
+
+	*a = make(intArray, 0, len(literal)/2) // a number takes at least a digit and a separator
+	magnitude := int64(0)
+	sign := int64(1)
+	for _, char := range literal[1:] {
 		switch {
-		case c == '-':
+		case char == '-':
 			sign = -1
-		case c >= '0' && c <= '9':
-			n = 10*n + int64(c-'0')
-		case c == ',' || c == '}':
-			*a = append(*a, sign*n)
-			n, sign = 0, 1
+		case char >= '0' && char <= '9':
+			magnitude = 10*magnitude + int64(char-'0')
+		case char == ',' || char == '}':
+			*a = append(*a, sign*magnitude)
+			magnitude = 0
+			sign = 1
 		default:
-			return fmt.Errorf("%w: %.40q is not an array of numbers", store.ErrCorrupt, b)
+			return fmt.Errorf("%w: %.40q is not an array of numbers", store.ErrCorrupt, literal)
 		}
 	}
 	return nil
@@ -185,14 +200,15 @@ func (a *intArray) Scan(value any) error {
 
 // idArray implements [sqlstore.Dialect.IDs]. Citus skips shards only if the parameter is an array.
 func idArray(ids []int64) any {
-	a := array{elem: oid.T_int8}
+	list := array{elem: oid.T_int8}
 	for _, id := range ids {
-		a.int(id)
+		list.int(id)
 	}
+
 	if len(ids) == 0 {
-		return a.bytes()
+		return list.bytes()
 	}
-	return districtIDs{ids[0], a.bytes()}
+	return districtIDs{first: ids[0], encoded: list.bytes()}
 }
 
 // caseArray returns case ids as the parameter of a statement.

@@ -23,13 +23,17 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	if s.readOnly {
 		return store.ErrReadOnly
 	}
+
 	view, err := s.reopen(ctx, 1)
 	if err != nil {
 		return err
 	}
-	defer view.Close()
+	defer view.Close() // after a failure, this rolls the transaction back
+
+	// The transaction ends with its connection, so the pool must not retire that.
 	view.db.SetConnMaxIdleTime(0)
 	view.db.SetConnMaxLifetime(0)
+
 	exec := func(statement string) error {
 		return view.write(ctx, nil, func(ctx context.Context) error {
 			_, err := view.db.ExecContext(ctx, statement)
@@ -39,16 +43,22 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	if err := exec(sqlBegin); err != nil {
 		return err
 	}
-	view.connector.check = func(context.Context, driver.QueryerContext) error { // a new connection would write outside it
+
+	// From here on, a new connection would write outside the transaction.
+	view.connector.check = func(context.Context, driver.QueryerContext) error {
 		return fmt.Errorf("%w: the connection was lost in the middle of a transaction", store.ErrUnavailable)
 	}
+
 	if view.distributed {
-		if err := exec(sqlActAsOwner); hasState(err, "42501") {
+		err := exec(sqlActAsOwner)
+		if hasState(err, stateInsufficientPrivilege) {
 			return ErrNotOwner
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 	}
+
 	if err := do(view); err != nil {
 		return err
 	}

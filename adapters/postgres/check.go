@@ -24,8 +24,74 @@ var _ store.Checker = (*Store)(nil)
 // It cannot detect plausible values, such as another lease owner or another cursor within the log.
 // It reads keys page by page, so that no statement runs long and no snapshot stays open.
 func (s *Store) Check(ctx context.Context) error {
-	known := map[int64]bool{}
-	for _, c := range []struct{ table, id, seq, order string }{
+	if err := s.checkAllStrays(ctx); err != nil {
+		return err
+	}
+	if err := s.checkDistricts(ctx); err != nil {
+		return err
+	}
+
+	var discrepancy int64
+	if err := s.get(ctx, &discrepancy, sqlCheckDefinitions); err != nil {
+		return err
+	}
+	if discrepancy != 0 {
+		return &store.CorruptError{Why: sqlstore.InvalidColumn("definition.number, catalogue.size")}
+	}
+
+	_, _, err := s.Now(ctx) // fails on an invalid virtual clock
+	return err
+}
+
+// checkDistricts checks the row of each district, and the keys of its numbers and private values.
+func (s *Store) checkDistricts(ctx context.Context) error {
+	var districts []struct {
+		ID    int64  `db:"district_id"`
+		Name  string `db:"name"`
+		Wrong string `db:"wrong"` // the name of an invalid column, or ""
+	}
+	if err := s.all(ctx, &districts, sqlCheckDistricts); err != nil {
+		return err
+	}
+
+	// Read the directory second. A district is listed before it begins, so one that begins meanwhile is not
+	// mistaken for unlisted.
+	directory, err := s.Directory(ctx)
+	if err != nil {
+		return err
+	}
+	listed := map[string]bool{}
+	for _, listing := range directory {
+		listed[listing.Name] = true
+	}
+
+	afterNumber := func(key keyRow) []any { return []any{key.Name, key.Number} }
+	afterPrivate := func(key keyRow) []any { return []any{key.CaseID, key.Seq, key.Name} }
+	for _, district := range districts {
+		name := district.Name
+		switch {
+		case district.ID != sqlstore.DistrictID(name):
+			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("district.district_id")}
+		case !listed[name]:
+			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("directory.name")}
+		case district.Wrong != "":
+			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn(district.Wrong)}
+		}
+
+		if err := s.checkKeys(ctx, name, sqlKeysOfNumbers, afterNumber); err != nil {
+			return err
+		}
+		if err := s.checkKeys(ctx, name, sqlKeysOfPrivate, afterPrivate); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkAllStrays reports the first stray row: one whose district does not exist.
+func (s *Store) checkAllStrays(ctx context.Context) error {
+	// The expressions caseID and seq identify a row in the error. order follows the table's primary key.
+	tables := []struct{ name, caseID, seq, order string }{
 		{"register", "null::uuid", "position", "position"},
 		{"cases", "case_id", "seq", "case_id"},
 		{"journal", "case_id", "seq", "case_id, seq"},
@@ -34,85 +100,52 @@ func (s *Store) Check(ctx context.Context) error {
 		{"tally", "null::uuid", "cases", "grouping_id"},
 		{"numbers", "case_id", "number", "series, number"},
 		{"reader", "null::uuid", "position", "reader"},
-	} {
-		if err := s.checkStray(ctx, fmt.Sprintf(sqlStray, c.table, c.id, c.seq, c.order), c.table, known); err != nil {
+	}
+
+	known := map[int64]bool{}
+	for _, table := range tables {
+		statement := fmt.Sprintf(sqlStray, table.name, table.caseID, table.seq, table.order)
+		if err := s.checkStray(ctx, statement, table.name, known); err != nil {
 			return err
 		}
 	}
-	var districts []struct {
-		ID    int64  `db:"district_id"`
-		Name  string `db:"name"`
-		Wrong string `db:"wrong"`
-	}
-	if err := s.all(ctx, &districts, sqlCheckDistricts); err != nil {
-		return err
-	}
-	directory, err := s.Directory(ctx) // after the districts, each of which was listed before it began
-	if err != nil {
-		return err
-	}
-	listed := map[string]bool{}
-	for _, l := range directory {
-		listed[l.Name] = true
-	}
-	for _, d := range districts {
-		switch {
-		case d.ID != sqlstore.DistrictID(d.Name):
-			return &store.CorruptError{District: d.Name, Why: sqlstore.InvalidColumn("district.district_id")}
-		case !listed[d.Name]:
-			return &store.CorruptError{District: d.Name, Why: sqlstore.InvalidColumn("directory.name")}
-		case d.Wrong != "":
-			return &store.CorruptError{District: d.Name, Why: sqlstore.InvalidColumn(d.Wrong)}
-		}
-		for _, c := range []struct {
-			statement string
-			next      func(keyRow) []any
-		}{
-			{sqlKeysOfNumbers, func(k keyRow) []any { return []any{k.Name, k.Number} }},
-			{sqlKeysOfPrivate, func(k keyRow) []any { return []any{k.CaseID, k.Seq, k.Name} }},
-		} {
-			if err := s.checkKeys(ctx, d.Name, c.statement, c.next); err != nil {
-				return err
-			}
-		}
-	}
-	var off int64
-	if err := s.get(ctx, &off, sqlCheckDefinitions); err != nil {
-		return err
-	}
-	if off != 0 {
-		return &store.CorruptError{Why: sqlstore.InvalidColumn("definition.number, catalogue.size")}
-	}
-	_, _, err = s.Now(ctx) // fails on an invalid virtual clock
-	return err
+	return nil
 }
 
-// checkStray reports the first row of a table whose district does not exist. It skips from one
-// district id to the next instead of reading every key. known are the districts that surely exist.
+// checkStray reports the first row of a table whose district does not exist. It skips from one district id to the
+// next instead of reading every key. known are the districts that surely exist, and it adds those that it finds.
 func (s *Store) checkStray(ctx context.Context, statement, table string, known map[int64]bool) error {
-	for from := int64(math.MinInt64); ; {
+	from := int64(math.MinInt64)
+	for {
 		var rows []struct {
 			District int64         `db:"district_id"`
 			CaseID   uuid.NullUUID `db:"case_id"`
 			Seq      int64         `db:"seq"`
 		}
-		if err := s.all(ctx, &rows, statement, from); err != nil || len(rows) == 0 {
+		if err := s.all(ctx, &rows, statement, from); err != nil {
 			return err
 		}
-		r := rows[0]
-		exists := known[r.District]
+		if len(rows) == 0 {
+			return nil
+		}
+		row := rows[0]
+
+		exists := known[row.District]
 		if !exists {
-			if err := s.get(ctx, &exists, sqlExists, r.District); err != nil {
+			if err := s.get(ctx, &exists, sqlExists, row.District); err != nil {
 				return err
 			}
 		}
 		if !exists {
-			return &store.CorruptError{Case: r.CaseID.UUID, Seq: r.Seq, Why: sqlstore.InvalidColumn(table + ".district_id")}
+			why := sqlstore.InvalidColumn(table + ".district_id")
+			return &store.CorruptError{Case: row.CaseID.UUID, Seq: row.Seq, Why: why}
 		}
-		if r.District == math.MaxInt64 {
+
+		if row.District == math.MaxInt64 { // the next id would overflow
 			return nil
 		}
-		known[r.District], from = true, r.District+1
+		known[row.District] = true
+		from = row.District + 1
 	}
 }
 
@@ -125,22 +158,27 @@ type keyRow struct {
 	Wrong  string    `db:"wrong"`
 }
 
-// checkKeys pages through a table's keys in one district. next returns the parameters that select
-// the rows after a key.
-func (s *Store) checkKeys(ctx context.Context, name, statement string, next func(keyRow) []any) error {
-	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64}
+// checkKeys pages through a table's keys in one district, and reports the first row that statement marks as wrong.
+// after returns the parameters that select the rows after a key.
+func (s *Store) checkKeys(ctx context.Context, district, statement string, after func(keyRow) []any) error {
+	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64} // sorts before every key
 	for {
+		args := append([]any{sqlstore.DistrictID(district), sqlstore.PageSize}, after(last)...)
 		var rows []keyRow
-		if err := s.all(ctx, &rows, statement, append([]any{sqlstore.DistrictID(name), sqlstore.PageSize}, next(last)...)...); err != nil {
+		if err := s.all(ctx, &rows, statement, args...); err != nil {
 			return err
 		}
-		for _, last = range rows {
-			if last.Wrong != "" {
-				return &store.CorruptError{District: name, Case: last.CaseID, Seq: last.Seq, Why: sqlstore.InvalidColumn(last.Wrong)}
+
+		for _, row := range rows {
+			if row.Wrong != "" {
+				why := sqlstore.InvalidColumn(row.Wrong)
+				return &store.CorruptError{District: district, Case: row.CaseID, Seq: row.Seq, Why: why}
 			}
 		}
+
 		if len(rows) < sqlstore.PageSize {
 			return nil
 		}
+		last = rows[len(rows)-1]
 	}
 }

@@ -26,116 +26,146 @@ type undistributed struct {
 }
 
 // notDistributed is the warning about a database that has Citus and does not use it.
-var notDistributed = Setting{Name: "motcua.district", Value: "local", Wanted: "distributed",
-	Why: i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database")}
+var notDistributed = Setting{
+	Name:   "motcua.district",
+	Value:  "local",
+	Wanted: "distributed",
+	Why:    i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database"),
+}
 
 // prepareCitus reports whether the districts are distributed. If the database has Citus, it
 // distributes a schema that is new, and what a migration has added to a distributed one. Any other
 // needs the mode Migrate, because it may be large and in use.
-func prepareCitus(ctx context.Context, c Config, db *sqlx.DB, owner, created bool) (distributed bool, err error) {
+func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNew bool) (distributed bool, err error) {
 	var installed bool
-	if err := db.GetContext(ctx, &installed, sqlHasCitus); err != nil || !installed {
+	if err := db.GetContext(ctx, &installed, sqlHasCitus); err != nil {
 		return false, err
 	}
-	var rest []undistributed
-	if err := db.SelectContext(ctx, &rest, sqlUndistributed); err != nil {
-		return true, err
+	if !installed {
+		return false, nil
 	}
-	mayMigrate := owner && c.Mode != ReadOnly
-	if len(rest) == 0 {
-		if mayMigrate && c.Mode == Migrate { // a worker may have been added
-			_, _ = db.ExecContext(ctx, sqlRevokeFunctions) // it fails if one is down, which Store.Warnings reports
+
+	var remaining []undistributed
+	if err := db.SelectContext(ctx, &remaining, sqlUndistributed); err != nil {
+		return false, err
+	}
+
+	mayMigrate := isOwner && config.Mode != ReadOnly
+	if len(remaining) == 0 {
+		// A worker may have been added, where Citus leaves the functions executable by everybody. The statement
+		// fails if a worker is down, which Store.Warnings reports.
+		if mayMigrate && config.Mode == Migrate {
+			_, _ = db.ExecContext(ctx, sqlRevokeFunctions)
 		}
 		return true, nil
 	}
-	switch begun := !rest[0].First; {
-	case begun && !mayMigrate:
+
+	// The table district heads the list until it is distributed. From then on, the schema needs the rest too.
+	hasBegun := !remaining[0].First
+	mayBegin := mayMigrate && (isNew || config.Mode == Migrate)
+	switch {
+	case hasBegun && !mayMigrate:
 		return false, store.ErrOlder
-	case begun, mayMigrate && (created || c.Mode == Migrate):
-		return true, distribute(ctx, c)
+	case hasBegun || mayBegin:
+		return true, distribute(ctx, config)
+	default:
+		return false, nil
 	}
-	return false, nil
 }
 
 // distribute spreads the tables of districts over the workers, with their rows, and lets Citus send
 // each function's calls to the worker of its district. Citus allows no transaction that does both.
-func distribute(ctx context.Context, c Config) error {
-	conn, err := c.connector(distributionTimeout)
+func distribute(ctx context.Context, config Config) error {
+	connector, err := config.connector(distributionTimeout)
 	if err != nil {
 		return err
 	}
-	db := sqlx.NewDb(sql.OpenDB(conn), "postgres")
+	db := sqlx.NewDb(sql.OpenDB(connector), "postgres")
 	defer db.Close()
+
 	if _, err := db.ExecContext(ctx, sqlAllowLogin); err != nil {
 		return err
 	}
-	if err := distributeAll(ctx, db, true); err != nil {
+
+	const tables, functions = true, false
+	if err := distributeAll(ctx, db, tables); err != nil {
 		return err
 	}
-	return distributeAll(ctx, db, false)
+	return distributeAll(ctx, db, functions)
 }
 
 // distributeAll distributes either the tables or the functions, all or none of them. A lock lets
 // only one node do so at a time.
 func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
-	t, err := db.BeginTxx(ctx, nil)
+	tx, err := db.BeginTxx(ctx, nil)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = t.Rollback() }() // a no-op after Commit
-	if _, err := t.ExecContext(ctx, sqlLockDistribution); err != nil {
+	defer func() { _ = tx.Rollback() }() // a no-op after Commit
+
+	// Read the list under the lock, because another node may have done the work meanwhile.
+	if _, err := tx.ExecContext(ctx, sqlLockDistribution); err != nil {
 		return err
 	}
-	var rest []undistributed
-	if err := t.SelectContext(ctx, &rest, sqlUndistributed); err != nil {
+	var remaining []undistributed
+	if err := tx.SelectContext(ctx, &remaining, sqlUndistributed); err != nil {
 		return err
 	}
+
+	// run keeps the first error in runErr, and does nothing from then on.
+	var runErr error
 	run := func(statement string, args ...any) {
-		if err == nil {
-			_, err = t.ExecContext(ctx, statement, args...)
+		if runErr == nil {
+			_, runErr = tx.ExecContext(ctx, statement, args...)
 		}
 	}
+
 	if !tables {
 		run(sqlSkipBodyChecks)
 	}
-	for _, o := range rest {
+	for _, object := range remaining {
 		switch {
-		case o.IsTable != tables:
-		case o.First:
-			run(sqlDistributeTable, o.Name, "none")
-			run(sqlDropLocalRows, o.Name)
+		case object.IsTable != tables:
+			// It belongs to the other transaction.
+		case object.First:
+			run(sqlDistributeTable, object.Name, "none") // colocated with no other table
+			run(sqlDropLocalRows, object.Name)
 			run(sqlFillDirectory)
-		case o.IsTable:
-			run(sqlDistributeTable, o.Name, "motcua.district")
-			run(sqlDropLocalRows, o.Name)
-		case !o.IsOfDistrict:
-			run(sqlCopyFunction, o.Name)
+		case object.IsTable:
+			run(sqlDistributeTable, object.Name, "motcua.district")
+			run(sqlDropLocalRows, object.Name)
+		case object.IsOfDistrict:
+			run(fmt.Sprintf(sqlPlanEachTime, object.Name))
+			run(sqlDistributeFunction, object.Name)
 		default:
-			run(fmt.Sprintf(sqlPlanEachTime, o.Name))
-			run(sqlDistributeFunction, o.Name)
+			run(sqlCopyFunction, object.Name)
 		}
-		if err != nil {
-			return fmt.Errorf("distribute %s: %w", o.Name, err)
+		if runErr != nil {
+			return fmt.Errorf("distribute %s: %w", object.Name, runErr)
 		}
 	}
 	if !tables {
 		run(sqlRevokeFunctions)
 	}
-	if err != nil {
-		return err
+
+	if runErr != nil {
+		return runErr
 	}
-	return t.Commit()
+	return tx.Commit()
 }
 
 // Directory implements [store.Store]. On Citus the host is a worker's name and port.
-func (s *Store) Directory(ctx context.Context) (all []store.Listing, err error) {
+func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
 	if !s.distributed {
 		return s.Reader.Directory(ctx)
 	}
-	if err = s.all(ctx, &all, sqlHosts); err == nil {
-		s.shares.place(all)
+
+	var listings []store.Listing
+	if err := s.all(ctx, &listings, sqlHosts); err != nil {
+		return nil, err
 	}
-	return all, err
+	s.shares.place(listings)
+	return listings, nil
 }
 
 // CheckWorkers lists, with Alarm, the workers of Citus that do not answer or have unsafe settings,
@@ -152,33 +182,49 @@ type workerFindings struct{ refused, warned, troubles []Setting }
 
 // checkWorkers applies the rules for a server to every worker. One that does not answer is not
 // refused, because the districts on the others must be served.
-func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err error) {
-	asked := s.wall()
+func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
+	askedAt := s.wall()
 	answers, err := askWorkers[facts](ctx, s, sqlWorkerFacts)
-	answered := s.wall()
-	for _, a := range answers {
-		if a.err != nil {
-			found.troubles = append(found.troubles, Setting{Name: a.host, Value: a.err.Error(), Wanted: "ok", Alarm: true,
-				Why: i18n.T("the worker does not answer, so its districts cannot work")})
+	if err != nil {
+		return workerFindings{}, err
+	}
+	answeredAt := s.wall()
+
+	var found workerFindings
+	for _, answer := range answers {
+		if answer.err != nil {
+			found.troubles = append(found.troubles, Setting{
+				Name:   answer.host,
+				Value:  answer.err.Error(),
+				Wanted: "ok",
+				Why:    i18n.T("the worker does not answer, so its districts cannot work"),
+				Alarm:  true,
+			})
 			continue
 		}
-		f := a.value
-		f["TimeZone"] = "UTC" // instants travel between the servers with their offsets
-		now, _ := f.clock()   // it was read at some point during the call
-		if now.Before(asked) {
-			now = asked
-		} else if now.After(answered) {
-			now = answered
+
+		// A worker may have any time zone, because instants travel between the servers with their offsets.
+		worker := answer.value
+		worker["TimeZone"] = "UTC"
+
+		// The worker read its clock at some point during the call, so compare it with the nearest such point.
+		now, _ := worker.clock()
+		if now.Before(askedAt) {
+			now = askedAt
+		} else if now.After(answeredAt) {
+			now = answeredAt
 		}
-		refused, warned := f.evaluate(now)
-		found.refused = append(found.refused, onHost(a.host, refused, true)...)
-		found.warned = append(found.warned, onHost(a.host, warned, false)...)
-		found.troubles = append(found.troubles, onHost(a.host, serverOf(f).checkStandbys(), false)...)
+
+		refused, warned := worker.evaluate(now)
+		standbyWarnings := serverOf(worker).checkStandbys()
+		found.refused = append(found.refused, onHost(answer.host, refused, true)...)
+		found.warned = append(found.warned, onHost(answer.host, warned, false)...)
+		found.troubles = append(found.troubles, onHost(answer.host, standbyWarnings, false)...)
 	}
-	return found, err
+	return found, nil
 }
 
-// onHost puts the name of a worker before those of its settings.
+// onHost puts the name of a worker before those of its settings, and sets their Alarm. It changes settings in place.
 func onHost(host string, settings []Setting, alarm bool) []Setting {
 	for i := range settings {
 		settings[i].Name = host + " " + settings[i].Name
@@ -188,18 +234,24 @@ func onHost(host string, settings []Setting, alarm bool) []Setting {
 }
 
 // workerBlockers returns the rows of health_v1 on the workers that answer.
-func (s *Store) workerBlockers(ctx context.Context) (all []vacuumBlocker, err error) {
+func (s *Store) workerBlockers(ctx context.Context) ([]vacuumBlocker, error) {
 	answers, err := askWorkers[[]vacuumBlocker](ctx, s, sqlWorkerHealth)
-	for _, a := range answers {
-		for _, b := range a.value {
-			if b.What != "" {
-				b.What = a.host + " " + b.What
-				b.Since.NotNull = !b.Since.IsZero()
-				all = append(all, b)
+	if err != nil {
+		return nil, err
+	}
+
+	var all []vacuumBlocker
+	for _, answer := range answers {
+		for _, blocker := range answer.value {
+			if blocker.What == "" {
+				continue // the row that health_v1 always returns
 			}
+			blocker.What = answer.host + " " + blocker.What
+			blocker.Since.NotNull = !blocker.Since.IsZero() // decoding from JSON does not set it
+			all = append(all, blocker)
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // workerAnswer is a worker's answer to a statement, or why it gave none.
@@ -209,45 +261,64 @@ type workerAnswer[T any] struct {
 	err   error
 }
 
-// askWorkers has the coordinator send a statement that selects one JSON value to all workers at once.
+// askWorkers has the coordinator send a statement that selects one JSON value to all workers at once. It fails only
+// if the workers cannot be listed; the failure of a worker is in its answer. Without Citus there are no answers.
 func askWorkers[T any](ctx context.Context, s *Store, statement string) ([]workerAnswer[T], error) {
 	if !s.distributed {
 		return nil, nil
 	}
-	var workers []struct {
-		Name string `db:"nodename"`
-		Port int    `db:"nodeport"`
-	}
+
+	var workers []workerAddress
 	if err := s.all(ctx, &workers, sqlWorkers); err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, workerTimeout)
 	defer cancel()
+
 	answers := make([]workerAnswer[T], len(workers))
 	var wg sync.WaitGroup
-	for i, w := range workers {
+	for i, worker := range workers {
 		wg.Go(func() {
-			var got struct {
-				Success bool
-				Result  string
-			}
-			a := &answers[i]
-			a.host = fmt.Sprintf("%s:%d", w.Name, w.Port)
-			if at, ok := s.hungWorkers.Load(a.host); ok && time.Since(at.(time.Time)) < workerTimeout {
-				a.err = context.DeadlineExceeded // one check has several questions, and need not wait for each
-				return
-			}
-			switch a.err = s.db.GetContext(ctx, &got, sqlAskWorker, w.Name, w.Port, statement); {
-			case a.err != nil && ctx.Err() != nil:
-				s.hungWorkers.Store(a.host, time.Now())
-			case a.err != nil:
-			case !got.Success:
-				a.err = errors.New(got.Result)
-			default:
-				a.err = json.Unmarshal([]byte(got.Result), &a.value)
-			}
+			answer := &answers[i]
+			answer.host = worker.String()
+			answer.err = s.askWorker(ctx, worker, statement, &answer.value)
 		})
 	}
 	wg.Wait()
 	return answers, nil
+}
+
+// workerAddress is a row of sqlWorkers.
+type workerAddress struct {
+	Name string `db:"nodename"`
+	Port int    `db:"nodeport"`
+}
+
+func (w workerAddress) String() string { return fmt.Sprintf("%s:%d", w.Name, w.Port) }
+
+// askWorker has the coordinator send a statement to one worker, and decodes the JSON value that it selects into dest.
+func (s *Store) askWorker(ctx context.Context, worker workerAddress, statement string, dest any) error {
+	// One check asks several questions, and need not wait for a hung worker at each of them.
+	host := worker.String()
+	hungAt, hasHung := s.hungWorkers.Load(host)
+	if hasHung && time.Since(hungAt.(time.Time)) < workerTimeout {
+		return context.DeadlineExceeded
+	}
+
+	var reply struct {
+		Success bool
+		Result  string // the value, or without Success an error message
+	}
+	if err := s.db.GetContext(ctx, &reply, sqlAskWorker, worker.Name, worker.Port, statement); err != nil {
+		if ctx.Err() != nil {
+			s.hungWorkers.Store(host, time.Now())
+		}
+		return err
+	}
+
+	if !reply.Success {
+		return errors.New(reply.Result)
+	}
+	return json.Unmarshal([]byte(reply.Result), dest)
 }

@@ -22,17 +22,22 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 		}
 		return s.wallNow(), false, nil
 	}
-	// No commit moves the clock's row, because on Citus it lies on another machine.
+
+	// No commit moves the clock's row, because on Citus it lies on another machine. So the virtual time is the
+	// later of that row and the last commit.
 	advanced, virtual, err := s.Clock(ctx)
 	if err != nil {
 		return advanced, virtual, err
 	}
 	var committed sqlstore.Instant
-	err = s.get(ctx, &committed, sqlLatest)
-	if committed.After(advanced) {
-		return committed.Time, virtual, err
+	if err := s.get(ctx, &committed, sqlLatest); err != nil {
+		return advanced, virtual, err
 	}
-	return advanced, virtual, err
+
+	if committed.After(advanced) {
+		return committed.Time, virtual, nil
+	}
+	return advanced, virtual, nil
 }
 
 // Advance implements [store.Clock].
@@ -42,9 +47,9 @@ func (s *Store) Advance(ctx context.Context, to time.Time) error {
 		return err
 	}
 	if !virtual {
-		err = store.ErrNotVirtual
+		return store.ErrNotVirtual
 	}
-	return err
+	return nil
 }
 
 // WallTime implements [store.WallClock].
@@ -75,20 +80,25 @@ const sweepWait = 500 * time.Millisecond
 
 // moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
 // a case row that moved during a commit would look like a conflict to that commit.
-func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.SweptRow) error {
+func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore.SweptRow) error {
 	if s.readOnly {
 		return nil
 	}
+
 	cases := array{elem: oid.T_uuid}
 	seqs := array{elem: oid.T_int8}
 	for i := range rows {
 		cases.id(rows[i].CaseID.UUID)
 		seqs.int(rows[i].Seq)
 	}
-	brief, cancel := context.WithTimeout(ctx, sweepWait)
+
+	limited, cancel := context.WithTimeout(ctx, sweepWait)
 	defer cancel()
-	_, err := call[string](brief, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
-	if brief.Err() != nil && ctx.Err() == nil {
+	_, err := call[string](limited, s, sqlMoveSweep, sqlstore.DistrictID(district), cases.bytes(), seqs.bytes())
+
+	// The read that called must not fail for a write that only saves work.
+	tookTooLong := limited.Err() != nil && ctx.Err() == nil
+	if tookTooLong {
 		return nil
 	}
 	return err
@@ -99,34 +109,42 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 	if len(sweeps) == 0 {
 		return nil, s.checkUsable(ctx)
 	}
+
+	// The statement finds a district in its parameters by bisection, so they must be sorted by id. order maps their
+	// places back to those in sweeps.
 	ids := make([]int64, len(sweeps))
 	order := make([]int, len(sweeps))
-	for i, w := range sweeps {
-		ids[i], order[i] = sqlstore.DistrictID(w.District), i
+	for i, sweep := range sweeps {
+		ids[i] = sqlstore.DistrictID(sweep.District)
+		order[i] = i
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(ids[a], ids[b]) })
+
 	districts := array{elem: oid.T_int8}
-	marks := array{elem: oid.T_timestamptz}
-	cases := array{elem: oid.T_uuid}
+	afterTimes := array{elem: oid.T_timestamptz}
+	afterCases := array{elem: oid.T_uuid}
 	for _, i := range order {
 		districts.int(ids[i])
-		marks.lowerBound(sweeps[i].After.At)
-		cases.blob(sweeps[i].After.Case[:])
+		afterTimes.lowerBound(sweeps[i].After.At)
+		afterCases.blob(sweeps[i].After.Case[:]) // the method id would turn uuid.Nil into NULL
 	}
+
 	var found []struct {
-		N       int64            `db:"n"`
+		Ordinal int64            `db:"n"` // the place in the parameters, from 1
 		SweepAt sqlstore.Instant `db:"sweep_at"`
 	}
-	if err := s.all(ctx, &found, sqlNextSweep, districtIDs{ids[0], districts.bytes()}, marks.bytes(), cases.bytes()); err != nil {
+	sortedIDs := districtIDs{first: ids[0], encoded: districts.bytes()}
+	if err := s.all(ctx, &found, sqlNextSweep, sortedIDs, afterTimes.bytes(), afterCases.bytes()); err != nil {
 		return nil, err
 	}
+
 	next := make([]time.Time, len(sweeps))
-	for _, f := range found {
-		i := order[f.N-1]
-		if f.SweepAt.Invalid {
+	for _, row := range found {
+		i := order[row.Ordinal-1]
+		if row.SweepAt.Invalid {
 			return nil, &store.CorruptError{District: sweeps[i].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
 		}
-		next[i] = f.SweepAt.Time
+		next[i] = row.SweepAt.Time
 	}
 	return next, nil
 }

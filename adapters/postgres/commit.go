@@ -27,34 +27,47 @@ type pending struct {
 	outcome  *store.Outcome
 }
 
+func newPending(change *store.Change, outcome *store.Outcome) pending {
+	return pending{Change: change, district: sqlstore.DistrictID(change.Row.District), outcome: outcome}
+}
+
 // Commit implements [store.Committer].
 //
 // If the server rejects a change that [store.Change.Check] allows, the changes of its district are
 // repeated in one transaction with a savepoint each, so that only that change fails.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	if err := s.checkUsable(ctx); err != nil || len(changes) == 0 {
+	if err := s.checkUsable(ctx); err != nil {
 		return nil, err
 	}
+	if len(changes) == 0 {
+		return nil, nil
+	}
+
 	outcomes := make([]store.Outcome, len(changes))
 	batch := make([]pending, 0, len(changes))
 	for i := range changes {
-		if err := changes[i].Check(); err != nil {
+		change := &changes[i]
+		if err := change.Check(); err != nil {
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: err}
-		} else {
-			batch = append(batch, pending{&changes[i], sqlstore.DistrictID(changes[i].Row.District), &outcomes[i]})
+			continue
 		}
+		batch = append(batch, newPending(change, &outcomes[i]))
 	}
+	if len(batch) == 0 {
+		return outcomes, nil
+	}
+
 	// Every writer locks districts in this order, so none deadlocks.
 	slices.SortStableFunc(batch, func(a, b pending) int { return cmp.Compare(a.district, b.district) })
+
 	var err error
-	switch {
-	case s.apart:
+	if s.apart {
 		err = eachDistrict(ctx, batch, s.commit)
-	case len(batch) > 0:
+	} else {
 		err = s.commit(ctx, batch)
 	}
-	if errors.Is(err, sql.ErrNoRows) { // see ifSameTables
-		err = s.replaced(ctx)
+	if errors.Is(err, sql.ErrNoRows) { // the tables have been replaced; see ifSameTables
+		return nil, s.replaced(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -70,51 +83,62 @@ func (s *Store) Command(ctx context.Context, district string, command uuid.UUID)
 	if err != nil {
 		return first, err
 	}
-	if !s.readOnly {
-		const nowhere = -1 // no cursor is there, so the call only locks the district
-		_, err = call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), "", nowhere, nowhere)
+	if s.readOnly {
+		return first, nil
 	}
+
+	const nowhere = -1 // no cursor is there, so the call only locks the district
+	_, err = call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), "", nowhere, nowhere)
 	return first, err
 }
 
 // eachDistrict calls do for the changes of each district of a sorted batch, until it fails.
 func eachDistrict(ctx context.Context, batch []pending, do func(context.Context, []pending) error) error {
 	for len(batch) > 0 {
-		n := 1
-		for n < len(batch) && batch[n].district == batch[0].district {
-			n++
+		end := 1
+		for end < len(batch) && batch[end].district == batch[0].district {
+			end++
 		}
-		if err := do(ctx, batch[:n]); err != nil {
+
+		if err := do(ctx, batch[:end]); err != nil {
 			return err
 		}
-		batch = batch[n:]
+		batch = batch[end:]
 	}
 	return nil
 }
 
 // commit commits a sorted batch in one transaction, and sets its outcomes.
 func (s *Store) commit(ctx context.Context, batch []pending) error {
-	statement, args := sqlCommit, commitArgs(batch)
+	// batch_v1 is a shortcut to the result of commit_v1, for tables on one server. It writes all changes with one
+	// statement for each table, and does not take the first parameter.
+	statement := sqlCommit
+	args := commitArgs(batch)
 	if !s.apart && len(batch) > 1 && !repeatsCase(batch) {
-		statement, args = sqlBatch, args[1:]
+		statement = sqlBatch
+		args = args[1:]
 	}
-	mixed := batch[0].district != batch[len(batch)-1].district
-	var district any
-	if !mixed {
-		district = batch[0].district
+
+	isMixed := batch[0].district != batch[len(batch)-1].district
+	var soleDistrict any
+	if !isMixed {
+		soleDistrict = batch[0].district
 	}
+
 	var result intArray
-	err := s.write(ctx, district, func(ctx context.Context) error {
+	err := s.write(ctx, soleDistrict, func(ctx context.Context) error {
 		err := s.db.GetContext(ctx, &result, s.ifSameTables(statement), args...)
-		if mixed && isTransient(err) { // not tried again: the engine sends each district alone
+		if isMixed && isTransient(err) {
+			// Leave the SQLSTATE unwrapped, so that write does not try again. The engine sends each district alone.
 			return fmt.Errorf("%w: one of several districts is busy: %s", store.ErrUnavailable, err.Error())
 		}
 		return err
 	})
-	switch {
-	case isPoison(err):
+	if isPoison(err) {
+		// The whole batch was rolled back, and the error does not say which change is at fault.
 		return eachDistrict(ctx, batch, s.commitOneByOne)
-	case err != nil:
+	}
+	if err != nil {
 		return err
 	}
 	return s.setOutcomes(ctx, batch, result)
@@ -123,8 +147,8 @@ func (s *Store) commit(ctx context.Context, batch []pending) error {
 // repeatsCase reports whether two changes are for the same case, which batch_v1 would try in vain.
 func repeatsCase(batch []pending) bool {
 	seen := make(map[uuid.UUID]struct{}, len(batch))
-	for _, c := range batch {
-		seen[c.Row.Case] = struct{}{}
+	for _, change := range batch {
+		seen[change.Row.Case] = struct{}{}
 	}
 	return len(seen) < len(batch)
 }
@@ -139,33 +163,37 @@ const (
 	kindFull
 )
 
-// resultWidth is how many numbers commit_v1 returns for each change.
+// resultWidth is how many numbers commit_v1 returns for each change: the kind, and two whose meaning depends on it.
 const resultWidth = 3
 
 // setOutcomes converts the result of commit_v1 to the outcomes of a batch.
 func (s *Store) setOutcomes(ctx context.Context, batch []pending, result []int64) error {
 	if len(result) != resultWidth*len(batch) {
-		return fmt.Errorf("%w: the commit function returned %d numbers for %d changes", store.ErrCorrupt, len(result), len(batch))
+		return fmt.Errorf("%w: the commit function returned %d numbers for %d changes",
+			store.ErrCorrupt, len(result), len(batch))
 	}
+
 	var replays []pending
-	for i, c := range batch {
-		switch r := result[resultWidth*i:]; r[0] {
+	for i, change := range batch {
+		numbers := result[resultWidth*i:]
+		switch kind := numbers[0]; kind {
 		case kindWon:
-			*c.outcome = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Position: r[1], Count: r[2]}
-		case kindReplayed:
-			replays = append(replays, c)
+			*change.outcome = store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Position: numbers[1], Count: numbers[2]}
+		case kindReplayed: // the outcome needs the original entry, which setReplays reads
+			replays = append(replays, change)
 		case kindConflict:
-			*c.outcome = store.Outcome{Kind: store.Conflict, Seq: r[1], Register: r[2]}
+			*change.outcome = store.Outcome{Kind: store.Conflict, Seq: numbers[1], Register: numbers[2]}
 		case kindUnknownDistrict:
-			c.fail(fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound))
+			change.fail(fmt.Errorf("district %q: %w", change.Row.District, store.ErrNotFound))
 		case kindFenced:
-			c.fail(fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced))
+			change.fail(fmt.Errorf("district %q, fence %d: %w", change.Row.District, change.Fence, store.ErrFenced))
 		case kindFull:
-			c.fail(fmt.Errorf("series %q: %w", c.Row.Number.Series, store.ErrFull))
+			change.fail(fmt.Errorf("series %q: %w", change.Row.Number.Series, store.ErrFull))
 		default:
-			return fmt.Errorf("%w: the commit function returned %d", store.ErrCorrupt, r[0])
+			return fmt.Errorf("%w: the commit function returned %d", store.ErrCorrupt, kind)
 		}
 	}
+
 	return eachDistrict(ctx, replays, s.setReplays)
 }
 
@@ -175,55 +203,63 @@ func (c pending) fail(err error) { *c.outcome = store.Outcome{Kind: store.Failed
 // second query: replays are rare, and entries never change.
 func (s *Store) setReplays(ctx context.Context, replays []pending) error {
 	commands := array{elem: oid.T_uuid}
-	for _, c := range replays {
-		commands.id(c.Command())
+	for _, replay := range replays {
+		commands.id(replay.Command())
 	}
 	var found []sqlstore.JournalRow
 	if err := s.all(ctx, &found, sqlReplays, replays[0].district, commands.bytes()); err != nil {
 		return err
 	}
-	firsts := map[uuid.UUID]store.Record{}
+
+	originals := map[uuid.UUID]store.Record{}
 	for i := range found {
-		first, err := found[i].Record(replays[0].Row.District)
+		original, err := found[i].Record(replays[0].Row.District)
 		if err != nil {
 			return err
 		}
-		firsts[first.Command] = first
+		originals[original.Command] = original
 	}
-	for _, c := range replays {
-		first, ok := firsts[c.Command()]
+
+	for _, replay := range replays {
+		original, ok := originals[replay.Command()]
 		if !ok {
-			return fmt.Errorf("%w: the entry of the repeated command %s is missing", store.ErrCorrupt, c.Command())
+			return fmt.Errorf("%w: the entry of the repeated command %s is missing", store.ErrCorrupt, replay.Command())
 		}
-		*c.outcome = store.Outcome{Kind: store.Replayed, First: first}
+		*replay.outcome = store.Outcome{Kind: store.Replayed, First: original}
 	}
 	return nil
 }
 
-// commitOneByOne commits the changes of one district in one transaction, with a savepoint each.
+// commitOneByOne commits the changes of one district in one transaction, with a savepoint each. A change that the
+// server rejects fails alone.
 func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
+	// The write may outlive this call, so it works on copies, and touches neither the changes nor their outcomes.
 	args := make([][]any, len(batch))
 	for i := range batch {
 		args[i] = commitArgs(batch[i : i+1])
 	}
 	results := make([]intArray, len(batch))
 	refused := make([]error, len(batch))
+
 	err := s.write(ctx, batch[0].district, func(ctx context.Context) error {
-		t, err := s.db.BeginTxx(ctx, nil)
+		tx, err := s.db.BeginTxx(ctx, nil)
 		if err != nil {
 			return err
 		}
-		defer func() { _ = t.Rollback() }() // a no-op after Commit
+		defer func() { _ = tx.Rollback() }() // a no-op after Commit
+
 		for i := range args {
-			if results[i], refused[i], err = s.commitInSavepoint(ctx, t, args[i]); err != nil {
+			results[i], refused[i], err = s.commitInSavepoint(ctx, tx, args[i])
+			if err != nil {
 				return err
 			}
 		}
-		return t.Commit()
+		return tx.Commit()
 	})
 	if err != nil {
 		return err
 	}
+
 	for i := range batch {
 		if refused[i] != nil {
 			batch[i].fail(translate(refused[i]))
@@ -236,45 +272,56 @@ func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 	return nil
 }
 
-// commitInSavepoint applies one change inside t. If the server rejects the change, it rolls back to
+// commitInSavepoint applies one change inside tx. If the server rejects the change, it rolls back to
 // the savepoint and returns the reason as refused.
-func (s *Store) commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result intArray, refused, err error) {
-	if _, err := t.ExecContext(ctx, sqlSavepoint); err != nil {
+func (s *Store) commitInSavepoint(ctx context.Context, tx *sqlx.Tx, args []any) (result intArray, refused, err error) {
+	if _, err := tx.ExecContext(ctx, sqlSavepoint); err != nil {
 		return nil, nil, err
 	}
-	switch err = t.GetContext(ctx, &result, s.ifSameTables(sqlCommit), args...); {
-	case isPoison(err):
-		_, rollbackErr := t.ExecContext(ctx, sqlRollbackSavepoint)
+
+	err = tx.GetContext(ctx, &result, s.ifSameTables(sqlCommit), args...)
+	if isPoison(err) {
+		_, rollbackErr := tx.ExecContext(ctx, sqlRollbackSavepoint)
 		return nil, err, rollbackErr
-	case err != nil:
+	}
+	if err != nil {
 		return nil, nil, err
 	}
-	_, err = t.ExecContext(ctx, sqlReleaseSavepoint)
+
+	_, err = tx.ExecContext(ctx, sqlReleaseSavepoint)
 	return result, nil, err
 }
 
 // commitArgs encodes a sorted batch as the parameters of commit_v1. Those of batch_v1 are the same
 // without the first. The result shares no memory with the changes.
+//
+// The first parameter is the district by which Citus routes the call. Each of the others is an array that holds one
+// column: of the case rows, then of the entries, then of the private values.
 func commitArgs(batch []pending) []any {
-	arrays := make([]array, len(commitTypes))
+	columns := make([]array, len(commitTypes))
 	for i, elem := range commitTypes {
-		arrays[i] = array{elem: elem, sizeHint: typicalElement * len(batch)}
+		columns[i] = array{elem: elem, sizeHint: typicalElement * len(batch)}
 	}
-	docs, bytes := &arrays[15], &arrays[22] // the two large arrays
-	for _, c := range batch {
-		docs.sizeHint += len(c.Row.Doc)
-		for k := range c.Entries {
-			bytes.sizeHint += typicalElement + len(c.Entries[k].Bytes)
+
+	// Only these two columns are large.
+	for _, change := range batch {
+		columns[docColumn].sizeHint += len(change.Row.Doc)
+		for i := range change.Entries {
+			columns[entryBytesColumn].sizeHint += typicalElement + len(change.Entries[i].Bytes)
 		}
 	}
-	for n, c := range batch {
-		putCase(arrays[:18], c)
-		putEntries(arrays[18:23], int64(n)+1, c.Change)
-		putPrivate(arrays[23:], int64(n)+1, c.Change)
+
+	for i, change := range batch {
+		ordinal := int64(i) + 1 // SQL counts from 1
+		putCase(columns[:firstEntryColumn], change)
+		putEntries(columns[firstEntryColumn:firstPrivateColumn], ordinal, change.Change)
+		putPrivate(columns[firstPrivateColumn:], ordinal, change.Change)
 	}
-	args := append(make([]any, 0, 1+len(arrays)), batch[0].district)
-	for i := range arrays {
-		args = append(args, arrays[i].bytes())
+
+	args := make([]any, 0, 1+len(columns))
+	args = append(args, batch[0].district)
+	for i := range columns {
+		args = append(args, columns[i].bytes())
 	}
 	return args
 }
@@ -284,52 +331,73 @@ const typicalElement = 4 + 32
 
 // commitTypes are the element types of the arrays that commit_v1 and batch_v1 take.
 var commitTypes = []oid.Oid{
+	// putCase: district, case, expect, since, register, epoch, command, fence
 	oid.T_int8, oid.T_uuid, oid.T_int8, oid.T_timestamptz, oid.T_int8, oid.T_timestamptz, oid.T_uuid, oid.T_int8,
-	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text, oid.T_uuid, oid.T_timestamptz, oid.T_bytea, oid.T_text, oid.T_int8,
+	// putCase: seq, at, outcome, unit, officer, follows, wake
+	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text, oid.T_uuid, oid.T_timestamptz,
+	// putCase: doc, series, number
+	oid.T_bytea, oid.T_text, oid.T_int8,
+	// putEntries: change, seq, command, hash, bytes
 	oid.T_int8, oid.T_int8, oid.T_uuid, oid.T_bytea, oid.T_bytea,
+	// putPrivate: change, seq, name, salt, value
 	oid.T_int8, oid.T_int8, oid.T_text, oid.T_bytea, oid.T_bytea,
 }
 
-func putCase(a []array, c pending) {
-	r := &c.Row
-	a[0].int(c.district)
-	a[1].id(r.Case)
-	a[2].int(c.Expect)
-	a[3].instant(c.Since)
-	a[4].int(c.Register)
-	a[5].instant(c.Epoch)
-	a[6].id(c.Command())
-	a[7].int(c.Fence)
-	a[8].int(r.Seq)
-	a[9].instant(r.At)
-	a[10].text(r.Outcome)
-	a[11].text(r.Unit)
-	a[12].text(r.Officer)
-	a[13].id(r.Follows)
-	a[14].instant(r.Wake)
-	a[15].blob(r.Doc)
-	a[16].text(r.Number.Series)
-	a[17].int(r.Number.Count)
+// Indexes into commitTypes.
+const (
+	docColumn          = 15
+	firstEntryColumn   = 18
+	entryBytesColumn   = 22
+	firstPrivateColumn = 23
+)
+
+// putCase appends one element for a change to each column of the case rows.
+func putCase(columns []array, change pending) {
+	row := &change.Row
+
+	// Which case it is, and what commit_v1 checks before it accepts the change.
+	columns[0].int(change.district)
+	columns[1].id(row.Case)
+	columns[2].int(change.Expect)
+	columns[3].instant(change.Since)
+	columns[4].int(change.Register)
+	columns[5].instant(change.Epoch)
+	columns[6].id(change.Command())
+	columns[7].int(change.Fence)
+
+	// The row after the change.
+	columns[8].int(row.Seq)
+	columns[9].instant(row.At)
+	columns[10].text(row.Outcome)
+	columns[11].text(row.Unit)
+	columns[12].text(row.Officer)
+	columns[13].id(row.Follows)
+	columns[14].instant(row.Wake)
+	columns[15].blob(row.Doc)
+	columns[16].text(row.Number.Series)
+	columns[17].int(row.Number.Count)
 }
 
-func putEntries(a []array, n int64, c *store.Change) {
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		a[0].int(n)
-		a[1].int(e.Seq)
-		a[2].id(e.Command)
-		a[3].blob(e.Hash[:])
-		a[4].blob(e.Bytes)
+// putEntries appends the entries of a change to their columns. ordinal is the change's place in the batch.
+func putEntries(columns []array, ordinal int64, change *store.Change) {
+	for i := range change.Entries {
+		entry := &change.Entries[i]
+		columns[0].int(ordinal)
+		columns[1].int(entry.Seq)
+		columns[2].id(entry.Command)
+		columns[3].blob(entry.Hash[:])
+		columns[4].blob(entry.Bytes)
 	}
 }
 
-func putPrivate(a []array, n int64, c *store.Change) {
-	for i := range c.Private {
-		p := &c.Private[i]
-		a[0].int(n)
-		a[1].int(p.Seq)
-		a[2].text(p.Name)
-		a[3].blob(p.Salt)
-		a[4].blob(p.Value)
+// putPrivate appends the private values of a change to their columns. ordinal is the change's place in the batch.
+func putPrivate(columns []array, ordinal int64, change *store.Change) {
+	for i := range change.Private {
+		private := &change.Private[i]
+		columns[0].int(ordinal)
+		columns[1].int(private.Seq)
+		columns[2].text(private.Name)
+		columns[3].blob(private.Salt)
+		columns[4].blob(private.Value)
 	}
 }

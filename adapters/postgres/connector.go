@@ -39,7 +39,8 @@ const (
 // if the statement had not been sent, so database/sql executes it a second time. And it waits for
 // ever on a network that drops packets.
 type connector struct {
-	// hosts are those of a URL, among which primary chooses. For a pool, the only one is its lender, and primary is nil.
+	// hosts are those of a URL, among which primary chooses. For a pool, the only one is its lender, and primary
+	// is nil.
 	hosts   []host
 	primary *primary
 	setup   string // sent once on every new connection
@@ -55,13 +56,18 @@ type connector struct {
 // newConnector, and applies only to a URL.
 func (c Config) connector(timeout time.Duration) (*connector, error) {
 	if c.DB != nil {
-		return &connector{hosts: []host{{connector: lender{c.DB}}}}, c.checkPool()
+		onlyHost := host{connector: lender{pool: c.DB}}
+		return &connector{hosts: []host{onlyHost}}, c.checkPool()
 	}
-	conn, err := newConnector(c.URL, timeout, "")
-	if err == nil && c.primary != nil {
-		conn.primary = c.primary
+
+	ofURL, err := newConnector(c.URL, timeout, "")
+	if err != nil {
+		return nil, err
 	}
-	return conn, err
+	if c.primary != nil { // the store has chosen a host already
+		ofURL.primary = c.primary
+	}
+	return ofURL, nil
 }
 
 // newConnector returns a connector whose reads time out after timeout.
@@ -77,66 +83,89 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 	return &connector{hosts: hosts, primary: newPrimary(), setup: setup}, nil
 }
 
+var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
+
 // completeURL adds the parameters that every connection needs. sslmode defaults to verify-full, or
 // to disable for this machine. Of several hosts, the one that accepts writes is taken.
 func completeURL(rawURL string) (string, error) {
-	rawURL, hosts, ports := cutHostList(rawURL)
-	u, err := url.Parse(rawURL)
-	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
-		return "", fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
+	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
+	parsed, err := url.Parse(rawURL)
+	if err != nil {
+		return "", errNotPostgresURL // err quotes the URL, which may hold a password
 	}
-	q := u.Query()
+	if parsed.Scheme != "postgres" && parsed.Scheme != "postgresql" {
+		return "", errNotPostgresURL
+	}
+
+	params := parsed.Query()
 	setDefault := func(name, value string) {
-		if !q.Has(name) {
-			q.Set(name, value)
+		if !params.Has(name) {
+			params.Set(name, value)
 		}
 	}
-	if hosts != nil {
-		setDefault("host", strings.Join(hosts, ","))
-		setDefault("port", strings.Join(ports, ","))
+	if listedHosts != nil {
+		setDefault("host", strings.Join(listedHosts, ","))
+		setDefault("port", strings.Join(listedPorts, ","))
 	}
-	if hosts = strings.Split(cmp.Or(q.Get("host"), u.Hostname()), ","); len(hosts) > 1 {
+
+	hosts := strings.Split(cmp.Or(params.Get("host"), parsed.Hostname()), ",")
+	if len(hosts) > 1 {
 		setDefault("target_session_attrs", "read-write")
 	}
 	if slices.ContainsFunc(hosts, isRemote) {
 		setDefault("sslmode", "verify-full")
+	} else {
+		setDefault("sslmode", "disable")
 	}
-	setDefault("sslmode", "disable")
 	setDefault("connect_timeout", "5")
 	setDefault("application_name", "motcua")
-	q.Set("binary_parameters", "yes")
-	q.Set("timezone", "UTC")
-	u.RawQuery = q.Encode()
-	return u.String(), nil
+
+	// The URL cannot override these two. Without binary_parameters, a statement takes two round trips, between which
+	// a pooler may switch the connection. Any time zone but UTC would be refused; see rules.
+	params.Set("binary_parameters", "yes")
+	params.Set("timezone", "UTC")
+
+	parsed.RawQuery = params.Encode()
+	return parsed.String(), nil
 }
 
-// hostList matches a URL with several hosts. Its groups are what precedes them, they, and the rest.
+// hostList matches a URL with several hosts. Its groups are what precedes the hosts, the hosts, and what follows them.
 var hostList = regexp.MustCompile(`^([^/]*//(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*|)$`)
 
 // cutHostList takes several hosts out of a URL, because the driver reads them only as parameters. It
 // returns any other URL as it is.
 func cutHostList(rawURL string) (rest string, hosts, ports []string) {
-	m := hostList.FindStringSubmatch(rawURL)
-	if m == nil {
+	match := hostList.FindStringSubmatch(rawURL)
+	if match == nil {
 		return rawURL, nil, nil
 	}
-	for address := range strings.SplitSeq(m[2], ",") {
+	before := match[1]
+	addresses := match[2]
+	after := match[3]
+
+	for address := range strings.SplitSeq(addresses, ",") {
 		host, port, err := net.SplitHostPort(address)
-		if err != nil {
+		if err != nil { // it has no port, but may have the brackets of IPv6
 			host = strings.Trim(address, "[]")
 		}
 		hosts = append(hosts, host)
 		ports = append(ports, cmp.Or(port, "5432"))
 	}
-	return m[1] + "/" + strings.TrimPrefix(m[3], "/"), hosts, ports
+	return before + "/" + strings.TrimPrefix(after, "/"), hosts, ports
 }
 
+// isRemote reports whether a host may be another machine.
 func isRemote(host string) bool {
-	return host != "" && host != "localhost" && host[0] != '/' && !net.ParseIP(host).IsLoopback()
+	isUnixSocket := strings.HasPrefix(host, "/")
+	if host == "" || host == "localhost" || isUnixSocket {
+		return false
+	}
+	return !net.ParseIP(host).IsLoopback()
 }
 
 // Connect implements [driver.Connector].
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
+	// The driver does not expose its socket, so the dialer hands it over through the context.
 	var socket net.Conn
 	conn, server, err := c.dial(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {
@@ -146,11 +175,20 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		_ = conn.Close()
 		return nil, err
 	}
-	if socket == nil { // it is borrowed
+
+	// A connection that is borrowed from Config.DB was not opened by the dialer, and may be of another driver.
+	if socket == nil {
 		return conn, nil
 	}
+
 	pq.SetNoticeHandler(conn, c.noteWarning)
-	return &preparingConn{usableConn: conn.(usableConn), connector: c, socket: socket, server: server, statements: map[string]*statement{}}, nil
+	return &preparingConn{
+		usableConn: conn.(usableConn),
+		connector:  c,
+		socket:     socket,
+		server:     server,
+		statements: map[string]*statement{},
+	}, nil
 }
 
 // dial borrows a connection from the pool, or opens one to the primary.
@@ -164,8 +202,8 @@ func (c *connector) dial(ctx context.Context) (driver.Conn, instance, error) {
 
 // noteWarning counts the warning with which a commit succeeds if somebody cancels its wait for a standby. It has no
 // code of its own, and its text may be translated. A coordinator of Citus passes on only the text.
-func (c *connector) noteWarning(w *pq.Error) {
-	if w.Routine == "SyncRepWaitForLSN" || strings.Contains(w.Message, "synchronous replication") {
+func (c *connector) noteWarning(warning *pq.Error) {
+	if warning.Routine == "SyncRepWaitForLSN" || strings.Contains(warning.Message, "synchronous replication") {
 		c.unconfirmed.Add(1)
 	}
 }
@@ -211,6 +249,7 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	if err != nil {
 		return nil, err
 	}
+
 	if socket, ok := ctx.Value(socketKey{}).(*net.Conn); ok {
 		*socket = conn
 	}
@@ -224,20 +263,24 @@ type deadlineConn struct {
 	timeout time.Duration
 }
 
-func (b *deadlineConn) Write(p []byte) (int, error) {
-	if err := b.SetDeadline(time.Now().Add(b.timeout)); err != nil {
+// Write also sets the deadline for reading the server's answer.
+func (c *deadlineConn) Write(p []byte) (int, error) {
+	if err := c.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}
-	return b.Conn.Write(p)
+	return c.Conn.Write(p)
 }
 
-func (b *deadlineConn) Read(p []byte) (int, error) {
-	n, err := b.Conn.Read(p)
-	if err == nil {
-		return n, b.SetReadDeadline(time.Now().Add(b.timeout)) // a long result may take longer than the timeout
-	}
+func (c *deadlineConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
 	if errors.Is(err, io.EOF) {
-		err = &net.OpError{Op: "read", Net: "tcp", Addr: b.RemoteAddr(), Err: io.ErrUnexpectedEOF}
+		// After an EOF, the statement would be sent again, although the server may have executed it.
+		return n, &net.OpError{Op: "read", Net: "tcp", Addr: c.RemoteAddr(), Err: io.ErrUnexpectedEOF}
 	}
-	return n, err
+	if err != nil {
+		return n, err
+	}
+
+	// Renew the deadline, because a long result may take longer than the timeout.
+	return n, c.SetReadDeadline(time.Now().Add(c.timeout))
 }

@@ -17,24 +17,51 @@ import (
 
 // translate wraps a driver error in an error of package store, unless it already is one.
 func translate(err error) error {
-	if err == nil || store.IsStoreError(err) {
+	if err == nil {
+		return nil
+	}
+	if store.IsStoreError(err) {
 		return err
 	}
-	switch code := sqlState(err); {
+
+	code := sqlState(err)
+	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
-	case code == "": // the network, the pool, the context
+	case code == "": // it comes from the network, the pool or the context
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	default:
 		return fmt.Errorf("%w: %w", errorForCode(code), err)
 	}
 }
 
+// The SQLSTATE codes that the store acts on.
+const (
+	stateUniqueViolation       = "23505"
+	stateReadOnlyTransaction   = "25006"
+	stateSerializationFailure  = "40001"
+	stateDeadlockDetected      = "40P01"
+	stateInsufficientPrivilege = "42501"
+	stateDuplicateSchema       = "42P06"
+	stateLockNotAvailable      = "55P03" // lock_timeout has passed
+	stateQueryCanceled         = "57014" // by the client, or by statement_timeout
+)
+
+// The classes of SQLSTATE that the store acts on. A class is the first two characters of a code.
+const (
+	classConnectionException  = "08"
+	classDataException        = "22"
+	classConstraintViolation  = "23"
+	classProgramLimitExceeded = "54"
+	classOperatorIntervention = "57" // such as a shutdown
+	classInternalError        = "XX"
+)
+
 // sqlState returns the SQLSTATE of any driver's error, or "" if the server has not sent one.
 func sqlState(err error) string {
-	var e interface{ SQLState() string }
-	if errors.As(err, &e) {
-		return e.SQLState()
+	var fromServer interface{ SQLState() string }
+	if errors.As(err, &fromServer) {
+		return fromServer.SQLState()
 	}
 	return ""
 }
@@ -50,19 +77,20 @@ func errorForCode(code string) error {
 	switch code {
 	case "3D000": // no such database
 		return store.ErrMissing
-	case "53100":
+	case "53100": // the disk is full
 		return store.ErrNoSpace
-	case "55P03":
+	case stateLockNotAvailable:
 		return store.ErrLocked
-	case "XX000": // an internal error, which is how Citus reports much that passes
+	case "XX000": // an internal error, which is how Citus reports many temporary failures
 		return store.ErrUnavailable
 	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is missing or different
 		return store.ErrCorrupt
 	}
-	switch code[:2] {
-	case "22", "54": // an invalid value, or one too large
+
+	switch class := code[:2]; class {
+	case classDataException, classProgramLimitExceeded: // an invalid value, or one too large
 		return store.ErrInvalid
-	case "23", "XX": // a stored row violates a constraint, or data is damaged
+	case classConstraintViolation, classInternalError: // a stored row violates a constraint, or data is damaged
 		return store.ErrCorrupt
 	}
 	return store.ErrUnavailable // for example a lost privilege, a failover to a standby, a timeout
@@ -78,37 +106,53 @@ const (
 // isTransient reports whether the server rolled the statement back for a temporary reason: a
 // serialization failure, a deadlock or a lock timeout.
 func isTransient(err error) bool {
-	return hasState(err, "40001", "40P01", "55P03")
+	return hasState(err, stateSerializationFailure, stateDeadlockDetected, stateLockNotAvailable)
 }
 
 // isPoison reports whether the server rejected the data, so that the batch may succeed without one
 // of its changes.
-func isPoison(err error) bool { return hasState(err, "22", "23", "54") }
+func isPoison(err error) bool {
+	return hasState(err, classDataException, classConstraintViolation, classProgramLimitExceeded)
+}
 
 // isLost reports whether the connection broke or could not be opened.
 func isLost(err error) bool {
+	// Without a code from the server, any error but these three counts as the network's.
 	if sqlState(err) == "" {
-		return !errors.Is(err, sql.ErrNoRows) && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded)
+		hasContextEnded := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+		return !hasContextEnded && !errors.Is(err, sql.ErrNoRows)
 	}
-	return hasState(err, "08", "57", "25006") && !hasState(err, "57014")
+
+	// Unlike the rest of its class, a cancelled query does not end the session.
+	if hasState(err, stateQueryCanceled) {
+		return false
+	}
+
+	// A server that has become read-only is as good as lost: after a failover, only a new connection finds the primary.
+	return hasState(err, classConnectionException, classOperatorIntervention, stateReadOnlyTransaction)
 }
 
 // isOfWorker reports whether a coordinator says that a connection broke, and goes on with the session.
 // It was then its connection to a worker. Only the errors of lib/pq tell that; with another driver the
 // store closes its idle connections needlessly.
 func isOfWorker(err error) bool {
-	e := pq.As(err)
-	return e != nil && !e.Fatal() && e.Code != "25006"
+	pqErr := pq.As(err)
+	return pqErr != nil && !pqErr.Fatal() && pqErr.Code != stateReadOnlyTransaction
 }
 
-// retry repeats do, with jittered pauses, while it fails with a transient error.
+// retry repeats do, with jittered pauses, while it fails with a transient error. If the attempts run out or ctx
+// ends, it returns the last error of do.
 func retry(ctx context.Context, do func() error) error {
 	pause := shortPause
-	for i := 1; ; i++ {
+	for attempt := 1; ; attempt++ {
 		err := do()
-		if err == nil || i == attempts || !isTransient(err) {
+		if err == nil {
+			return nil
+		}
+		if attempt == attempts || !isTransient(err) {
 			return err
 		}
+
 		select {
 		case <-time.After(rand.N(pause)):
 		case <-ctx.Done():
@@ -119,4 +163,4 @@ func retry(ctx context.Context, do func() error) error {
 }
 
 // isDuplicate reports whether another session created the same object first.
-func isDuplicate(err error) bool { return hasState(err, "23505", "42P06") }
+func isDuplicate(err error) bool { return hasState(err, stateUniqueViolation, stateDuplicateSchema) }

@@ -26,72 +26,103 @@ func (s *Store) CheckJoin() error {
 }
 
 // CommitWith implements [store.Joiner]. first has the role and the time zone of the program's own connections, and
-// should change settings only with SET LOCAL: the store restores just the role, the search path, the time zone and its own
-// settings. It runs before the district is locked, so it holds up no other case. Such transactions take at most half of
-// the store's connections.
-func (s *Store) CommitWith(ctx context.Context, c store.Change, first func(context.Context, *sql.Tx) error) (out store.Outcome, err error) {
+// should change settings only with SET LOCAL: the store restores just the role, the search path, the time zone and its
+// own settings. It runs before the district is locked, so it holds up no other case. Such transactions take at most
+// half of the store's connections.
+func (s *Store) CommitWith(
+	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
+) (store.Outcome, error) {
 	if s.readOnly {
-		return out, store.ErrReadOnly
+		return store.Outcome{}, store.ErrReadOnly
 	}
 	if err := cmp.Or(s.CheckJoin(), s.checkUsable(ctx), s.checkStandby(ctx)); err != nil {
-		return out, err
+		return store.Outcome{}, err
 	}
-	if err := c.Check(); err != nil {
+	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
-	batch := []pending{{&c, sqlstore.DistrictID(c.Row.District), &out}}
+
+	var outcome store.Outcome
+	batch := []pending{newPending(&change, &outcome)}
 	result, err := s.transactWith(ctx, batch, first)
-	switch _, isProgram := err.(*store.ProgramError); {
+
+	_, isOfProgram := err.(*store.ProgramError)
+	switch {
 	case err == nil:
 		err = s.setOutcomes(ctx, batch, result)
-	case isProgram:
-	case errors.Is(err, sql.ErrNoRows): // see ifSameTables
+	case isOfProgram:
+		// The program's error may wrap anything, so it says nothing about the tables or the connection.
+	case errors.Is(err, sql.ErrNoRows): // the tables have been replaced; see ifSameTables
 		err = s.replaced(ctx)
 	default:
 		s.dropIdleIfLost(err)
 	}
-	return sqlstore.JoinedOutcome(out, err, translate)
+	return sqlstore.JoinedOutcome(outcome, err, translate)
 }
 
 // transactWith runs the transaction of CommitWith for a batch of one change, and returns the result of commit_v1.
-func (s *Store) transactWith(ctx context.Context, batch []pending, first func(context.Context, *sql.Tx) error) (result intArray, err error) {
+// It commits only if the change wins. Otherwise the program's writes are rolled back too.
+func (s *Store) transactWith(
+	ctx context.Context, batch []pending, program func(context.Context, *sql.Tx) error,
+) (intArray, error) {
 	_, release, err := s.shares.take(ctx, shareKey{kind: ofJoined}, s.shares.pool/2)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
+
 	conn, err := s.db.Conn(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
-	var asProgram, afterProgram string
-	if err := conn.Raw(func(raw any) error {
-		c := raw.(*borrowedConn)
-		asProgram = c.setAsLent(true, "role", "TimeZone")
-		afterProgram = fmt.Sprintf(sqlAfterProgram, c.setAsLent(false, "role", "search_path"), s.connector.setup)
-		return nil
-	}); err != nil {
-		return nil, err
-	}
-	t, err := conn.BeginTx(context.WithoutCancel(ctx), nil) // a cancelled COMMIT may succeed without its standby
+
+	beforeProgram, afterProgram, err := s.statementsAroundProgram(conn)
 	if err != nil {
 		return nil, err
 	}
-	abort := func() { _ = t.Rollback() } // a no-op after Commit
-	defer abort()
-	if _, err := t.ExecContext(ctx, asProgram); err != nil {
+
+	// The end of ctx must not cancel the COMMIT, which could then succeed without its standby.
+	tx, err := conn.BeginTx(context.WithoutCancel(ctx), nil)
+	if err != nil {
 		return nil, err
 	}
-	if err := sqlstore.RunProgram(ctx, t, first, afterProgram, isLost, abort); err != nil {
-		if failure, ok := err.(*store.ProgramError); ok && errors.Is(failure.Err, store.ErrTxUnusable) {
+	abort := func() { _ = tx.Rollback() } // a no-op after Commit
+	defer abort()
+
+	if _, err := tx.ExecContext(ctx, beforeProgram); err != nil {
+		return nil, err
+	}
+	if err := sqlstore.RunProgram(ctx, tx, program, afterProgram, isLost, abort); err != nil {
+		// A program that ended the transaction may have committed a setting. Discard the connection, which gives
+		// it back to the program's pool with its settings restored.
+		failure, isOfProgram := err.(*store.ProgramError)
+		if isOfProgram && errors.Is(failure.Err, store.ErrTxUnusable) {
 			abort()
-			_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // it may have committed a setting, which giving the connection back restores
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 		}
 		return nil, err
 	}
-	if err := t.QueryRowContext(ctx, s.ifSameTables(sqlCommit), commitArgs(batch)...).Scan(&result); err != nil || len(result) == 0 || result[0] != kindWon {
-		return result, err
+
+	var result intArray
+	if err := tx.QueryRowContext(ctx, s.ifSameTables(sqlCommit), commitArgs(batch)...).Scan(&result); err != nil {
+		return nil, err
 	}
-	return result, t.Commit()
+	hasWon := len(result) > 0 && result[0] == kindWon
+	if !hasWon {
+		return result, nil
+	}
+	return result, tx.Commit()
+}
+
+// statementsAroundProgram returns the statements that switch a borrowed connection to the settings of the program,
+// and back to those of the store.
+func (s *Store) statementsAroundProgram(conn *sql.Conn) (before, after string, err error) {
+	err = conn.Raw(func(raw any) error {
+		borrowed := raw.(*borrowedConn) // CheckJoin has made sure that the store uses Config.DB
+		before = borrowed.setAsLent(true, "role", "TimeZone")
+		after = fmt.Sprintf(sqlAfterProgram, borrowed.setAsLent(false, "role", "search_path"), s.connector.setup)
+		return nil
+	})
+	return before, after, err
 }

@@ -96,81 +96,102 @@ const (
 //   - a *SettingsError if the server's settings are unsafe.
 //
 // It returns when ctx ends, even if a connection attempt is still hanging in the background.
-func Open(ctx context.Context, c Config) (*Store, error) {
-	type opened struct {
-		s   *Store
-		err error
+func Open(ctx context.Context, config Config) (*Store, error) {
+	type result struct {
+		store *Store
+		err   error
 	}
-	done := make(chan opened, 1)
+	done := make(chan result, 1)
 	go func() {
-		s, err := open(ctx, c.withDefaults())
-		done <- opened{s, err}
+		s, err := open(ctx, config.withDefaults())
+		done <- result{s, err}
 	}()
-	var o opened
+
+	var opened result
 	select {
-	case o = <-done:
+	case opened = <-done:
 	case <-ctx.Done():
+		// The attempt may still succeed, and nobody else would close its store.
 		go func() {
-			if o := <-done; o.s != nil {
-				_ = o.s.Close()
+			if late := <-done; late.store != nil {
+				_ = late.store.Close()
 			}
 		}()
-		o.err = ctx.Err()
+		opened.err = ctx.Err()
 	}
-	if o.err != nil {
-		return nil, fmt.Errorf("open the database: %w", translate(o.err))
+
+	if opened.err != nil {
+		return nil, fmt.Errorf("open the database: %w", translate(opened.err))
 	}
-	return o.s, nil
+	return opened.store, nil
 }
 
 // prepareSchema checks the schema and migrates it if it may. It reports whether the URL is the
 // owner's, and whether the schema is new.
-func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner, created bool, err error) {
-	var schema struct{ Owner, Begun, Used bool }
-	err = db.GetContext(ctx, &schema, sqlSchema)
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return true, true, createSchema(ctx, c, db)
-	case err != nil:
-		return false, false, explainDenial(ctx, db, err)
-	case !schema.Begun && schema.Used:
-		return false, false, store.ErrForeign
-	case !schema.Begun && (!schema.Owner || c.Mode == ReadOnly):
-		return false, false, fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
-	case !schema.Begun:
-		return true, true, migrate(ctx, c)
+func prepareSchema(ctx context.Context, config Config, db *sqlx.DB) (isOwner, isNew bool, err error) {
+	var schema struct {
+		Owner bool // the role has the privileges of the schema's owner
+		Begun bool // the schema has the table that records migrations
+		Used  bool // the schema has any table
 	}
-	upToDate, err := isUpToDate(ctx, c.migrations, db)
-	switch {
-	case err != nil || upToDate:
-		return schema.Owner, false, err
-	case !schema.Owner || c.Mode == ReadOnly:
+	err = db.GetContext(ctx, &schema, sqlSchema)
+	if errors.Is(err, sql.ErrNoRows) {
+		return true, true, createSchema(ctx, config, db)
+	}
+	if err != nil {
+		return false, false, explainDenial(ctx, db, err)
+	}
+
+	mayMigrate := schema.Owner && config.Mode != ReadOnly
+	if !schema.Begun {
+		switch {
+		case schema.Used: // its tables were not made by motcua's migrations
+			return false, false, store.ErrForeign
+		case !mayMigrate:
+			return false, false, fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
+		default:
+			return true, true, migrate(ctx, config)
+		}
+	}
+
+	upToDate, err := isUpToDate(ctx, config.migrations, db)
+	if err != nil {
+		return false, false, err
+	}
+	if upToDate {
+		return schema.Owner, false, nil
+	}
+	if !mayMigrate {
 		return false, false, store.ErrOlder
 	}
-	return true, false, migrate(ctx, c)
+	return true, false, migrate(ctx, config)
 }
 
 // createSchema creates the schema if the mode and the role allow it.
-func createSchema(ctx context.Context, c Config, db *sqlx.DB) error {
-	var allowed bool
-	if err := db.GetContext(ctx, &allowed, sqlMayCreate); err != nil {
+func createSchema(ctx context.Context, config Config, db *sqlx.DB) error {
+	var roleAllows bool
+	if err := db.GetContext(ctx, &roleAllows, sqlMayCreate); err != nil {
 		return err
 	}
-	if c.Mode != Create && c.Mode != Migrate || !allowed {
+
+	modeAllows := config.Mode == Create || config.Mode == Migrate
+	if !modeAllows || !roleAllows {
 		return fmt.Errorf("%w: it has no schema yet", store.ErrMissing)
 	}
-	return migrate(ctx, c)
+	return migrate(ctx, config)
 }
 
-func open(ctx context.Context, c Config) (_ *Store, err error) {
-	conn, err := c.connector(readTimeout)
+// open does the work of [Open], for a configuration that has its defaults.
+func open(ctx context.Context, config Config) (_ *Store, err error) {
+	connector, err := config.connector(readTimeout)
 	if err != nil {
 		return nil, err
 	}
-	c.primary = conn.primary
-	db := sqlx.NewDb(sql.OpenDB(conn), "postgres")
-	db.SetMaxOpenConns(c.Conns)
-	db.SetMaxIdleConns(c.Conns)
+	config.primary = connector.primary
+
+	db := sqlx.NewDb(sql.OpenDB(connector), "postgres")
+	db.SetMaxOpenConns(config.Conns)
+	db.SetMaxIdleConns(config.Conns)
 	db.SetConnMaxIdleTime(maxIdleTime)
 	db.SetConnMaxLifetime(maxLifetime)
 	defer func() {
@@ -178,32 +199,68 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 			_ = db.Close()
 		}
 	}()
-	owner, created, err := prepareSchema(ctx, c, db)
+
+	isOwner, isNew, err := prepareSchema(ctx, config, db)
 	if err != nil {
 		return nil, err
 	}
-	distributed, err := prepareCitus(ctx, c, db, owner, created)
+	distributed, err := prepareCitus(ctx, config, db, isOwner, isNew)
 	if err != nil {
 		return nil, err
 	}
-	conn.setup = fmt.Sprintf("set lock_timeout = %d; set statement_timeout = %d; set idle_in_transaction_session_timeout = %d; set jit = off",
-		lockTimeout.Milliseconds(), statementTimeout.Milliseconds(), statementTimeout.Milliseconds())
-	if owner {
-		conn.setup = sqlRole + "; " + conn.setup
+
+	// The schema is ready, so from here on the owner works as the application role.
+	connector.setup = sessionSetup(isOwner)
+	connector.prepares = !distributed // Citus plans each call anew, and keeps memory for a generic plan
+
+	s := &Store{
+		config:      config,
+		connector:   connector,
+		db:          db,
+		idle:        config.Conns,
+		readOnly:    config.Mode == ReadOnly,
+		wall:        config.Now,
+		distributed: distributed,
+		apart:       distributed,
 	}
-	conn.prepares = !distributed // Citus plans each call anew, and keeps memory for a generic plan
-	s := &Store{config: c, connector: conn, db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, distributed: distributed, apart: distributed, wall: c.Now}
-	s.shares.pool = c.Conns
-	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
-		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray,
-	})
-	if err := s.start(ctx, c, conn); err != nil {
+	s.shares.pool = config.Conns
+	s.Reader = sqlstore.NewReader(s.dialect())
+
+	if err := s.start(ctx); err != nil {
 		return nil, explainDenial(ctx, db, err)
 	}
-	c.warnOfSearchPath(ctx)
+	config.warnOfSearchPath(ctx)
 	return s, nil
+}
+
+// sessionSetup returns the statements that every new connection begins with.
+func sessionSetup(isOwner bool) string {
+	setup := fmt.Sprintf(
+		"set lock_timeout = %d; set statement_timeout = %d; set idle_in_transaction_session_timeout = %d; set jit = off",
+		lockTimeout.Milliseconds(), statementTimeout.Milliseconds(), statementTimeout.Milliseconds())
+	if isOwner {
+		return sqlRole + "; " + setup
+	}
+	return setup
+}
+
+// dialect returns what the shared reader needs to work on PostgreSQL.
+func (s *Store) dialect() sqlstore.Dialect {
+	return sqlstore.Dialect{
+		Get:              s.get,
+		Select:           s.all,
+		Instant:          sortableInstant,
+		IDs:              idArray,
+		CaseIDs:          caseArray,
+		MoveSweeps:       s.moveSweeps,
+		Summaries:        summariesStatement,
+		CasesByNumberEnd: sqlCasesByNumberEnd,
+		SearchSummaries:  sqlSearchSummaries,
+		AwaitingAnswer:   sqlAwaitingAnswer,
+		Count:            sqlCount,
+		SomeDistricts:    sqlSomeDistricts,
+		SomeCursors:      sqlSomeCursors,
+	}
 }
 
 // ErrNotGranted means that the application role itself may not use the schema: its first migration
@@ -213,15 +270,18 @@ var ErrNotGranted = errors.New("the schema grants nothing to motcua_app")
 // explainDenial adds ErrNotGranted to a lack of privileges that membership of the application role
 // would not cure, because the role is a member. It returns any other error as it is.
 func explainDenial(ctx context.Context, db *sqlx.DB, denial error) error {
-	if !hasState(denial, "42501") {
+	if !hasState(denial, stateInsufficientPrivilege) {
 		return denial
 	}
-	t, err := db.BeginTx(ctx, nil)
+
+	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return denial
 	}
-	defer func() { _ = t.Rollback() }() // undoes the switch of role
-	if _, err := t.ExecContext(ctx, sqlRole); err != nil {
+	defer func() { _ = tx.Rollback() }() // undoes the switch of role
+
+	// Only a member of the application role can switch to it.
+	if _, err := tx.ExecContext(ctx, sqlRole); err != nil {
 		return denial
 	}
 	return fmt.Errorf("%w: %w", ErrNotGranted, denial)
@@ -233,64 +293,87 @@ func (c Config) checkServer(ctx context.Context, conn driver.QueryerContext) err
 	if c.Unsafe {
 		return nil
 	}
-	f, err := readFacts(ctx, conn, sqlFacts)
+
+	settings, err := readFacts(ctx, conn, sqlFacts)
 	if err != nil {
 		return err
 	}
-	if refused, _ := f.evaluate(c.Now()); len(refused) > 0 {
+	if refused, _ := settings.evaluate(c.Now()); len(refused) > 0 {
 		return &SettingsError{Settings: refused}
 	}
 	return nil
 }
 
-// start checks the server, the role and the clock. It sets up and reuses the connection that
-// prepareSchema left in the pool, because a second one would double the cost of a short command.
-func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
-	first, err := s.db.Conn(ctx)
+// start checks the server, the role and the clock, and has every later connection checked too.
+func (s *Store) start(ctx context.Context) error {
+	settings, err := s.setUpFirstConnection(ctx)
 	if err != nil {
 		return err
 	}
-	var f facts
-	err = first.Raw(func(raw any) error {
-		if err := conn.initialise(ctx, raw.(driver.Conn)); err != nil {
-			return err
-		}
-		f, err = readFacts(ctx, raw.(driver.QueryerContext), sqlFacts)
-		return err
-	})
-	_ = first.Close()
-	if err != nil {
-		return err
-	}
-	conn.check = func(ctx context.Context, conn driver.QueryerContext) error {
-		if err := c.checkServer(ctx, conn); err != nil {
+
+	s.connector.check = func(ctx context.Context, conn driver.QueryerContext) error {
+		if err := s.config.checkServer(ctx, conn); err != nil {
 			return err
 		}
 		return s.admitConnection(ctx, conn)
 	}
-	refused, warned := f.evaluate(c.Now())
-	if f["citus"] == "true" && !s.distributed {
-		warned = append(warned, notDistributed)
+	if err := s.checkSettingsAtOpen(ctx, settings); err != nil {
+		return err
 	}
-	if len(refused) == 0 || c.Unsafe {
-		ofWorkers, err := s.checkWorkers(ctx)
-		if err != nil {
-			return err
-		}
-		refused = append(refused, ofWorkers.refused...)
-		warned = append(warned, ofWorkers.warned...)
-	}
-	if len(refused) > 0 && !c.Unsafe {
-		return &SettingsError{Settings: refused}
-	}
-	s.refused, s.warned = refused, warned
-	if c.Virtual && !s.readOnly {
+
+	if s.config.Virtual && !s.readOnly {
 		if err := s.makeVirtual(ctx); err != nil {
 			return err
 		}
 	}
+
+	// A database keeps its virtual clock, whatever the configuration says.
 	_, s.virtual, err = s.Clock(ctx)
 	return err
+}
+
+// setUpFirstConnection sets up the connection that prepareSchema left in the pool, and reads the server's settings
+// on it. It is reused because a second connection would double the cost of a short command.
+func (s *Store) setUpFirstConnection(ctx context.Context) (facts, error) {
+	first, err := s.db.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer first.Close()
+
+	var settings facts
+	err = first.Raw(func(raw any) (err error) {
+		if err := s.connector.initialise(ctx, raw.(driver.Conn)); err != nil {
+			return err
+		}
+		settings, err = readFacts(ctx, raw.(driver.QueryerContext), sqlFacts)
+		return err
+	})
+	return settings, err
+}
+
+// checkSettingsAtOpen returns a *SettingsError if the server or a worker of Citus has unsafe settings, unless
+// Config.Unsafe is set. Otherwise it keeps the findings for [Store.Refused] and [Store.Warnings].
+func (s *Store) checkSettingsAtOpen(ctx context.Context, settings facts) error {
+	refused, warned := settings.evaluate(s.config.Now())
+	if len(refused) > 0 && !s.config.Unsafe {
+		return &SettingsError{Settings: refused}
+	}
+	if settings["citus"] == "true" && !s.distributed {
+		warned = append(warned, notDistributed)
+	}
+
+	ofWorkers, err := s.checkWorkers(ctx)
+	if err != nil {
+		return err
+	}
+	if len(ofWorkers.refused) > 0 && !s.config.Unsafe {
+		return &SettingsError{Settings: ofWorkers.refused}
+	}
+
+	s.refused = append(refused, ofWorkers.refused...)
+	s.warned = append(warned, ofWorkers.warned...)
+	return nil
 }
 
 //go:embed migration/*.sql
@@ -308,38 +391,44 @@ func editionOf(comment string) int64 {
 // isUpToDate reports whether all migrations are applied. It returns ErrNewer if later ones no longer
 // allow this program, and ErrEdition if the database has different ones.
 func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
-	var done struct {
+	var applied struct {
 		Steps   int64
 		Comment string
 	}
-	if err := db.GetContext(ctx, &done, sqlVersion); err != nil {
+	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
 		return false, err
 	}
-	if done.Steps > 0 {
-		if err := sqlstore.CheckEdition(editionOf(done.Comment)); err != nil {
+
+	if applied.Steps > 0 { // before the first migration, the schema has no edition
+		if err := sqlstore.CheckEdition(editionOf(applied.Comment)); err != nil {
 			return false, err
 		}
 	}
-	return steps.IsComplete(ctx, done.Steps, db.GetContext)
+	return steps.IsComplete(ctx, applied.Steps, db.GetContext)
 }
 
 // migrate applies the pending migrations. A lock lets only one node do so at a time.
-func migrate(ctx context.Context, c Config) error {
-	conn, err := c.connector(migrationTimeout) // a migration may send nothing for long
+func migrate(ctx context.Context, config Config) error {
+	connector, err := config.connector(migrationTimeout) // a migration may send nothing for long
 	if err != nil {
 		return err
 	}
-	db := sql.OpenDB(conn)
+	db := sql.OpenDB(connector)
 	defer db.Close()
+
 	locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(1, 300)) // once a second, for five minutes
 	if err != nil {
 		return err
 	}
+
+	// goose keeps its table in the schema, so no migration can create that.
 	if err := newSchema(ctx, db); err != nil {
 		return err
 	}
-	err = c.migrations.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
-	if hasState(err, "42501") {
+
+	err = config.migrations.Apply(ctx, goose.DialectPostgres, db,
+		goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	if hasState(err, stateInsufficientPrivilege) {
 		return fmt.Errorf("%w; if your role may not create roles, "+
 			"ask an administrator to run: create role motcua_app nologin; grant motcua_app to your_role", err)
 	}

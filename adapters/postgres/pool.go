@@ -22,20 +22,23 @@ import (
 )
 
 // spareConns is how many connections the store may need beside its pool: to migrate, to restore, or
-// to follow a new life of the server.
+// to reconnect after the server was restarted or replaced.
 const spareConns = 2
 
-// borrowTimeout bounds the wait for a connection of a program's pool. If that pool is smaller than Config.Conns, the store
-// may itself hold all its connections, and would wait until they expire.
+// borrowTimeout bounds the wait for a connection of a program's pool. If that pool is smaller than Config.Conns, the
+// store may itself hold all its connections, and would wait until they expire.
 const borrowTimeout = 5 * time.Second
 
 // checkPool returns an ErrInvalid if the store cannot work with Config.DB.
 func (c Config) checkPool() error {
-	switch most := c.DB.Stats().MaxOpenConnections; {
-	case c.URL != "":
+	if c.URL != "" {
 		return fmt.Errorf("%w: set either Config.URL or Config.DB", store.ErrInvalid)
-	case most > 0 && most < max(c.Conns, spareConns)+spareConns:
-		return fmt.Errorf("%w: the pool allows %d connections, and the store needs %d", store.ErrInvalid, most, max(c.Conns, spareConns)+spareConns)
+	}
+
+	limit := c.DB.Stats().MaxOpenConnections // 0 means no limit
+	needed := max(c.Conns, spareConns) + spareConns
+	if limit > 0 && limit < needed {
+		return fmt.Errorf("%w: the pool allows %d connections, and the store needs %d", store.ErrInvalid, limit, needed)
 	}
 	return nil
 }
@@ -49,7 +52,9 @@ func (c Config) defaultConns() int {
 	if limit := c.DB.Stats().MaxOpenConnections; limit > 0 {
 		return min(most, limit/2)
 	}
-	if _, isPQ := c.DB.Driver().(*pq.Driver); !isPQ { // a pgxpool may lie behind it, whose limit is hidden and at least 4 by default
+
+	// Behind another driver there may be a pgxpool, whose limit is hidden and at least 4 by default.
+	if _, isPQ := c.DB.Driver().(*pq.Driver); !isPQ {
 		return 2
 	}
 	return most
@@ -58,8 +63,15 @@ func (c Config) defaultConns() int {
 // warnOfSearchPath logs a warning if a table that the program creates without naming a schema would be put into the
 // store's. PostgreSQL does that by default for a role that is named like a schema.
 func (c Config) warnOfSearchPath(ctx context.Context) {
-	var isOurs bool
-	if c.DB != nil && c.DB.QueryRowContext(ctx, sqlCreatesInSchema).Scan(&isOurs) == nil && isOurs {
+	if c.DB == nil {
+		return
+	}
+
+	var createsInOurSchema bool
+	if err := c.DB.QueryRowContext(ctx, sqlCreatesInSchema).Scan(&createsInOurSchema); err != nil {
+		return // the store works without this advice
+	}
+	if createsInOurSchema {
 		slog.WarnContext(ctx, "tables that this program creates without naming a schema go into the schema motcua; set the search_path of its role or pool to public")
 	}
 }
@@ -72,50 +84,69 @@ type lender struct{ pool *sql.DB }
 func (l lender) Driver() driver.Driver { return l.pool.Driver() }
 
 // Connect implements [driver.Connector]. Package sql lends a driver's connection only for the time of
-// a call, so that call lasts until the connection is closed.
+// a call, so a goroutine stays in that call until the connection is closed.
 func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	limited, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
 	conn, err := l.pool.Conn(limited)
-	if err != nil && limited.Err() != nil && ctx.Err() == nil { // it counts as lost, so the store gives its idle connections back
-		return nil, fmt.Errorf("%w: Config.DB gave no connection within %s; if the server is up, let that pool have at least Config.Conns + %d connections, or lower Config.Conns",
+	if err != nil {
+		isExhausted := limited.Err() != nil && ctx.Err() == nil
+		if !isExhausted {
+			return nil, err
+		}
+
+		// isLost is true of this error, so the store gives its idle connections back.
+		return nil, fmt.Errorf(
+			"%w: Config.DB gave no connection within %s; if the server is up, let that pool have at least Config.Conns + %d connections, or lower Config.Conns",
 			store.ErrUnavailable, borrowTimeout, spareConns)
-	} else if err != nil {
-		return nil, err
 	}
+
 	lent := make(chan *borrowedConn)
-	returned := make(chan struct{})
 	ended := make(chan error, 1)
 	go func() {
-		err := conn.Raw(func(raw any) (err error) {
-			inner, ok := raw.(usableConn)
-			if !ok {
-				return fmt.Errorf("%w: the pool wraps its connections as %T; give a URL instead", store.ErrInvalid, raw)
-			}
-			c := &borrowedConn{usableConn: inner, returned: returned, ended: ended}
-			if c.lentWith, err = readFacts(ctx, c, sqlLentSettings); err != nil {
-				return errors.Join(err, driver.ErrBadConn)
-			}
-			lent <- c
-			<-returned
-			// The pool closes it, but the driver may keep the session in a pool of its own, as pgxpool does.
-			ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
-			defer cancel()
-			_, _ = c.ExecContext(ctx, c.setAsLent(false, slices.Collect(maps.Keys(c.lentWith))...), nil) // fails only if the session is lost
-			return driver.ErrBadConn
-		})
+		err := conn.Raw(func(raw any) error { return lendUntilClosed(ctx, raw, lent, ended) })
 		_ = conn.Close()
 		ended <- err
 	}()
+
 	select {
-	case err := <-ended:
+	case err := <-ended: // the loan failed before it began
 		return nil, err
-	case c := <-lent:
-		if _, err := c.ExecContext(ctx, "set timezone = 'UTC'", nil); err != nil {
-			return nil, errors.Join(err, c.Close())
+	case borrowed := <-lent:
+		if _, err := borrowed.ExecContext(ctx, "set timezone = 'UTC'", nil); err != nil {
+			return nil, errors.Join(err, borrowed.Close())
 		}
-		return c, nil
+		return borrowed, nil
 	}
+}
+
+// lendUntilClosed wraps a driver's connection, sends it on lent, and waits until the store closes it. The caller
+// reports on ended when the program's pool has the connection back. Once the session has been used, the error is an
+// ErrBadConn, so that the pool closes the connection instead of reusing it.
+func lendUntilClosed(ctx context.Context, raw any, lent chan<- *borrowedConn, ended <-chan error) error {
+	inner, ok := raw.(usableConn)
+	if !ok {
+		return fmt.Errorf("%w: the pool wraps its connections as %T; give a URL instead", store.ErrInvalid, raw)
+	}
+
+	returned := make(chan struct{})
+	conn := &borrowedConn{usableConn: inner, returned: returned, ended: ended}
+	settings, err := readFacts(ctx, conn, sqlLentSettings)
+	if err != nil {
+		return errors.Join(err, driver.ErrBadConn)
+	}
+	conn.lentWith = settings
+
+	lent <- conn
+	<-returned
+
+	// Restore the settings although the pool closes the connection, because the driver may keep the session in a
+	// pool of its own, as pgxpool does.
+	restoreCtx, cancel := context.WithTimeout(context.Background(), lockTimeout)
+	defer cancel()
+	names := slices.Collect(maps.Keys(settings))
+	_, _ = conn.ExecContext(restoreCtx, conn.setAsLent(false, names...), nil) // fails only if the session is lost
+	return driver.ErrBadConn
 }
 
 // usableConn is what the store uses of a connection of lib/pq or pgx.
@@ -138,10 +169,10 @@ func isValid(c usableConn) bool {
 // borrowedConn is a connection of a program's own pool.
 type borrowedConn struct {
 	usableConn
-	lentWith facts // the settings that the store changes or restores, as the program had them
-	isAtomic bool  // it has begun the transaction of [Store.Atomically]
-	returned chan<- struct{}
-	ended    <-chan error
+	lentWith facts           // the settings that the store changes or restores, as the program had them
+	isAtomic bool            // it has begun the transaction of [Store.Atomically]
+	returned chan<- struct{} // closed when the store is done with the connection
+	ended    <-chan error    // receives when the program's pool has the connection back
 }
 
 // Close implements [driver.Conn]. It gives the connection back, and waits for that unless the network is unresponsive.
@@ -165,7 +196,8 @@ func (c *borrowedConn) ResetSession(ctx context.Context) error {
 	return c.usableConn.ResetSession(ctx)
 }
 
-// setAsLent returns the statements that give settings the values that the program had. If isLocal, they last for the transaction.
+// setAsLent returns the statements that give settings the values that the program had. If isLocal, they last for the
+// transaction.
 func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
 	var statements strings.Builder
 	for _, name := range names {
@@ -192,7 +224,9 @@ func (c *borrowedConn) CheckNamedValue(arg *driver.NamedValue) error {
 
 // ExecContext implements [driver.ExecerContext].
 func (c *borrowedConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	c.isAtomic = c.isAtomic || query == sqlBegin
+	if query == sqlBegin {
+		c.isAtomic = true
+	}
 	result, err := c.usableConn.ExecContext(ctx, query, args)
 	return result, neverRepeated(err)
 }

@@ -94,10 +94,10 @@ type Store struct {
 	db        *sqlx.DB
 	idle      int // connections kept open
 	readOnly  bool
-	virtual   bool
-	wall      func() time.Time
-	refused   []Setting
-	warned    []Setting
+	virtual   bool             // the database has a virtual clock
+	wall      func() time.Time // this machine's clock
+	refused   []Setting        // the unsafe settings at Open, which Config.Unsafe let pass
+	warned    []Setting        // the settings at Open that only cost speed
 	closed    atomic.Bool
 
 	// distributed is true if Citus has spread the districts over its workers.
@@ -162,25 +162,37 @@ func (s *Store) all(ctx context.Context, dest any, statement string, args ...any
 	return s.read(ctx, statement, args, func() error { return s.db.SelectContext(ctx, dest, statement, args...) })
 }
 
-// read runs a query, and repeats it once if the connection turns out to be broken.
-func (s *Store) read(ctx context.Context, statement string, args []any, do func() error) error {
+// read runs a query, and repeats it once if the connection turns out to be broken. statement and args are those
+// that query sends. They only select the share of the pool in which it runs.
+func (s *Store) read(ctx context.Context, statement string, args []any, query func() error) error {
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return translate(s.shares.onHost(ctx, statement, firstOf(args), func() error {
-		err := retry(ctx, do)
-		isWorkerHung := s.distributed && errors.Is(err, os.ErrDeadlineExceeded) // a second attempt would hang as long
-		if err != nil && s.dropIdleIfLost(err) && !isWorkerHung {
-			err = retry(ctx, do)
+
+	err := s.shares.onHost(ctx, statement, firstOf(args), func() error {
+		err := retry(ctx, query)
+		if err == nil {
+			return nil
 		}
-		if hasState(err, "57014") { // how lib/pq reports the end of a context
-			err = cmp.Or(ctx.Err(), err)
+
+		// If a worker of Citus hangs, a second attempt would hang as long as the first.
+		wasLost := s.dropIdleIfLost(err)
+		isWorkerHung := s.distributed && errors.Is(err, os.ErrDeadlineExceeded)
+		if wasLost && !isWorkerHung {
+			err = retry(ctx, query)
+		}
+
+		// lib/pq reports the end of a context as a cancelled query, and not as the context's error.
+		if hasState(err, stateQueryCanceled) {
+			return cmp.Or(ctx.Err(), err)
 		}
 		return err
-	}))
+	})
+	return translate(err)
 }
 
-// write runs do, which changes rows. district is the id of the one that it writes, if it is one.
+// write runs do, which changes rows. district is the int64 id of the district if do writes to exactly one. With
+// any other value, the write takes no share of the pool.
 //
 // Cancelling ctx only stops the wait: once started, do runs to its end, so that one caller neither
 // aborts a batch of others nor costs a connection. do may therefore outlive the call, and must not
@@ -195,26 +207,21 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 	if err := s.checkStandby(ctx); err != nil {
 		return err
 	}
+
 	run := func() error {
 		// The server's timeouts and the read deadline bound the call. A cancellable context would
 		// cost a timer and two goroutines each time.
 		detached := context.WithoutCancel(ctx)
-		return translate(retry(ctx, func() error {
-			return s.shares.write(ctx, district, func() error {
-				unconfirmed := s.connector.unconfirmed.Load()
-				err := do(detached)
-				if err != nil {
-					s.dropIdleIfLost(err)
-				} else if s.connector.unconfirmed.Load() != unconfirmed { // perhaps another write's, but a repeat is safe
-					err = fmt.Errorf("%w: the wait for the synchronous standby was cancelled", store.ErrUnavailable)
-				}
-				return err
-			})
-		}))
+		attempt := func() error { return s.attemptWrite(detached, do) }
+		err := retry(ctx, func() error { return s.shares.write(ctx, district, attempt) })
+		return translate(err)
 	}
+
+	// A context that cannot end needs no goroutine to watch it.
 	if ctx.Done() == nil {
 		return run()
 	}
+
 	done := make(chan error, 1)
 	go func() { done <- run() }()
 	select {
@@ -225,23 +232,47 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 	}
 }
 
-// call calls an SQL function that writes, and returns its result.
-func call[T any](ctx context.Context, s *Store, statement string, args ...any) (result T, err error) {
-	var got T
-	err = s.write(ctx, firstOf(args), func(ctx context.Context) error { return s.db.GetContext(ctx, &got, statement, args...) })
-	if err != nil {
-		return result, err
+// attemptWrite runs do once. It also fails if do may have committed without the synchronous standby, because
+// a failover could then lose a write that was acknowledged.
+func (s *Store) attemptWrite(ctx context.Context, do func(context.Context) error) error {
+	unconfirmedBefore := s.connector.unconfirmed.Load()
+	if err := do(ctx); err != nil {
+		s.dropIdleIfLost(err)
+		return err
 	}
-	result = got
+
+	// All connections share the counter, so another write may have raised it. Repeating this one is safe anyway.
+	if s.connector.unconfirmed.Load() != unconfirmedBefore {
+		return fmt.Errorf("%w: the wait for the synchronous standby was cancelled", store.ErrUnavailable)
+	}
+	return nil
+}
+
+// call calls an SQL function that writes, and returns its result.
+func call[T any](ctx context.Context, s *Store, statement string, args ...any) (T, error) {
+	var result T
+	err := s.write(ctx, firstOf(args), func(ctx context.Context) error {
+		return s.db.GetContext(ctx, &result, statement, args...)
+	})
+	if err != nil {
+		// Do not read result: if ctx has ended, the write may still be running, and about to set it.
+		var zero T
+		return zero, err
+	}
 	return result, nil
 }
 
 // dropIdleIfLost reports whether err means a broken connection, and if so closes the idle ones.
 // They have probably broken too, and each would cause another error.
 func (s *Store) dropIdleIfLost(err error) bool {
-	if !isLost(err) || s.closed.Load() || s.distributed && isOfWorker(err) {
+	if !isLost(err) || s.closed.Load() {
 		return false
 	}
+	if s.distributed && isOfWorker(err) {
+		return false // the store's own connection, to the coordinator, still works
+	}
+
+	// Package sql has no call that closes idle connections, but lowering their limit does.
 	s.db.SetMaxIdleConns(-1)
 	s.db.SetMaxIdleConns(s.idle)
 	return true
@@ -252,27 +283,39 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	if len(keys) == 0 {
 		return nil, s.checkUsable(ctx)
 	}
-	if !slices.ContainsFunc(keys, func(k store.Key) bool { return k.District != keys[0].District }) {
+
+	isMixed := slices.ContainsFunc(keys, func(key store.Key) bool { return key.District != keys[0].District })
+	switch {
+	case !isMixed:
 		return s.districtRows(ctx, keys)
-	}
-	if !s.apart {
+	case s.apart:
+		return s.rowsOfEachDistrict(ctx, keys)
+	default:
 		return s.mixedRows(ctx, keys)
 	}
+}
+
+// rowsOfEachDistrict is Rows for the keys of several districts, with one query for each district.
+func (s *Store) rowsOfEachDistrict(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	byDistrict := map[string][]store.Key{}
-	for _, k := range keys {
-		byDistrict[k.District] = append(byDistrict[k.District], k)
+	for _, key := range keys {
+		byDistrict[key.District] = append(byDistrict[key.District], key)
 	}
-	found := map[string][]store.Row{}
+
+	// A district is read at its first key. Its rows come in the order of its keys, so each key takes the next one.
+	remaining := map[string][]store.Row{}
 	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		if found[k.District] == nil {
+	for i, key := range keys {
+		found := remaining[key.District]
+		if found == nil {
 			var err error
-			if found[k.District], err = s.districtRows(ctx, byDistrict[k.District]); err != nil {
+			found, err = s.districtRows(ctx, byDistrict[key.District])
+			if err != nil {
 				return nil, err
 			}
 		}
-		rows[i] = found[k.District][0]
-		found[k.District] = found[k.District][1:]
+		rows[i] = found[0]
+		remaining[key.District] = found[1:]
 	}
 	return rows, nil
 }
@@ -280,9 +323,10 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 // districtRows is Rows for the keys of one district.
 func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	ids := make([]uuid.UUID, len(keys))
-	for i, k := range keys {
-		ids[i] = k.Case
+	for i, key := range keys {
+		ids[i] = key.Case
 	}
+
 	var found []sqlstore.CaseRow
 	if err := s.all(ctx, &found, sqlRows, sqlstore.DistrictID(keys[0].District), caseArray(ids)); err != nil {
 		return nil, err
@@ -291,14 +335,18 @@ func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row
 	for i := range found {
 		byID[found[i].CaseID.UUID] = &found[i]
 	}
+
 	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		if c := byID[k.Case]; c != nil {
-			var err error
-			if rows[i], err = c.Row(k.District); err != nil {
-				return nil, err
-			}
+	for i, key := range keys {
+		stored := byID[key.Case]
+		if stored == nil {
+			continue // an unknown case gets the zero row
 		}
+		row, err := stored.Row(key.District)
+		if err != nil {
+			return nil, err
+		}
+		rows[i] = row
 	}
 	return rows, nil
 }
@@ -307,24 +355,27 @@ func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row
 func (s *Store) mixedRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	districts := array{elem: oid.T_int8}
 	cases := array{elem: oid.T_uuid}
-	for _, k := range keys {
-		districts.int(sqlstore.DistrictID(k.District))
-		cases.id(k.Case)
+	for _, key := range keys {
+		districts.int(sqlstore.DistrictID(key.District))
+		cases.id(key.Case)
 	}
+
 	var found []struct {
-		N int64 `db:"n"`
+		Ordinal int64 `db:"n"` // the place of the row's key in keys, from 1
 		sqlstore.CaseRow
 	}
 	if err := s.all(ctx, &found, sqlMixedRows, districts.bytes(), cases.bytes()); err != nil {
 		return nil, err
 	}
+
 	rows := make([]store.Row, len(keys))
 	for i := range found {
-		n := found[i].N - 1
-		var err error
-		if rows[n], err = found[i].Row(keys[n].District); err != nil {
+		index := found[i].Ordinal - 1
+		row, err := found[i].Row(keys[index].District)
+		if err != nil {
 			return nil, err
 		}
+		rows[index] = row
 	}
 	return rows, nil
 }

@@ -56,13 +56,13 @@ func (c *preparingConn) ResetSession(ctx context.Context) error {
 	return c.usableConn.ResetSession(ctx)
 }
 
-// route says what a connection leads to.
+// route says whether a connection ends at the server itself.
 type route uint8
 
 const (
 	unknownRoute route = iota
 	direct
-	indirect
+	indirect // there may be a pooler in between
 )
 
 // statement is how a connection has used a statement in the current planLife.
@@ -74,56 +74,72 @@ type statement struct {
 // QueryContext implements [driver.QueryerContext].
 func (c *preparingConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	prepared, err := c.preparedIfFrequent(ctx, query)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case prepared == nil:
+	}
+	if prepared == nil {
 		return c.usableConn.QueryContext(ctx, query, args)
 	}
 	return prepared.(driver.StmtQueryContext).QueryContext(ctx, args)
 }
 
-// preparedIfFrequent counts a use of a query, and returns its prepared statement, or nil.
-func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (_ driver.Stmt, err error) {
+// preparedIfFrequent counts a use of a query, and returns its prepared statement. It returns nil if the query is to
+// be sent as text.
+func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (driver.Stmt, error) {
 	if !c.connector.prepares || c.route == indirect || !mayPrepare(query) {
 		return nil, nil
 	}
+
+	// Start afresh from time to time, because a plan that was made for a small table may no longer suit it.
 	if now := time.Now(); now.Sub(c.since) > planLife {
 		if err := c.closeStatements(); err != nil {
 			return nil, err
 		}
 		c.since = now
 	}
-	s := c.statements[query]
-	if s == nil {
-		s = new(statement)
-		c.statements[query] = s
+
+	usage := c.statements[query]
+	if usage == nil {
+		usage = new(statement)
+		c.statements[query] = usage
 	}
-	if s.uses++; s.prepared != nil || s.uses <= prepareAfter {
-		return s.prepared, nil
+	usage.uses++
+	if usage.prepared != nil {
+		return usage.prepared, nil
 	}
+	if usage.uses <= prepareAfter {
+		return nil, nil
+	}
+
+	// Finding the route costs a round trip, so it waits until a statement is worth preparing.
 	if c.route == unknownRoute {
-		c.route, err = c.findRoute(ctx)
+		found, err := c.findRoute(ctx)
+		if err != nil {
+			return nil, err
+		}
+		c.route = found
 	}
 	if c.route != direct {
-		return nil, err
+		return nil, nil
 	}
+
 	prepared, err := c.PrepareContext(ctx, query)
 	if err != nil {
-		return s.prepared, err
+		return nil, err
 	}
-	s.prepared = prepared
-	return s.prepared, nil
+	usage.prepared = prepared
+	return prepared, nil
 }
 
-// closeStatements closes the prepared statements.
+// closeStatements closes the prepared statements, and resets the counts of all.
 func (c *preparingConn) closeStatements() error {
-	for query, s := range c.statements {
+	for query, usage := range c.statements {
 		delete(c.statements, query)
-		if s.prepared != nil {
-			if err := s.prepared.Close(); err != nil {
-				return err
-			}
+		if usage.prepared == nil {
+			continue
+		}
+		if err := usage.prepared.Close(); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -144,8 +160,18 @@ func (c *preparingConn) findRoute(ctx context.Context) (route, error) {
 
 // isAddress reports whether an IP address and a port, with a space between, are those of a TCP socket.
 func isAddress(text string, address net.Addr) bool {
-	host, port, _ := strings.Cut(text, " ")
-	told, err := netip.ParseAddrPort(net.JoinHostPort(host, port))
 	own, isTCP := address.(*net.TCPAddr)
-	return err == nil && isTCP && told.Addr().Unmap() == own.AddrPort().Addr().Unmap() && int(told.Port()) == own.Port
+	if !isTCP {
+		return false
+	}
+
+	host, port, _ := strings.Cut(text, " ")
+	reported, err := netip.ParseAddrPort(net.JoinHostPort(host, port))
+	if err != nil {
+		return false
+	}
+
+	// Either side may give an IPv4 address in its IPv6 form.
+	isSameHost := reported.Addr().Unmap() == own.AddrPort().Addr().Unmap()
+	return isSameHost && int(reported.Port()) == own.Port
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Every promotion increases PostgreSQL's timeline. An old primary that boots again accepts writes on an earlier one, and
-// using it would fork the history. So a store uses the host with the latest timeline, and never goes back.
+// Every promotion increases PostgreSQL's timeline. An old primary that boots again accepts writes on an earlier one,
+// and using it would fork the history. So a store uses the host with the latest timeline, and never goes back.
 
 // straggleTimeout is how long the other hosts may take once an acceptable one has answered.
 const straggleTimeout = 2 * time.Second
@@ -34,71 +34,88 @@ type host struct {
 
 // splitHosts returns the hosts of a complete URL. If the URL does not ask for a primary, the driver chooses among them,
 // and they count as one.
-func splitHosts(dsn string, timeout time.Duration) (hosts []host, err error) {
-	u, err := url.Parse(dsn)
+func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
+	parsed, err := url.Parse(dsn)
 	if err != nil {
 		return nil, err
 	}
-	q := u.Query()
-	names := strings.Split(q.Get("host"), ",")
-	ports := strings.Split(q.Get("port"), ",")
-	wanted := q.Get("target_session_attrs")
-	if len(names) == 1 || wanted != "read-write" && wanted != "primary" || q.Has("hostaddr") {
-		h, err := newHost(u.Host+q.Get("host"), dsn, timeout)
-		return []host{h}, err
+	params := parsed.Query()
+	names := strings.Split(params.Get("host"), ",")
+	ports := strings.Split(params.Get("port"), ",")
+
+	// With hostaddr, the driver connects to that address and not to the name, so the names cannot be split.
+	wanted := params.Get("target_session_attrs")
+	wantsPrimary := wanted == "read-write" || wanted == "primary"
+	if len(names) == 1 || !wantsPrimary || params.Has("hostaddr") {
+		only, err := newHost(parsed.Host+params.Get("host"), dsn, timeout)
+		if err != nil {
+			return nil, err
+		}
+		return []host{only}, nil
 	}
 	if len(ports) > 1 && len(ports) != len(names) {
 		return nil, fmt.Errorf("there are %d hosts, but %d ports", len(names), len(ports))
 	}
+
+	// Each host gets a URL of its own, which names no other.
+	var hosts []host
 	for i, name := range names {
-		q.Set("host", name)
-		if port := ports[i%len(ports)]; port != "" {
-			q.Set("port", port)
-			name = net.JoinHostPort(name, port)
+		params.Set("host", name)
+		port := ports[i%len(ports)] // a single port applies to all hosts
+		if port == "" {
+			params.Del("port")
 		} else {
-			q.Del("port")
+			params.Set("port", port)
+			name = net.JoinHostPort(name, port)
 		}
-		u.RawQuery = q.Encode()
-		h, err := newHost(name, u.String(), timeout)
+		parsed.RawQuery = params.Encode()
+
+		next, err := newHost(name, parsed.String(), timeout)
 		if err != nil {
 			return nil, err
 		}
-		hosts = append(hosts, h)
+		hosts = append(hosts, next)
 	}
 	return hosts, nil
 }
 
 func newHost(name, dsn string, timeout time.Duration) (host, error) {
-	c, err := pq.NewConnector(dsn)
+	connector, err := pq.NewConnector(dsn)
 	if err != nil {
 		return host{}, err
 	}
-	c.Dialer(dialer{timeout: timeout})
-	return host{name, c}, nil
+	connector.Dialer(dialer{timeout: timeout})
+	return host{name: name, connector: connector}, nil
 }
 
 // instance is one run of a server on one timeline. It is zero for a standby, and if the role may not ask.
 type instance struct {
-	system, started string
-	timeline        uint64
+	system   string // the identifier of the cluster, which a primary shares with its standbys
+	started  string // when the server's process began
+	timeline uint64
 }
 
-// connect opens a connection, and says what it leads to.
+// connect opens a connection, and returns the instance that it leads to.
 func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	conn, err := h.connector.Connect(ctx)
 	if err != nil {
 		return nil, instance{}, err
 	}
-	f, err := readFacts(ctx, conn.(driver.QueryerContext), sqlInstance)
-	if err != nil && !hasState(err, "42501") {
+
+	reported, err := readFacts(ctx, conn.(driver.QueryerContext), sqlInstance)
+	if hasState(err, stateInsufficientPrivilege) {
+		return conn, instance{}, nil
+	}
+	if err != nil {
 		_ = conn.Close()
 		return nil, instance{}, err
 	}
-	timeline, err := strconv.ParseUint(f["timeline"], 16, 32)
-	if err != nil {
+
+	timeline, err := strconv.ParseUint(reported["timeline"], 16, 32)
+	if err != nil { // a standby reports no timeline
 		return conn, instance{}, nil
 	}
-	return conn, instance{system: f["system"], started: f["started"], timeline: timeline}, nil
+	return conn, instance{system: reported["system"], started: reported["started"], timeline: timeline}, nil
 }
 
 // hostReply is what a host has said about itself.
@@ -117,12 +134,14 @@ func (r hostReply) isUnreachable() bool {
 type primary struct {
 	mu     sync.Mutex
 	latest map[string]uint64 // the latest timeline seen, by system
+
 	// host is the index of the chosen host, and instance what it was then. They are valid if isChosen is set.
 	host     int
 	instance instance
 	isChosen bool
-	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is unreachable,
-	// because writes would otherwise go to whichever of the two answers first.
+
+	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is
+	// unreachable, because writes would otherwise go to whichever of the two answers first.
 	contested uint64
 }
 
@@ -135,84 +154,109 @@ func (p *primary) chosen() (host int, _ instance, isChosen bool) {
 }
 
 // allows reports whether a connection to an instance may still be used.
-func (p *primary) allows(x instance) bool {
+func (p *primary) allows(server instance) bool {
 	_, chosen, isChosen := p.chosen()
-	return isChosen && (x == chosen || x == instance{} || chosen == instance{})
+	if !isChosen {
+		return false
+	}
+
+	// A zero instance is unknown, so it cannot be shown to differ.
+	isUnknown := server == instance{} || chosen == instance{}
+	return server == chosen || isUnknown
 }
 
-func (p *primary) isSuperseded(x instance) bool {
+// isSuperseded reports whether a later timeline of the same cluster has been seen.
+func (p *primary) isSuperseded(server instance) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return x.timeline < p.latest[x.system]
+	return server.timeline < p.latest[server.system]
 }
 
-// connect opens a connection to the chosen host. If that host has failed, restarted or changed its timeline, it chooses again.
+// connect opens a connection to the chosen host. If that host has failed, restarted or changed its timeline, it
+// chooses again.
 func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
-	if _, _, isChosen := p.chosen(); isChosen || len(hosts) == 1 {
-		conn, x, err := p.connectToChosen(ctx, hosts)
-		if err == nil || len(hosts) == 1 {
-			return conn, x, err
+	if len(hosts) == 1 {
+		return p.connectToChosen(ctx, hosts)
+	}
+
+	if _, _, isChosen := p.chosen(); isChosen {
+		conn, server, err := p.connectToChosen(ctx, hosts)
+		if err == nil {
+			return conn, server, nil
 		}
 	}
+
 	if err := p.askAll(ctx, hosts); err != nil {
 		return nil, instance{}, err
 	}
 	return p.connectToChosen(ctx, hosts)
 }
 
+// connectToChosen opens a connection to the chosen host, and fails unless it leads to the primary.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
-	i, _, _ := p.chosen()
-	conn, x, err := hosts[i].connect(ctx)
+	index, _, _ := p.chosen()
+	conn, server, err := hosts[index].connect(ctx)
 	if err != nil {
-		return nil, x, err
+		return nil, server, err
 	}
+
 	if len(hosts) == 1 {
-		err = p.choose(hosts, []hostReply{{instance: x}})
-	} else if !p.allows(x) {
-		err = fmt.Errorf("%w: %s has just changed", errNoPrimary, hosts[i].name)
+		// There is no other host to ask, so this reply decides. The host may have restarted, but it must not have
+		// gone back to an earlier timeline.
+		err = p.choose(hosts, []hostReply{{instance: server}})
+	} else if !p.allows(server) {
+		err = fmt.Errorf("%w: %s has just changed", errNoPrimary, hosts[index].name)
 	}
 	if err != nil {
 		_ = conn.Close()
-		return nil, x, err
+		return nil, server, err
 	}
-	return conn, x, nil
+	return conn, server, nil
 }
 
 // askAll asks all hosts at once, and chooses among those that answer in time.
 func (p *primary) askAll(ctx context.Context, hosts []host) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	type arrival struct {
 		host int
 		hostReply
 	}
 	arrivals := make(chan arrival, len(hosts))
 	replies := make([]hostReply, len(hosts))
-	for i, h := range hosts {
-		replies[i].err = context.DeadlineExceeded
-		go func() {
-			conn, x, err := h.connect(context.WithValue(ctx, socketKey{}, new(net.Conn)))
-			if err == nil {
-				_ = conn.Close()
-			}
-			arrivals <- arrival{i, hostReply{x, err}}
-		}()
+	for i, asked := range hosts {
+		replies[i].err = context.DeadlineExceeded // a host is unreachable until it answers
+		go func() { arrivals <- arrival{i, asked.ask(ctx)} }()
 	}
-	var enough <-chan time.Time
+
+	// The first acceptable host starts the timeout for the others, one of which may still have a later timeline.
+	var timeout <-chan time.Time
 	for range hosts {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-enough:
+		case <-timeout:
 			return p.choose(hosts, replies)
-		case a := <-arrivals:
-			replies[a.host] = a.hostReply
-			if a.err == nil && enough == nil && !p.isSuperseded(a.instance) {
-				enough = time.After(straggleTimeout)
+		case reply := <-arrivals:
+			replies[reply.host] = reply.hostReply
+			if timeout == nil && reply.err == nil && !p.isSuperseded(reply.instance) {
+				timeout = time.After(straggleTimeout)
 			}
 		}
 	}
 	return p.choose(hosts, replies)
+}
+
+// ask connects to a host only to learn its instance.
+func (h host) ask(ctx context.Context) hostReply {
+	// ctx may come from connector.Connect, whose socket this connection must not overwrite.
+	conn, server, err := h.connect(context.WithValue(ctx, socketKey{}, new(net.Conn)))
+	if err != nil {
+		return hostReply{err: err}
+	}
+	_ = conn.Close()
+	return hostReply{instance: server}
 }
 
 // choose takes the first host that has the latest timeline of its cluster. It takes none if two servers have that
@@ -221,28 +265,44 @@ func (p *primary) askAll(ctx context.Context, hosts []host) error {
 func (p *primary) choose(hosts []host, replies []hostReply) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, r := range replies {
-		p.latest[r.system] = max(p.latest[r.system], r.timeline)
+
+	for _, reply := range replies {
+		p.latest[reply.system] = max(p.latest[reply.system], reply.timeline)
 	}
+
 	best := -1
-	for i, r := range replies {
-		switch {
-		case r.err != nil || r.timeline < p.latest[r.system]:
-		case best < 0:
+	for i, reply := range replies {
+		isAcceptable := reply.err == nil && reply.timeline >= p.latest[reply.system]
+		if !isAcceptable {
+			continue
+		}
+		if best < 0 {
 			best = i
-		case r.system == replies[best].system && r.instance != replies[best].instance:
+			continue
+		}
+
+		// Two names of one server report the same instance, and are no split brain.
+		isSplitBrain := reply.system == replies[best].system && reply.instance != replies[best].instance
+		if isSplitBrain {
 			p.isChosen = false
-			p.contested = r.timeline
+			p.contested = reply.timeline
 			return p.refusal(hosts, replies)
 		}
 	}
+
 	if best < 0 {
-		p.isChosen = p.isChosen && replies[p.host].err != nil
+		if p.isChosen && replies[p.host].err == nil { // the chosen host has answered, and is superseded
+			p.isChosen = false
+		}
 		return p.refusal(hosts, replies)
 	}
-	if p.contested != 0 && p.contested == replies[best].timeline && slices.ContainsFunc(replies, hostReply.isUnreachable) {
+
+	// After a split brain, a host that cannot be reached may be the other primary.
+	isContested := p.contested != 0 && p.contested == replies[best].timeline
+	if isContested && slices.ContainsFunc(replies, hostReply.isUnreachable) {
 		return p.refusal(hosts, replies)
 	}
+
 	p.contested = 0
 	p.host = best
 	p.instance = replies[best].instance
@@ -254,13 +314,16 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 func (p *primary) refusal(hosts []host, replies []hostReply) error {
 	var timelines []string
 	var failures []error
-	for i, r := range replies {
-		if r.err != nil {
-			failures = append(failures, fmt.Errorf("%s: %w", hosts[i].name, r.err))
+	for i, reply := range replies {
+		name := hosts[i].name
+		if reply.err != nil {
+			failures = append(failures, fmt.Errorf("%s: %w", name, reply.err))
 			continue
 		}
-		timelines = append(timelines, fmt.Sprintf("%s accepts writes on timeline %d of %d", hosts[i].name, r.timeline, p.latest[r.system]))
+		latest := p.latest[reply.system]
+		timelines = append(timelines, fmt.Sprintf("%s accepts writes on timeline %d of %d", name, reply.timeline, latest))
 	}
+
 	if len(timelines) > 0 {
 		failures = append(failures, fmt.Errorf("%w: %s", errNoPrimary, strings.Join(timelines, "; ")))
 	}

@@ -18,7 +18,8 @@ import (
 
 var _ store.Server = (*Store)(nil)
 
-// server is what tells one life of a database from another.
+// server describes the running server and its database, with enough detail to detect a restart, a failover or a
+// restore.
 type server struct {
 	// system names the cluster, the database, the schema and its tables. A dump that is restored gets another.
 	system string
@@ -36,29 +37,37 @@ type server struct {
 	readsArchive bool
 }
 
-func serverOf(f facts) server {
+// serverOf decodes the result of sqlServer.
+func serverOf(reported facts) server {
 	number := func(name string) int64 {
-		n, _ := strconv.ParseInt(f[name], 10, 64) // the statement gives it in this form
+		n, _ := strconv.ParseInt(reported[name], 10, 64) // the statement gives it in this form
 		return n
 	}
 	instant := func(name string) time.Time {
-		t, _ := time.Parse(time.RFC3339Nano, f[name]) // likewise
+		t, _ := time.Parse(time.RFC3339Nano, reported[name]) // likewise
 		return t
 	}
-	v := server{
-		system: f["system"] + "/" + f["tables"], tables: number("tables"), timeline: f["timeline"],
-		started: instant("started"), now: instant("now"), standbys: number("standbys"),
-		readsArchive: f["restore_command"] == "true",
+
+	decoded := server{
+		system:          reported["system"] + "/" + reported["tables"],
+		tables:          number("tables"),
+		timeline:        reported["timeline"],
+		started:         instant("started"),
+		now:             instant("now"),
+		standbys:        number("standbys"),
+		waitsForStandby: reported["synchronous_standby_names"] != "",
+		readsArchive:    reported["restore_command"] == "true",
 	}
-	if v.waitsForStandby = f["synchronous_standby_names"] != ""; v.waitsForStandby {
+	if decoded.waitsForStandby {
 		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
-		v.synchronous = max(number("synchronous"), min(v.standbys, 1))
+		decoded.synchronous = max(number("synchronous"), min(decoded.standbys, 1))
 	}
-	return v
+	return decoded
 }
 
-// life changes whenever the server is restarted or replaced.
-func (v server) life() string { return fmt.Sprint(v.system, v.timeline, v.started.UnixMicro()) }
+// incarnation identifies one run of the server with one database. It changes whenever the server is restarted or
+// replaced.
+func (v server) incarnation() string { return fmt.Sprint(v.system, v.timeline, v.started.UnixMicro()) }
 
 // recordedServer is the server on which the database was last known to be whole.
 type recordedServer struct {
@@ -67,22 +76,33 @@ type recordedServer struct {
 	At       time.Time `db:"at"`
 }
 
-// rewind says what it means that a database, which was recorded to be on r, is now on v.
+// rewind says whether a database that was recorded to be on r, and is now on current, may have been rolled back.
 //
 // Every new timeline counts. The record on a standby is as stale as the rest of it, so it cannot show that
 // nothing was missed.
-//
-// A recovery from a base backup begins a timeline as a promotion does. But its server started after the record was
-// written, and either reads an archive or started long after. A standby that looks the same is taken for such a copy,
-// which is the safer mistake.
-func (r recordedServer) rewind(v server) store.Rewind {
-	if r.At.IsZero() || r.System == v.system && r.Timeline == v.timeline {
+func (r recordedServer) rewind(current server) store.Rewind {
+	wasNeverRecorded := r.At.IsZero()
+	if wasNeverRecorded || r.matches(current) {
 		return store.Rewind{}
 	}
+
+	// A recovery from a base backup begins a timeline as a promotion does. But its server started after the record
+	// was written, and either reads an archive or started long after. A standby that looks the same is taken for such
+	// a copy, which is the safer mistake.
+	isOtherDatabase := r.System != current.system
+	isFromArchive := current.readsArchive && current.started.After(r.At)
+	startedLongAfter := current.started.Sub(r.At) > maxStandbyDowntime
+
 	return store.Rewind{
-		Occasion: fmt.Sprintf("%s/%s/%d", v.system, v.timeline, r.At.UnixMicro()), Since: r.At.UTC(),
-		IsCopy: r.System != v.system || v.readsArchive && v.started.After(r.At) || v.started.Sub(r.At) > maxStandbyDowntime,
+		Occasion: fmt.Sprintf("%s/%s/%d", current.system, current.timeline, r.At.UnixMicro()),
+		IsCopy:   isOtherDatabase || isFromArchive || startedLongAfter,
+		Since:    r.At.UTC(),
 	}
+}
+
+// matches reports whether a server has the recorded database, on the recorded timeline.
+func (r recordedServer) matches(current server) bool {
+	return r.System == current.system && r.Timeline == current.timeline
 }
 
 const (
@@ -92,74 +112,83 @@ const (
 	maxStandbyDowntime = time.Hour
 )
 
-// gate keeps the store closed from when it finds a new life of its server until the nodes are ready
-// for it. Calls fail instead of waiting, because what they would write was decided in the old one.
+// gate keeps the store closed from when it finds a new incarnation of its server until the nodes are ready
+// for it. Calls fail instead of waiting, because what they would write was decided under the old one.
 type gate struct {
 	isClosed atomic.Bool
-	tables   atomic.Int64 // those of life, or 0 if no node uses the store
+	tables   atomic.Int64 // server.tables of the incarnation, or 0 if no node uses the store
 
-	mu       sync.Mutex
-	life     string // the one that the nodes are ready for
-	handlers []store.Reconnect
+	mu          sync.Mutex
+	incarnation string            // the one that the nodes are ready for
+	handlers    []store.Reconnect // those of OnReconnect
 }
 
 var errReconnecting = fmt.Errorf("%w: the server has been restarted or replaced", store.ErrUnavailable)
 
 // OnReconnect implements [store.Server].
-func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
+func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error {
 	if s.readOnly {
 		return nil
 	}
-	v, err := s.readServer(ctx)
+
+	// The database may have been rolled back before this node started.
+	current, err := s.readServer(ctx)
 	if err != nil {
 		return err
 	}
-	err = s.reconcile(ctx, v, func(r store.Rewind) error {
-		if r.Occasion == "" {
+	err = s.reconcile(ctx, current, func(rewind store.Rewind) error {
+		if rewind.Occasion == "" {
 			return nil
 		}
-		return f(ctx, s, r)
+		return handler(ctx, s, rewind)
 	})
 	if err != nil {
 		return err
 	}
+
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
-	s.gate.life = v.life()
-	s.gate.handlers = append(slices.Clip(s.gate.handlers), f)
-	s.gate.tables.Store(v.tables)
+	s.gate.incarnation = current.incarnation()
+	s.gate.handlers = append(slices.Clip(s.gate.handlers), handler)
+	s.gate.tables.Store(current.tables)
 	return nil
 }
 
 // CheckServer implements [store.Server].
 func (s *Store) CheckServer(ctx context.Context) error {
-	v, err := s.readServer(ctx)
+	current, err := s.readServer(ctx)
 	if err != nil {
 		return err
 	}
-	if err := s.admit(ctx, v); err != nil {
+	if err := s.admit(ctx, current); err != nil {
 		return err
 	}
 	if s.readOnly {
 		return nil
 	}
-	return s.reconcile(ctx, v, func(r store.Rewind) error {
-		if r.Occasion == "" {
+
+	return s.reconcile(ctx, current, func(rewind store.Rewind) error {
+		if rewind.Occasion == "" {
 			return nil
 		}
-		return s.reconnect(ctx, v) // the rows of an earlier time were put under the running server
+		// admit saw no change of server, so the rows of an earlier time were put under the running one.
+		return s.reconnect(ctx, current)
 	})
 }
 
 // Item implements [store.Items]. Tokens and sessions are items, so it returns none from tables that
 // were restored under a node, until the node has begun its epochs.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
-	known := s.gate.tables.Load()
+	knownTables := s.gate.tables.Load()
 	item, err := s.readItem(ctx, kind, district, name)
-	if err == nil && known != 0 && item.Tables != known {
+	if err != nil {
+		return nil, err
+	}
+
+	if knownTables != 0 && item.Tables != knownTables {
 		return nil, s.replaced(ctx)
 	}
-	return item.Value, err
+	return item.Value, nil
 }
 
 // itemRow is the value of an item, and the result of sqlTables after it was read.
@@ -173,10 +202,13 @@ func (s *Store) readItem(ctx context.Context, kind, district, name string) (item
 		err = s.get(ctx, &item, sqlItemAndTables, sqlstore.DistrictID(district), kind, name)
 		return item, err
 	}
-	if item.Value, err = s.Reader.Item(ctx, kind, district, name); err != nil {
+
+	// The item lies on a worker, whose tables have other OIDs. So a second statement asks the coordinator.
+	item.Value, err = s.Reader.Item(ctx, kind, district, name)
+	if err != nil {
 		return item, err
 	}
-	err = s.get(ctx, &item.Tables, sqlTables) // a worker has other tables
+	err = s.get(ctx, &item.Tables, sqlTables)
 	return item, err
 }
 
@@ -199,62 +231,76 @@ func (s *Store) replaced(ctx context.Context) error {
 
 func (s *Store) readServer(ctx context.Context) (server, error) {
 	var rows []struct{ Name, Value string }
-	err := s.all(ctx, &rows, sqlServer)
-	f := facts{}
-	for _, r := range rows {
-		f[r.Name] = r.Value
+	if err := s.all(ctx, &rows, sqlServer); err != nil {
+		return server{}, err
 	}
-	return serverOf(f), err
+
+	reported := facts{}
+	for _, row := range rows {
+		reported[row.Name] = row.Value
+	}
+	return serverOf(reported), nil
 }
 
 // admitConnection is admit for a new connection.
 func (s *Store) admitConnection(ctx context.Context, conn driver.QueryerContext) error {
-	f, err := readFacts(ctx, conn, sqlServer)
+	reported, err := readFacts(ctx, conn, sqlServer)
 	if err != nil {
 		return err
 	}
-	return s.admit(ctx, serverOf(f))
+	return s.admit(ctx, serverOf(reported))
 }
 
-// admit returns nil if the nodes are ready for a server. Otherwise it makes them so, and fails.
-func (s *Store) admit(ctx context.Context, v server) error {
+// admit returns nil if the nodes are ready for a server. Otherwise it prepares them, and still fails, because the
+// call that found the server was decided under the previous one.
+func (s *Store) admit(ctx context.Context, current server) error {
 	s.gate.mu.Lock()
-	isReady := len(s.gate.handlers) == 0 || s.gate.life == v.life()
+	isReady := len(s.gate.handlers) == 0 || s.gate.incarnation == current.incarnation()
 	s.gate.mu.Unlock()
+
 	if isReady {
 		return nil
 	}
-	return errors.Join(errReconnecting, s.reconnect(ctx, v))
+	return errors.Join(errReconnecting, s.reconnect(ctx, current))
 }
 
-// reconnect closes the gate and calls the handlers, with connections of their own.
-func (s *Store) reconnect(ctx context.Context, v server) error {
-	if s.gate.isClosed.Swap(true) {
+// reconnect prepares the nodes for a server by calling their handlers, while the gate is closed. If a handler fails,
+// the gate keeps the old incarnation, so that the next check of the server tries again.
+func (s *Store) reconnect(ctx context.Context, current server) error {
+	wasClosed := s.gate.isClosed.Swap(true)
+	if wasClosed { // another call is doing the work
 		return errReconnecting
 	}
 	defer s.gate.isClosed.Store(false)
+
 	s.gate.mu.Lock()
 	handlers := s.gate.handlers
 	s.gate.mu.Unlock()
-	ctx = context.WithoutCancel(ctx) // it is done for all callers
+
+	// The work is done for all callers, so this one may not cancel it.
+	ctx = context.WithoutCancel(ctx)
+
+	// This store refuses every call now, so the handlers need another.
 	side, err := s.reopen(ctx, sideConns)
 	if err != nil {
 		return err
 	}
 	defer side.Close()
-	err = side.reconcile(ctx, v, func(r store.Rewind) (err error) {
-		for _, f := range handlers {
-			err = errors.Join(err, f(ctx, side, r))
+
+	err = side.reconcile(ctx, current, func(rewind store.Rewind) (err error) {
+		for _, handler := range handlers {
+			err = errors.Join(err, handler(ctx, side, rewind))
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
+
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
-	s.gate.life = v.life()
-	s.gate.tables.Store(v.tables)
+	s.gate.incarnation = current.incarnation()
+	s.gate.tables.Store(current.tables)
 	return nil
 }
 
@@ -263,33 +309,40 @@ const sideConns = 4
 
 // reopen opens the same database with another pool.
 func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
-	c := s.config
-	c.Mode = Existing
-	c.Virtual = false
-	c.Conns = conns
-	return Open(ctx, c)
+	config := s.config
+	config.Mode = Existing
+	config.Virtual = false
+	config.Conns = conns
+	return Open(ctx, config)
 }
 
 // reconcile compares a server with the record, has handle deal with the result, and then renews the record.
-func (s *Store) reconcile(ctx context.Context, v server, handle func(store.Rewind) error) error {
-	var r recordedServer
-	if err := s.get(ctx, &r, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {
+func (s *Store) reconcile(ctx context.Context, current server, handle func(store.Rewind) error) error {
+	var recorded recordedServer // stays zero if no server has been recorded yet
+	if err := s.get(ctx, &recorded, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	if err := handle(r.rewind(v)); err != nil {
+
+	// Renewing the record erases the sign of a rollback, so the rollback must be handled first.
+	if err := handle(recorded.rewind(current)); err != nil {
 		return err
 	}
-	if r.System == v.system && r.Timeline == v.timeline && v.now.Sub(r.At) < recordInterval {
+
+	isRecent := current.now.Sub(recorded.At) < recordInterval
+	if recorded.matches(current) && isRecent {
 		return nil
 	}
-	_, err := call[bool](ctx, s, sqlRecordServer, v.system, v.timeline)
+	_, err := call[bool](ctx, s, sqlRecordServer, current.system, current.timeline)
 	return err
 }
 
 // CheckStandbys returns a warning if standbys are connected and none is synchronous.
 func (s *Store) CheckStandbys(ctx context.Context) ([]Setting, error) {
-	v, err := s.readServer(ctx)
-	return v.checkStandbys(), err
+	current, err := s.readServer(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return current.checkStandbys(), nil
 }
 
 func (v server) checkStandbys() []Setting {
@@ -297,7 +350,9 @@ func (v server) checkStandbys() []Setting {
 		return nil
 	}
 	return []Setting{{
-		Name: "synchronous_standby_names", Value: "''", Wanted: "'*'",
-		Why: i18n.T("no standby is synchronous, so a failover can lose acknowledged commits"),
+		Name:   "synchronous_standby_names",
+		Value:  "''",
+		Wanted: "'*'",
+		Why:    i18n.T("no standby is synchronous, so a failover can lose acknowledged commits"),
 	}}
 }

@@ -50,22 +50,30 @@ func (e *SettingsError) Text() i18n.Text {
 // facts are the results of sqlFacts or sqlServer, by name.
 type facts map[string]string
 
-// readFacts reads the facts of a statement on a driver connection.
-func readFacts(ctx context.Context, c driver.QueryerContext, statement string) (facts, error) {
-	rows, err := c.QueryContext(ctx, statement, nil)
+// readFacts runs a statement that selects names and values on a driver's connection. It leaves out a value that is
+// NULL.
+func readFacts(ctx context.Context, conn driver.QueryerContext, statement string) (facts, error) {
+	rows, err := conn.QueryContext(ctx, statement, nil)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	f := facts{}
-	for row := make([]driver.Value, 2); ; {
-		if err := rows.Next(row); err == io.EOF {
-			return f, nil
-		} else if err != nil {
+
+	found := facts{}
+	row := make([]driver.Value, 2)
+	for {
+		err := rows.Next(row)
+		if err == io.EOF {
+			return found, nil
+		}
+		if err != nil {
 			return nil, err
 		}
-		if row[1] != nil {
-			f[fmt.Sprintf("%s", row[0])] = fmt.Sprintf("%s", row[1])
+
+		// A driver gives text as a string or as a []byte, and %s takes both.
+		if value := row[1]; value != nil {
+			name := fmt.Sprintf("%s", row[0])
+			found[name] = fmt.Sprintf("%s", value)
 		}
 	}
 }
@@ -79,20 +87,35 @@ type rule struct {
 }
 
 func equals(wanted string) func(string, facts) bool {
-	return func(v string, _ facts) bool { return v == wanted }
+	return func(value string, _ facts) bool { return value == wanted }
 }
 
 func noneOf(bad ...string) func(string, facts) bool {
-	return func(v string, _ facts) bool { return !slices.Contains(bad, v) }
+	return func(value string, _ facts) bool { return !slices.Contains(bad, value) }
 }
 
 func integer(fits func(int64) bool) func(string, facts) bool {
-	return func(v string, _ facts) bool {
+	return func(value string, _ facts) bool {
 		var n int64
-		_, err := fmt.Sscan(v, &n)
-		return err == nil && fits(n)
+		if _, err := fmt.Sscan(value, &n); err != nil {
+			return false
+		}
+		return fits(n)
 	}
 }
+
+// isDurableCommit judges synchronous_commit. The value local does not wait for a standby, so it is enough only if
+// none is meant to be synchronous.
+func isDurableCommit(value string, all facts) bool {
+	if value == "local" {
+		return all["synchronous_standby_names"] == ""
+	}
+	return value != "off"
+}
+
+func isZeroUnlessCitus(value string, all facts) bool { return value == "0" || all["citus"] == "true" }
+
+func isTrueIfCitus(value string, all facts) bool { return value == "true" || all["citus"] != "true" }
 
 var rules = []rule{
 	{name: "server_version_num", wanted: "150000", ok: integer(func(n int64) bool { return n >= 150000 }),
@@ -103,9 +126,8 @@ var rules = []rule{
 		why: i18n.T("a power cut would lose acknowledged commits")},
 	{name: "full_page_writes", wanted: "on", ok: equals("on"),
 		why: i18n.T("a power cut could tear a page")},
-	{name: "synchronous_commit", wanted: "on", ok: func(v string, f facts) bool {
-		return v != "off" && (v != "local" || f["synchronous_standby_names"] == "")
-	}, why: i18n.T("a commit would be acknowledged before it is on disk")},
+	{name: "synchronous_commit", wanted: "on", ok: isDurableCommit,
+		why: i18n.T("a commit would be acknowledged before it is on disk")},
 	{name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
 		why: i18n.T("a role or database overrides it")},
 	{name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
@@ -118,9 +140,9 @@ var rules = []rule{
 		why: i18n.T("all times are stored in UTC")},
 	{name: "server_encoding", wanted: "UTF8", ok: equals("UTF8"),
 		why: i18n.T("Vietnamese names need UTF8")},
-	{name: "max_prepared_transactions", wanted: "0", ok: func(v string, f facts) bool { return v == "0" || f["citus"] == "true" },
+	{name: "max_prepared_transactions", wanted: "0", ok: isZeroUnlessCitus,
 		why: i18n.T("a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server")},
-	{name: "login of the role", wanted: "true", ok: func(v string, f facts) bool { return v == "true" || f["citus"] != "true" },
+	{name: "login of the role", wanted: "true", ok: isTrueIfCitus,
 		why: i18n.T("Citus connects to its workers as this role; run alter role motcua_app login")},
 	{name: "autovacuum", wanted: "on", ok: equals("on"),
 		why: i18n.T("tables would grow without limit")},
@@ -165,31 +187,41 @@ const (
 // maxSkew is the most by which the clocks of node and server may differ.
 const maxSkew = 2 * time.Second
 
-// evaluate returns the violations of the rules, and of maxSkew.
+// evaluate returns the violations of the rules, and of maxSkew. now is the time of this machine.
 func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
-	for _, r := range rules {
-		if v := f[r.name]; !r.ok(v, f) {
-			s := Setting{Name: r.name, Value: v, Wanted: r.wanted, Why: r.why}
-			if r.warn {
-				warned = append(warned, s)
-			} else {
-				refused = append(refused, s)
-			}
+	for _, rule := range rules {
+		value := f[rule.name]
+		if rule.ok(value, f) {
+			continue
+		}
+
+		violation := Setting{Name: rule.name, Value: value, Wanted: rule.wanted, Why: rule.why}
+		if rule.warn {
+			warned = append(warned, violation)
+		} else {
+			refused = append(refused, violation)
 		}
 	}
-	if server, ok := f.clock(); !ok || now.Sub(server).Abs() > maxSkew {
-		refused = append(refused, Setting{Name: "clock_timestamp()", Value: server.UTC().Format(time.RFC3339Nano),
+
+	serverNow, ok := f.clock()
+	if !ok || now.Sub(serverNow).Abs() > maxSkew {
+		refused = append(refused, Setting{
+			Name:   "clock_timestamp()",
+			Value:  serverNow.UTC().Format(time.RFC3339Nano),
 			Wanted: now.UTC().Format(time.RFC3339Nano) + " ± " + maxSkew.String(),
-			Why:    i18n.T("the clocks of this machine and the server differ")})
+			Why:    i18n.T("the clocks of this machine and the server differ"),
+		})
 	}
 	return refused, warned
 }
 
-// clock returns the server's time at which the facts were read.
+// clock returns the server's time at which the facts were read, or the start of 1970 and false if they lack it.
 func (f facts) clock() (at time.Time, ok bool) {
-	var us int64
-	_, err := fmt.Sscan(f["clock"], &us)
-	return time.UnixMicro(us), err == nil
+	var micros int64
+	if _, err := fmt.Sscan(f["clock"], &micros); err != nil {
+		return time.UnixMicro(0), false
+	}
+	return time.UnixMicro(micros), true
 }
 
 // How long a snapshot may block vacuum before it causes a warning, and an alarm.
@@ -200,11 +232,11 @@ const (
 
 // vacuumBlocker is a row of health_v1: something that keeps dead rows from being removed.
 type vacuumBlocker struct {
-	What  string           `db:"o_what"`
-	Since sqlstore.Instant `db:"o_since"`
-	Holds string           `db:"o_holds"`
-	Now   time.Time        `db:"o_now"`
-	Seen  bool             `db:"o_seen"`
+	What  string           `db:"o_what"`  // "" in one extra row, which is there even if nothing blocks
+	Since sqlstore.Instant `db:"o_since"` // NULL for a replication slot or a standby
+	Holds string           `db:"o_holds"` // the transaction that a slot or a standby holds
+	Now   time.Time        `db:"o_now"`   // the server's clock
+	Seen  bool             `db:"o_seen"`  // the schema's owner can see the sessions of other users
 }
 
 // Health lists whatever has kept dead rows from being removed for a minute or more, with Alarm from
@@ -214,48 +246,61 @@ type vacuumBlocker struct {
 // Slots and standbys have no start time. They are timed from the first call of Health that saw them
 // at the same transaction, so call it periodically. Commits never call it.
 func (s *Store) Health(ctx context.Context) ([]Setting, error) {
-	var rows []vacuumBlocker
-	if err := s.all(ctx, &rows, sqlHealth); err != nil {
+	var blockers []vacuumBlocker
+	if err := s.all(ctx, &blockers, sqlHealth); err != nil {
 		return nil, err
 	}
 	ofWorkers, err := s.workerBlockers(ctx)
 	if err != nil {
 		return nil, err
 	}
+	blockers = append(blockers, ofWorkers...)
+
 	s.blockersMu.Lock()
 	defer s.blockersMu.Unlock()
-	var found []Setting
-	found, s.blockersSeen = evaluateBlockers(append(rows, ofWorkers...), s.blockersSeen)
+	found, stillSeen := evaluateBlockers(blockers, s.blockersSeen)
+	s.blockersSeen = stillSeen
 	return found, nil
 }
 
 // evaluateBlockers returns the blockers that are old enough to report. firstSeen holds the start
 // times of those that have none of their own; the second result replaces it for the next call.
-func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]Setting, map[string]time.Time) {
+func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) ([]Setting, map[string]time.Time) {
 	var found []Setting
 	stillSeen := map[string]time.Time{}
-	for _, h := range rows {
-		if h.What == "" {
-			if !h.Seen {
+	for _, blocker := range blockers {
+		// The extra row only tells whether the list can be complete.
+		if blocker.What == "" {
+			if !blocker.Seen {
 				found = append(found, Setting{
-					Name: "pg_read_all_stats", Value: "false", Wanted: "true",
-					Why: i18n.T("the schema owner cannot see other users' old snapshots"),
+					Name:   "pg_read_all_stats",
+					Value:  "false",
+					Wanted: "true",
+					Why:    i18n.T("the schema owner cannot see other users' old snapshots"),
 				})
 			}
 			continue
 		}
-		since := h.Since.Time
-		if !h.Since.NotNull {
-			key := h.What + " at " + h.Holds
-			if since = firstSeen[key]; since.IsZero() {
-				since = h.Now
+
+		// The key names the transaction, so a slot or a standby that makes progress is timed anew.
+		since := blocker.Since.Time
+		if !blocker.Since.NotNull {
+			key := blocker.What + " at " + blocker.Holds
+			since = firstSeen[key]
+			if since.IsZero() {
+				since = blocker.Now
 			}
 			stillSeen[key] = since
 		}
-		if held := h.Now.Sub(since); held >= warnAfter {
+
+		if held := blocker.Now.Sub(since); held >= warnAfter {
 			found = append(found, Setting{
-				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter, held: held,
-				Why: i18n.T("it holds an old snapshot, so dead rows cannot be removed; terminate it"),
+				Name:   blocker.What,
+				Value:  held.Truncate(time.Second).String(),
+				Wanted: "< " + warnAfter.String(),
+				Why:    i18n.T("it holds an old snapshot, so dead rows cannot be removed; terminate it"),
+				Alarm:  held >= alarmAfter,
+				held:   held,
 			})
 		}
 	}

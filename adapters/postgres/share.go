@@ -26,13 +26,14 @@ const (
 //
 //   - a district has two connections for its writes;
 //   - all districts whose last write gave up on a lock have a quarter of the pool together;
-//   - the writes of all districts leave about an eighth of the pool to reads, because an unreachable standby stops them all;
+//   - the writes of all districts leave about an eighth of the pool to reads, because an unreachable standby stops
+//     them all;
 //   - the transactions that run a program's function have half of the pool;
 //   - on Citus each worker has an equal part, and so have the statements that ask all workers.
 //
 // The zero value limits nothing. It is safe for concurrent use.
 type shares struct {
-	pool      int
+	pool      int                       // the size of the pool
 	placement atomic.Pointer[placement] // nil unless the districts are spread
 
 	mu   sync.Mutex
@@ -42,7 +43,7 @@ type shares struct {
 // placement says on which workers the districts were when the directory was last read.
 type placement struct {
 	hosts map[int64]string // by district
-	share int
+	share int              // the size of each worker's share
 }
 
 // shareKey names a share.
@@ -66,7 +67,7 @@ const (
 // share is a semaphore. It exists only while it is held, waited for or locked.
 type share struct {
 	slots    chan struct{}
-	users    int
+	users    int         // how many hold a slot or wait for one; guarded by shares.mu
 	isLocked atomic.Bool // the district's last write gave up on a lock
 }
 
@@ -80,73 +81,105 @@ type districtIDs struct {
 func (d districtIDs) Value() (driver.Value, error) { return d.encoded.Value() }
 
 // place records the directory of a Citus cluster.
-func (s *shares) place(all []store.Listing) {
-	p := &placement{hosts: make(map[int64]string, len(all))}
+func (s *shares) place(directory []store.Listing) {
+	hosts := make(map[int64]string, len(directory))
 	workers := map[string]bool{}
-	for _, l := range all {
-		p.hosts[sqlstore.DistrictID(l.Name)] = l.Host
-		workers[l.Host] = true
+	for _, listing := range directory {
+		hosts[sqlstore.DistrictID(listing.Name)] = listing.Host
+		workers[listing.Host] = true
 	}
-	p.share = max(minHostShare, s.pool/(len(workers)+1))
-	s.placement.Store(p)
+
+	parts := len(workers) + 1 // one more for the statements that ask all workers
+	s.placement.Store(&placement{hosts: hosts, share: max(minHostShare, s.pool/parts)})
 }
 
-// take waits for a slot of a share, and returns the function that gives it back.
-func (s *shares) take(ctx context.Context, k shareKey, size int) (_ *share, release func(), err error) {
-	s.mu.Lock()
-	sh := s.used[k]
-	if sh == nil {
-		if sh = (&share{slots: make(chan struct{}, max(1, size))}); s.used == nil {
-			s.used = map[shareKey]*share{}
-		}
-		s.used[k] = sh
-	}
-	sh.users++
-	s.mu.Unlock()
-	leave := func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if sh.users--; sh.users == 0 && !sh.isLocked.Load() {
-			delete(s.used, k)
-		}
-	}
-	select {
-	case sh.slots <- struct{}{}:
-	default:
-		select {
-		case sh.slots <- struct{}{}:
-		case <-ctx.Done():
-			err = ctx.Err()
-		case <-time.After(statementTimeout):
-			err = fmt.Errorf("%w: earlier statements for this district or its worker have not returned", store.ErrUnavailable)
-		}
-	}
-	if err != nil {
-		leave()
+// take waits for a slot of a share, and returns the function that gives it back. size is the number of slots, if the
+// share does not exist yet.
+func (s *shares) take(ctx context.Context, key shareKey, size int) (_ *share, release func(), err error) {
+	taken := s.addUser(key, size)
+	if err := taken.awaitSlot(ctx); err != nil {
+		s.removeUser(key, taken)
 		return nil, nil, err
 	}
-	return sh, func() { <-sh.slots; leave() }, nil
+
+	release = func() {
+		<-taken.slots
+		s.removeUser(key, taken)
+	}
+	return taken, release, nil
+}
+
+// addUser returns a share, which it creates if necessary. The share exists at least until removeUser is called.
+func (s *shares) addUser(key shareKey, size int) *share {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if s.used == nil {
+		s.used = map[shareKey]*share{}
+	}
+	found := s.used[key]
+	if found == nil {
+		found = &share{slots: make(chan struct{}, max(1, size))}
+		s.used[key] = found
+	}
+	found.users++
+	return found
+}
+
+// removeUser deletes a share with its last user. That of a locked district stays, so that its next write knows.
+func (s *shares) removeUser(key shareKey, used *share) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	used.users--
+	if used.users == 0 && !used.isLocked.Load() {
+		delete(s.used, key)
+	}
+}
+
+// awaitSlot occupies a slot. It fails if none becomes free within statementTimeout, or before ctx ends.
+func (s *share) awaitSlot(ctx context.Context) error {
+	// A free slot is taken without the cost of a timer.
+	select {
+	case s.slots <- struct{}{}:
+		return nil
+	default:
+	}
+
+	select {
+	case s.slots <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(statementTimeout):
+		return fmt.Errorf("%w: earlier statements for this district or its worker have not returned", store.ErrUnavailable)
+	}
 }
 
 // onHost runs a statement within the share of the worker that it asks, if any. first is its first
-// parameter, or nil.
+// parameter, or nil. That parameter is the district wherever a statement has one.
 func (s *shares) onHost(ctx context.Context, statement string, first any, run func() error) error {
-	p := s.placement.Load()
-	if p == nil {
+	placed := s.placement.Load()
+	if placed == nil {
 		return run()
 	}
-	k := shareKey{kind: ofHost}
+
+	var key shareKey
 	switch first := first.(type) {
 	case int64:
-		k.host = p.hosts[first]
+		key = shareKey{kind: ofHost, host: placed.hosts[first]}
 	case districtIDs:
-		k.host = p.hosts[first.first]
+		key = shareKey{kind: ofHost, host: placed.hosts[first.first]}
 	default:
-		if k.kind = ofAllHosts; statement == sqlHosts || !strings.Contains(statement, "district") { // the coordinator answers it
+		// A statement that reads the tables of districts without naming a district goes to every worker.
+		staysOnCoordinator := statement == sqlHosts || !strings.Contains(statement, "district")
+		if staysOnCoordinator {
 			return run()
 		}
+		key = shareKey{kind: ofAllHosts}
 	}
-	_, release, err := s.take(ctx, k, p.share)
+
+	_, release, err := s.take(ctx, key, placed.share)
 	if err != nil {
 		return err
 	}
@@ -162,17 +195,20 @@ func firstOf(args []any) any {
 	return args[0]
 }
 
-// write makes one attempt at a write within its shares. district is an id if it concerns one.
+// write makes one attempt at a write within its shares. A write takes none unless district is the id of a district.
 func (s *shares) write(ctx context.Context, district any, run func() error) error {
 	id, isDistrict := district.(int64)
 	if !isDistrict || s.pool == 0 {
 		return run()
 	}
+
 	writers, release, err := s.take(ctx, shareKey{kind: ofWriters, district: id}, maxWriters)
 	if err != nil {
 		return err
 	}
 	defer release()
+
+	// This write will probably wait for the lock too, and many such districts must not fill the pool.
 	if writers.isLocked.Load() {
 		_, release, err := s.take(ctx, shareKey{kind: ofLocked}, s.pool/4)
 		if err != nil {
@@ -180,14 +216,17 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		}
 		defer release()
 	}
+
 	return s.onHost(ctx, "", id, func() error {
-		_, release, err := s.take(ctx, shareKey{kind: ofAllWriters}, s.pool-(s.pool+4)/8)
+		leftToReads := (s.pool + 4) / 8 // an eighth, rounded
+		_, release, err := s.take(ctx, shareKey{kind: ofAllWriters}, s.pool-leftToReads)
 		if err != nil {
 			return err
 		}
 		defer release()
+
 		err = run()
-		writers.isLocked.Store(hasState(err, "55P03"))
+		writers.isLocked.Store(hasState(err, stateLockNotAvailable))
 		return err
 	})
 }

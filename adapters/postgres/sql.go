@@ -52,8 +52,8 @@ const (
 	// SET would quote a list, such as the search path, as one name.
 	sqlSetAsLent       = `select pg_catalog.set_config('%s', %s, %t);`
 	sqlCreatesInSchema = `select coalesce(current_schema() = 'motcua', false)`
-	// A program's deferred constraints are checked before the district is locked, because they may wait for other locks.
-	// The parameters restore the settings of the session, in case the program has changed them without LOCAL.
+	// A program's deferred constraints are checked before the district is locked, because they may wait for other
+	// locks. The parameters restore the settings of the session, in case the program has changed them without LOCAL.
 	sqlAfterProgram = `set constraints all immediate; %s %s; set timezone = 'UTC'; set local role motcua_app`
 
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
@@ -253,7 +253,8 @@ const (
 	sqlWorkerHealth = `select json_agg(h) from (` + sqlHealth + `) h (what, since, holds, now, seen)`
 )
 
-// sqlInstance gives the facts of an [instance]. It needs no schema, because it precedes everything else on a connection.
+// sqlInstance gives the facts of an [instance]. It needs no schema, because it precedes everything else on a
+// connection.
 const sqlInstance = `values ('system', (pg_control_system()).system_identifier::text),
 	('timeline', case when pg_is_in_recovery() then '' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end),
 	('started', to_json(pg_postmaster_start_time()) #>> '{}')`

@@ -23,105 +23,139 @@ const (
 )
 
 // Append implements [store.Registers].
-func (s *Store) Append(ctx context.Context, name string, expect int64, records []store.RegisterRecord) error {
-	if err := store.CheckRegister(name, expect, records); err != nil {
+func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+	if err := store.CheckRegister(district, expect, records); err != nil {
 		return err
 	}
-	at := array{elem: oid.T_timestamptz}
-	kind := array{elem: oid.T_text}
-	hash := array{elem: oid.T_bytea}
-	bytes := array{elem: oid.T_bytea}
+	id := sqlstore.DistrictID(district)
+
+	times := array{elem: oid.T_timestamptz}
+	kinds := array{elem: oid.T_text}
+	hashes := array{elem: oid.T_bytea}
+	bodies := array{elem: oid.T_bytea}
 	for i := range records {
-		r := &records[i]
-		at.instant(r.At)
-		kind.text(r.Kind)
-		hash.blob(r.Hash[:])
-		bytes.blob(r.Bytes)
+		record := &records[i]
+		times.instant(record.At)
+		kinds.text(record.Kind)
+		hashes.blob(record.Hash[:])
+		bodies.blob(record.Bytes)
 	}
-	if s.distributed && expect == 0 { // first, so that no district is ever missing from the directory
-		if _, err := call[string](ctx, s, sqlEnlist, sqlstore.DistrictID(name), name); err != nil {
+
+	// On Citus, listing a new district is a write of its own. It comes first, so that no district is ever missing
+	// from the directory.
+	isNewDistrict := expect == 0
+	if s.distributed && isNewDistrict {
+		if _, err := call[string](ctx, s, sqlEnlist, id, district); err != nil {
 			return err
 		}
 	}
-	answer, err := call[[]byte](ctx, s, sqlAppend, sqlstore.DistrictID(name), name, expect, at.bytes(), kind.bytes(), hash.bytes(), bytes.bytes())
+
+	answer, err := call[[]byte](ctx, s, sqlAppend, id, district, expect,
+		times.bytes(), kinds.bytes(), hashes.bytes(), bodies.bytes())
 	if err != nil {
 		return err
 	}
+	return appendError(answer, district, expect)
+}
+
+// appendError converts the result of append_v1, which is a JSON object. It returns nil if the records were appended.
+func appendError(answer []byte, district string, expect int64) error {
 	var result struct {
 		Kind int
-		Size int64
-		At   time.Time
+		Size int64     // with resultConflict, where the register ends
+		At   time.Time // with resultPast, the time that a record must not precede
 	}
-	switch err := json.Unmarshal(answer, &result); {
-	case err != nil:
-		return fmt.Errorf("%w: the register of %q answered %s: %w", store.ErrCorrupt, name, answer, err)
-	case result.Kind == resultConflict:
-		return fmt.Errorf("register of %q is at %d, not %d: %w", name, result.Size, expect, store.ErrConflict)
-	case result.Kind == resultPast:
-		return &store.PastError{District: name, NotBefore: result.At.UTC()}
-	case result.Kind == resultUnknown:
-		return fmt.Errorf("%w: the id of district %q collides with that of another district", store.ErrInvalid, name)
+	if err := json.Unmarshal(answer, &result); err != nil {
+		return fmt.Errorf("%w: the register of %q answered %s: %w", store.ErrCorrupt, district, answer, err)
+	}
+
+	switch result.Kind {
+	case resultConflict:
+		return fmt.Errorf("register of %q is at %d, not %d: %w", district, result.Size, expect, store.ErrConflict)
+	case resultPast:
+		return &store.PastError{District: district, NotBefore: result.At.UTC()}
+	case resultUnknown:
+		return fmt.Errorf("%w: the id of district %q collides with that of another district", store.ErrInvalid, district)
 	}
 	return nil
 }
 
 // SetCursor implements [store.Cursors].
-func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int64) error {
-	if err := store.CheckCursor(name, reader, from, to); err != nil {
+func (s *Store) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
+	if err := store.CheckCursor(district, reader, from, to); err != nil {
 		return err
 	}
-	result, err := call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(name), reader, from, to)
-	return cursorError(result, err, name, reader, from)
+
+	result, err := call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), reader, from, to)
+	if err != nil {
+		return err
+	}
+	return cursorError(result, district, reader, from)
 }
 
-// cursorError converts the result of a function that moves a cursor.
-func cursorError(result int, err error, name, reader string, from int64) error {
-	switch {
-	case err != nil:
-		return err
-	case result == resultUnknown:
-		return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
-	case result != resultDone:
-		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)
+// cursorError converts the result of a function that moves a cursor. It returns nil if the function succeeded.
+func cursorError(result int, district, reader string, from int64) error {
+	switch result {
+	case resultDone:
+		return nil
+	case resultUnknown:
+		return fmt.Errorf("district %q: %w", district, store.ErrNotFound)
+	default:
+		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, district, from, store.ErrConflict)
 	}
-	return nil
 }
 
 // PutItems implements [store.Items]. Old values leave the files as described at Erase.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
-	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
+	if err := store.CheckItems(district, items); err != nil {
 		return err
 	}
-	kind := array{elem: oid.T_text}
-	name := array{elem: oid.T_text}
-	value := array{elem: oid.T_bytea}
-	for _, n := range items {
-		kind.text(n.Kind)
-		name.text(n.Name)
-		if len(n.Value) == 0 {
-			value.null()
+	if len(items) == 0 {
+		return nil
+	}
+
+	kinds := array{elem: oid.T_text}
+	names := array{elem: oid.T_text}
+	values := array{elem: oid.T_bytea}
+	for _, item := range items {
+		kinds.text(item.Kind)
+		names.text(item.Name)
+		if len(item.Value) == 0 {
+			values.null() // deletes the item
 		} else {
-			value.blob(n.Value)
+			values.blob(item.Value)
 		}
 	}
-	_, err := call[string](ctx, s, sqlPutItems, sqlstore.DistrictID(district), district, kind.bytes(), name.bytes(), value.bytes())
+
+	id := sqlstore.DistrictID(district)
+	_, err := call[string](ctx, s, sqlPutItems, id, district, kinds.bytes(), names.bytes(), values.bytes())
 	return err
 }
 
 // PutDefinitions implements [store.Definitions].
-func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	if err := store.CheckDefinitions(ds); err != nil || len(ds) == 0 {
+func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
+	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
 	}
-	a := [5]array{{elem: oid.T_text}, {elem: oid.T_text}, {elem: oid.T_bytea}, {elem: oid.T_bytea}, {elem: oid.T_bytea}}
-	for _, d := range ds {
-		a[0].text(d.Procedure)
-		a[1].text(d.Version)
-		a[2].blob(sqlstore.HexBytes(d.RulesHash))
-		a[3].blob(sqlstore.HexBytes(d.TextsHash))
-		a[4].blob(d.Source)
+	if len(definitions) == 0 {
+		return nil
 	}
-	stored, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
+
+	procedures := array{elem: oid.T_text}
+	versions := array{elem: oid.T_text}
+	rulesHashes := array{elem: oid.T_bytea}
+	textsHashes := array{elem: oid.T_bytea}
+	sources := array{elem: oid.T_bytea}
+	for _, definition := range definitions {
+		procedures.text(definition.Procedure)
+		versions.text(definition.Version)
+		rulesHashes.blob(sqlstore.HexBytes(definition.RulesHash))
+		textsHashes.blob(sqlstore.HexBytes(definition.TextsHash))
+		sources.blob(definition.Source)
+	}
+
+	stored, err := call[bool](ctx, s, sqlDefine,
+		procedures.bytes(), versions.bytes(), rulesHashes.bytes(), textsHashes.bytes(), sources.bytes())
 	if err != nil {
 		return err
 	}
@@ -136,11 +170,14 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 	if err := store.CheckLease(owner, life); err != nil {
 		return 0, err
 	}
+
 	fence, err = call[int64](ctx, s, sqlLease, sqlstore.DistrictID(name), owner, life.Microseconds())
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, err
-	case fence == 0:
+	}
+
+	switch {
+	case fence == 0: // another owner holds the lease
 		return 0, fmt.Errorf("district %q: %w", name, store.ErrFenced)
 	case fence < 0:
 		return 0, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
@@ -149,77 +186,107 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 }
 
 // summariesStatement implements [sqlstore.Dialect.Summaries].
-func summariesStatement(q *store.SummaryQuery) string {
-	switch {
-	case !sqlstore.OnlyOpen(q):
+func summariesStatement(query *store.SummaryQuery) string {
+	if !sqlstore.OnlyOpen(query) {
 		return sqlstore.SQLSummaries
-	case q.Order == store.ByDue: // the partial index summary_due has this order
+	}
+
+	// The partial index summary_due has the open cases in this order. The statement must repeat its condition.
+	if query.Order == store.ByDue {
 		return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary where outcome = '' and", 1)
 	}
-	return sqlOpenCasesFirst + strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
+
+	// In any other order, read from the district's open cases, which the prefix selects under the name summary.
+	fromOpenCases := strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
+	return sqlOpenCasesFirst + fromOpenCases
 }
 
 // Summarise implements [store.Summaries].
-func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int64, rows []store.Summary) error {
-	if err := store.CheckSummaries(name, reader, from, to, rows); err != nil {
+func (s *Store) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+	if err := store.CheckSummaries(district, reader, from, to, rows); err != nil {
 		return err
 	}
-	a := make([]array, 18)
-	for i, elem := range []oid.Oid{
-		oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text,
-		oid.T_text, oid.T_text, oid.T_text, oid.T_timestamptz, oid.T_timestamptz,
-		oid.T_timestamptz, oid.T_bool, oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
-	} {
-		a[i] = array{elem: elem, sizeHint: typicalElement * len(rows)}
+
+	columns := make([]array, len(summaryTypes))
+	for i, elem := range summaryTypes {
+		columns[i] = array{elem: elem, sizeHint: typicalElement * len(rows)}
 	}
 	for i := range rows {
-		r := &rows[i]
-		a[0].id(r.Case)
-		a[1].int(r.Seq)
-		a[2].int(r.Edition)
-		a[3].instant(sqlstore.OrNever(r.RefreshAt))
-		for k, text := range []string{r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month} {
-			a[4+k].text(text)
-		}
-		a[10].instant(sqlstore.OrNever(r.Due))
-		a[11].instant(r.Late)
-		a[12].instant(r.Settled)
-		a[13].bool(r.SettledLate)
-		a[14].text(r.Found)
-		a[15].instant(r.Opened)
-		a[16].instant(r.Changed)
-		a[17].text(r.AwaitsAnswerFrom)
+		putSummary(columns, &rows[i])
 	}
-	args := []any{sqlstore.DistrictID(name), reader, from, to}
-	for i := range a {
-		args = append(args, a[i].bytes())
+
+	args := []any{sqlstore.DistrictID(district), reader, from, to}
+	for i := range columns {
+		args = append(args, columns[i].bytes())
 	}
-	moved, err := call[int](ctx, s, sqlSummarise, args...)
-	return cursorError(moved, err, name, reader, from)
+	result, err := call[int](ctx, s, sqlSummarise, args...)
+	if err != nil {
+		return err
+	}
+	return cursorError(result, district, reader, from)
+}
+
+// summaryTypes are the element types of the arrays that summarise_v1 takes, with a line for each paragraph of
+// putSummary.
+var summaryTypes = [...]oid.Oid{
+	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
+	oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text,
+	oid.T_timestamptz, oid.T_timestamptz, oid.T_timestamptz, oid.T_bool,
+	oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
+}
+
+// putSummary appends one element for a summary to each column.
+func putSummary(columns []array, summary *store.Summary) {
+	columns[0].id(summary.Case)
+	columns[1].int(summary.Seq)
+	columns[2].int(summary.Edition)
+	columns[3].instant(sqlstore.OrNever(summary.RefreshAt))
+
+	columns[4].text(summary.Procedure)
+	columns[5].text(summary.State)
+	columns[6].text(summary.Outcome)
+	columns[7].text(summary.Unit)
+	columns[8].text(summary.Officer)
+	columns[9].text(summary.Month)
+
+	columns[10].instant(sqlstore.OrNever(summary.Due))
+	columns[11].instant(summary.Late)
+	columns[12].instant(summary.Settled)
+	columns[13].bool(summary.SettledLate)
+
+	columns[14].text(summary.Found)
+	columns[15].instant(summary.Opened)
+	columns[16].instant(summary.Changed)
+	columns[17].text(summary.AwaitsAnswerFrom)
 }
 
 // Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave
 // the table at its next vacuum, and the write-ahead log, its archive and backups when those expire.
-func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
+func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	list := array{elem: oid.T_text}
-	for _, field := range names {
-		list.text(field)
+	for _, name := range names {
+		list.text(name)
 	}
-	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(name), id, list.bytes())
+	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, list.bytes())
 }
 
 // SetSecret implements [store.PrivateValues].
-func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
+func (s *Store) SetSecret(ctx context.Context, district string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
-	switch result, err := call[int](ctx, s, sqlSetSecret, sqlstore.DistrictID(name), secret); {
-	case err != nil:
+
+	result, err := call[int](ctx, s, sqlSetSecret, sqlstore.DistrictID(district), secret)
+	if err != nil {
 		return err
-	case result == resultUnknown:
-		return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
-	case result != resultDone:
-		return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 	}
-	return nil
+
+	switch result {
+	case resultDone:
+		return nil
+	case resultUnknown:
+		return fmt.Errorf("district %q: %w", district, store.ErrNotFound)
+	default:
+		return fmt.Errorf("district %q has entries: %w", district, store.ErrConflict)
+	}
 }
