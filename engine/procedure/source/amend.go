@@ -12,9 +12,11 @@ import (
 // HasCodeOf reports whether two procedures share a national code at one level. A procedure without a level counts as a
 // commune's. A province's suffix to a code, as in "1.000001.H05", is ignored.
 func (h Heading) HasCodeOf(other Heading) bool {
-	if h.Code == "" || other.Code == "" || cmp.Or(h.Level, "commune") != cmp.Or(other.Level, "commune") {
+	isSameLevel := cmp.Or(h.Level, "commune") == cmp.Or(other.Level, "commune")
+	if h.Code == "" || other.Code == "" || !isSameLevel {
 		return false
 	}
+
 	for a := range strings.SplitSeq(h.Code, ", ") {
 		for b := range strings.SplitSeq(other.Code, ", ") {
 			if strings.HasPrefix(a+".", b+".") || strings.HasPrefix(b+".", a+".") {
@@ -36,55 +38,98 @@ type Amendment struct {
 	Kept []i18n.Text
 }
 
-// Amend makes a draft, which a table has become, into the given version of a published file. Only what a table states
-// is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
-// do the time of a row that states none, the owner of a row whose key written is unchanged, and a total, time or duty
-// of which the table still says what its [TotalComment] or [RowComment] says. A row keeps the name of the step that it
-// continues, and a new row never gets the name of a dropped one. The deciding step stays too, unless its row is gone or
-// the draft's deciding row is new.
+// Amend makes a draft, which a table has become, into the given version of a published file. Only what a table
+// states is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else
+// stays, and so do the time of a row that states none, the owner of a row whose key written is unchanged, and a
+// total, time or duty of which the table still says what its [TotalComment] or [RowComment] says. A row keeps the
+// name of the step that it continues, and a new row never gets the name of a dropped one. The deciding step stays
+// too, unless its row is gone or the draft's deciding row is new.
 //
 // Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
 // opening are kept. If either file cannot be read, the draft is returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
-	r, root := parseYAML("", published)
+	publishedReader, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
-	if root == nil || table == nil || !fitsTable(table) || table.get("within") == nil {
+	isTable := table != nil && fitsTable(table) && table.get("within") != nil
+	if root == nil || !isTable {
 		return Amendment{File: draft, IsChanged: true}
 	}
-	var a Amendment
-	notes, before := commentsOf(root, r.lines), root.inline()
-	if !fitsTable(root) {
+
+	var result Amendment
+	notes := commentsOf(root, publishedReader.lines)
+	before := root.inline()
+	if !fitsTable(root) { // the long form
 		root = keepOpening(root)
 		notes = commentsOf(table, draftReader.lines)
-		a.Lost = append(a.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
+		result.Lost = append(result.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
-	isRestated := a.amendTotal(root, table.get("within"), notes)
+
+	isRestated := result.amendTotal(root, table.get("within"), notes)
+	amendHeading(root, table)
+	result.amendSteps(root, table.get("steps"), notes)
+
+	// Compare now, because a new version and new legal sources alone do not count as a change.
+	result.IsChanged = isRestated || root.inline() != before
+
+	amendRoles(root, table)
+	putAmount(root, "version", strconv.Itoa(version))
+	amendLegal(root, table)
+	result.File = []byte(notes.file(root))
+	return result
+}
+
+// amendHeading gives a file the code, level, title and template of a table, where the table states others.
+func amendHeading(root, table *node) {
 	for _, key := range []string{"code", "level", "title", "follows"} {
-		isKept := key == "code" && root.get(key) != nil && !slices.ContainsFunc(table.get(key).texts(), func(code string) bool { return !strings.Contains(root.get(key).String(), code) })
-		if value := table.get(key); value != nil && !isKept && !says(value.String(), wording(root.get(key))) {
-			root.put(key, value)
+		stated := table.get(key)
+		present := root.get(key)
+		if stated == nil || cellShows(stated.String(), bothLanguages(present)) {
+			continue
+		}
+
+		// The file may have more codes than the table, or a province's suffix.
+		if key == "code" && present != nil && containsCodes(present.String(), stated.texts()) {
+			continue
+		}
+		root.put(key, stated)
+	}
+}
+
+// containsCodes reports whether each of the codes occurs in text.
+func containsCodes(text string, codes []string) bool {
+	for _, code := range codes {
+		if !strings.Contains(text, code) {
+			return false
 		}
 	}
-	a.amendSteps(root, table.get("steps"), notes)
-	a.IsChanged = isRestated || root.inline() != before
+	return true
+}
+
+// amendRoles copies the table's declarations of those roles and bodies that the file's steps use and the file lacks.
+func amendRoles(root, table *node) {
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
-	for _, p := range table.get("roles").entries() {
-		if !roles.hasKey(p.key.text) && slices.Contains(ownersOf(root.get("steps")), p.key.text) {
-			roles.put(p.key.text, p.value)
+	for _, role := range table.get("roles").entries() {
+		name := role.key.text
+		if !roles.hasKey(name) && slices.Contains(ownersOf(root.get("steps")), name) {
+			roles.put(name, role.value)
 		}
 	}
 	root.putMap("roles", roles)
+}
 
-	putAmount(root, "version", strconv.Itoa(version))
-	legal, old := table.get("legal"), root.get("legal")
-	for _, p := range old.entries() {
-		if key := p.key.text; key != "decision" && key != "from" && key != "to" && key != "unverified" && (key != "basis" || !slices.Equal(p.value.texts(), []string{UnnamedDecision})) {
-			legal.put(key, p.value)
+// amendLegal gives a file the legal sources of a table. The decision, its dates and what is unverified come only from
+// the table. For the other keys the file's values win, unless its basis is only [UnnamedDecision].
+func amendLegal(root, table *node) {
+	legal := table.get("legal")
+	for _, old := range root.get("legal").entries() {
+		key := old.key.text
+		isFromTable := key == "decision" || key == "from" || key == "to" || key == "unverified"
+		isPlaceholder := key == "basis" && slices.Equal(old.value.texts(), []string{UnnamedDecision})
+		if !isFromTable && !isPlaceholder {
+			legal.put(key, old.value)
 		}
 	}
 	root.put("legal", legal)
-	a.File = []byte(notes.file(root))
-	return a
 }
 
 // TotalComment begins the line above the total of an imported table, which repeats what the table says. So a later
@@ -100,15 +145,18 @@ const TotalComment = "# Tổng thời gian theo phụ lục: "
 const RowComment = "# Theo phụ lục: "
 
 // restate replaces the text of the comment above a key that has a prefix, and returns its former text or "".
-func (c comments) restate(key *node, prefix, text string) (stated string) {
-	c.above[key] = append(slices.DeleteFunc(c.above[key], func(line string) bool {
-		rest, isFound := strings.CutPrefix(line, prefix)
-		if isFound {
-			stated = rest
+func (c comments) restate(key *node, prefix, text string) (former string) {
+	var others []string
+	for _, line := range c.above[key] {
+		if rest, ok := strings.CutPrefix(line, prefix); ok {
+			former = rest
+		} else {
+			others = append(others, line)
 		}
-		return isFound
-	}), prefix+text)
-	return stated
+	}
+
+	c.above[key] = append(others, prefix+text)
+	return former
 }
 
 // amendTotal gives a file the total of a table, unless the table said the same before. It reports whether the table has
@@ -116,18 +164,21 @@ func (c comments) restate(key *node, prefix, text string) (stated string) {
 func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bool) {
 	old := root.get("within")
 	if old == nil {
-		root.put("within", total)
+		root.put("within", total) // the comment needs a key to stand above
 	}
-	key := root.pairs[slices.IndexFunc(root.pairs, func(p pair) bool { return p.key.text == "within" })].key
-	stated := notes.restate(key, TotalComment, total.String())
+
+	key := root.pairs[root.indexOf("within")].key
+	statedBefore := notes.restate(key, TotalComment, total.String())
+	tableIsUnchanged := isSameLimit(statedBefore, total.String())
+
 	switch {
-	case isSameLimit(old.String(), total.String()):
-	case isSameLimit(stated, total.String()):
+	case isSameLimit(old.String(), total.String()): // nothing to amend
+	case tableIsUnchanged: // so the file was corrected by hand
 		a.Kept = append(a.Kept, i18n.T("the total (%s)", old.String()))
 	default:
 		root.put("within", total)
 	}
-	return stated != "" && !isSameLimit(stated, total.String())
+	return statedBefore != "" && !tableIsUnchanged
 }
 
 // UnnamedDecision stands in the legal basis of an imported table until its decision is named.
@@ -138,21 +189,28 @@ const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 // keepOpening returns the keys of a long file that a short one can take over.
 func keepOpening(long *node) *node {
 	short := &node{kind: mapNode}
-	for _, key := range []string{"language", "procedure", "version", "code", "level", "title", "sector", "legal", "fee", "confidential"} {
+	sharedKeys := []string{
+		"language", "procedure", "version", "code", "level", "title", "sector", "legal", "fee", "confidential",
+	}
+	for _, key := range sharedKeys {
 		short.put(key, long.get(key))
 	}
+
+	// Keep the documents and fields that the opening needs, except those that a parent case supplies.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
 		for _, need := range long.get("open").get("needs").texts() {
 			name := strings.TrimSuffix(need, "?")
-			if value := long.get(section).get(name); value != nil && value.get("from_parent") == nil {
-				kept.put(name, value)
+			declaration := long.get(section).get(name)
+			if declaration != nil && declaration.get("from_parent") == nil {
+				kept.put(name, declaration)
 				needs = append(needs, need)
 			}
 		}
 		short.putMap(section, kept)
 	}
+
 	short.putList("needs", needs, true)
 	return short
 }
@@ -162,167 +220,243 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps := &node{kind: mapNode}
 	continued := alignRows(old.pairs, table.pairs)
-	owners := ownersOf(old)
-	names := map[string]string{} // of the table's rows in the file
+	formerOwners := ownersOf(old) // amendStep changes the old steps in place
+	isTaken := func(name string) bool { return old.hasKey(name) || table.hasKey(name) || steps.hasKey(name) }
+
+	stepNames := map[string]string{} // for each row of the table, its name in the file
 	for i, row := range table.pairs {
-		step, name := row, row.key.text
+		name := row.key.text
+		step := row
 		if j := continued[i]; j >= 0 {
 			step = old.pairs[j]
 		} else if name != collectState && (old.hasKey(name) || steps.hasKey(name)) {
-			step.key = &node{text: freeName(name, 2, func(n ...string) bool { return old.hasKey(n[0]) || table.hasKey(n[0]) || steps.hasKey(n[0]) })}
+			// A new row must not take the name of an old step, because versions are compared by name.
+			step.key = &node{text: freeName(name, 2, isTaken)}
 		}
-		names[name] = step.key.text
-		within := row.value.get("within")
-		duty := wording(row.value.get("duty")).VI
-		statedTime, statedDuty, isStated := strings.Cut(notes.restate(step.key, RowComment, tidy(within.String()+" | "+duty)), "|")
-		keepsTime := isStated && isSameLimit(strings.TrimSpace(statedTime), within.String())
-		if shared, isShared := strings.CutPrefix(within.String(), "as "); isShared {
-			within = textOf("as " + names[shared])
-		}
-		switch present := step.value.get("within").String(); {
-		case within == nil || isSameLimit(within.String(), present):
-		case keepsTime:
-			a.Kept = append(a.Kept, i18n.T("the time of the step «%s» (%s)", duty, cmp.Or(present, "–")))
-		default:
-			step.value.put("within", within)
-		}
-		switch {
-		case isSameText(step.value, row.value, "duty"):
-		case isStated && i18n.Fold(statedDuty) == i18n.Fold(duty):
-			a.Kept = append(a.Kept, i18n.T("the duty «%v»", wording(step.value.get("duty"))))
-		default:
-			step.value.put("title", row.value.get("title"))
-			step.value.put("duty", row.value.get("duty"))
-		}
-		if !isSameText(step.value, row.value, "written") {
-			for _, key := range []string{"owner", "written", "waits_for"} {
-				step.value.put(key, row.value.get(key))
-			}
-		}
+		stepNames[name] = step.key.text
+
+		a.amendStep(step, row.value, stepNames, notes)
 		steps.pairs = append(steps.pairs, step)
 	}
 	amendDecision(steps, table, continued)
+
 	var dropped []pair
-	for _, p := range old.pairs {
-		var keys []string
-		isDropped := !steps.hasKey(p.key.text)
-		for _, key := range []string{"needs", "not_by", "back_to"} {
-			if value := p.value.get(key); value != nil && isDropped {
-				keys = append(keys, key+": "+value.String())
-			}
+	for _, step := range old.pairs {
+		if steps.hasKey(step.key.text) {
+			continue
 		}
-		for _, other := range steps.pairs {
-			if isDropped && slices.Contains(other.value.get("not_by").texts(), cmp.Or(p.value.get("event").String(), p.key.text)) {
-				keys = append(keys, other.key.text+".not_by")
-			}
-		}
-		if isImported := slices.ContainsFunc(old.pairs, func(o pair) bool { return o.value.hasKey("written") }); isDropped && isImported && !p.value.hasKey("written") {
-			a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", wording(p.value.get("duty"))))
-		}
-		if keys != nil {
-			a.Lost = append(a.Lost, i18n.T("at the step «%v»: %s", wording(p.value.get("duty")), strings.Join(keys, "; ")))
-		}
-		if isDropped {
-			dropped = append(dropped, p)
-			dropNeeds(root, steps, p.value.get("needs").texts())
-		}
+
+		a.reportDropped(step, old, steps)
+		dropNeeds(root, steps, step.value.get("needs").texts())
+		dropped = append(dropped, step)
 	}
+
 	dropReferences(steps, dropped)
-	dropUnusedRoles(root, owners, steps)
+	dropUnusedRoles(root, formerOwners, steps)
 	root.put("steps", steps)
 }
+
+// amendStep gives a step the time, duty and owner of a row. If the step differs although the row says what it said at
+// the last import, somebody has corrected the step by hand, and the correction stays. stepNames maps the names of the
+// rows so far to those of their steps.
+func (a *Amendment) amendStep(step pair, row *node, stepNames map[string]string, notes comments) {
+	within := row.get("within")
+	duty := bothLanguages(row.get("duty")).VI
+	lastImport := notes.restate(step.key, RowComment, tidy(within.String()+" | "+duty))
+	lastTime, lastDuty, wasImported := strings.Cut(lastImport, "|")
+	timeIsUnchanged := wasImported && isSameLimit(strings.TrimSpace(lastTime), within.String())
+	dutyIsUnchanged := wasImported && i18n.Fold(lastDuty) == i18n.Fold(duty)
+
+	if sharedRow, isShared := strings.CutPrefix(within.String(), "as "); isShared {
+		within = textOf("as " + stepNames[sharedRow])
+	}
+
+	presentTime := step.value.get("within").String()
+	switch {
+	case within == nil || isSameLimit(within.String(), presentTime): // nothing to amend
+	case timeIsUnchanged:
+		a.Kept = append(a.Kept, i18n.T("the time of the step «%s» (%s)", duty, cmp.Or(presentTime, "–")))
+	default:
+		step.value.put("within", within)
+	}
+
+	switch {
+	case isSameText(step.value, row, "duty"): // nothing to amend
+	case dutyIsUnchanged:
+		a.Kept = append(a.Kept, i18n.T("the duty «%v»", bothLanguages(step.value.get("duty"))))
+	default:
+		step.value.put("title", row.get("title"))
+		step.value.put("duty", row.get("duty"))
+	}
+
+	// The owner, too, changes only if the table has other words for who acts.
+	if !isSameText(step.value, row, "written") {
+		for _, key := range []string{"owner", "written", "waits_for"} {
+			step.value.put(key, row.get(key))
+		}
+	}
+}
+
+// reportDropped adds to a.Lost what is lost with a step that no row continues. old and steps are the steps of the
+// file before and after the amendment.
+func (a *Amendment) reportDropped(dropped pair, old, steps *node) {
+	duty := bothLanguages(dropped.value.get("duty"))
+
+	// Imported steps have the key written, so one without it among them was added by hand.
+	fileWasImported := slices.ContainsFunc(old.pairs, func(p pair) bool { return p.value.hasKey("written") })
+	if fileWasImported && !dropped.value.hasKey("written") {
+		a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", duty))
+	}
+
+	var rules []string
+	for _, key := range []string{"needs", "not_by", "back_to"} {
+		if value := dropped.value.get(key); value != nil {
+			rules = append(rules, key+": "+value.String())
+		}
+	}
+	for _, other := range steps.pairs {
+		if slices.Contains(other.value.get("not_by").texts(), eventOfStep(dropped)) {
+			rules = append(rules, other.key.text+".not_by")
+		}
+	}
+
+	if rules != nil {
+		a.Lost = append(a.Lost, i18n.T("at the step «%v»: %s", duty, strings.Join(rules, "; ")))
+	}
+}
+
+// eventOfStep returns the key event of a step, or else the step's name.
+func eventOfStep(step pair) string { return cmp.Or(step.value.get("event").String(), step.key.text) }
 
 // amendDecision keeps the deciding step of a file, which somebody may have corrected. It takes the table's instead if
 // the file is left without one, or if that row is new. continued is the result of [alignRows].
 func amendDecision(steps, table *node, continued []int) {
-	decides := func(p pair) bool { return p.value.get("decides").String() == "true" }
+	decides := func(p pair) bool { return p.value.isTrue("decides") }
 	proposed := slices.IndexFunc(table.pairs, decides)
-	if proposed < 0 || continued[proposed] >= 0 && slices.ContainsFunc(steps.pairs, decides) {
+	if proposed < 0 {
 		return
 	}
+
+	isNewRow := continued[proposed] < 0
+	if !isNewRow && slices.ContainsFunc(steps.pairs, decides) {
+		return
+	}
+
+	// Read the mark first: a new step shares its node with its row, which the loop clears too.
 	mark := table.pairs[proposed].value.get("decides")
-	for _, p := range steps.pairs {
-		p.value.put("decides", nil)
+	for _, step := range steps.pairs {
+		step.value.put("decides", nil)
 	}
 	steps.pairs[proposed].value.put("decides", mark)
 }
 
 // isSameText compares a key of two rows, ignoring case, accents and punctuation.
 func isSameText(a, b *node, key string) bool {
-	return i18n.Fold(wording(a.get(key)).VI) == i18n.Fold(wording(b.get(key)).VI)
+	return i18n.Fold(bothLanguages(a.get(key)).VI) == i18n.Fold(bothLanguages(b.get(key)).VI)
 }
 
 // isSameLimit reports whether two texts are one limit, such as "02 ngày" and "2 ngày".
 func isSameLimit(a, b string) bool {
-	x, isLimit := parseLimit(a)
-	y, _ := parseLimit(b)
-	return a == b || isLimit && x == y
+	if a == b {
+		return true
+	}
+
+	limitA, isLimit := parseLimit(a)
+	limitB, _ := parseLimit(b)
+	return isLimit && limitA == limitB
 }
 
 // dropNeeds removes the documents and fields that only a dropped step needed, because the opening would inherit them.
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")
-		isNeeded := func(p pair) bool {
-			return slices.Contains(p.value.get("needs").texts(), name) || slices.Contains(p.value.get("needs").texts(), name+"?")
+		stepNeedsIt := func(step pair) bool { return listsNeed(step.value, name) }
+		if listsNeed(root, name) || slices.ContainsFunc(steps.pairs, stepNeedsIt) {
+			continue
 		}
+
 		for _, section := range []string{"documents", "data"} {
-			if m := root.get(section); m != nil && !isNeeded(pair{value: root}) && !slices.ContainsFunc(steps.pairs, isNeeded) {
-				m.put(name, nil)
-				root.putMap(section, m)
+			if declarations := root.get(section); declarations != nil {
+				declarations.put(name, nil)
+				root.putMap(section, declarations)
 			}
 		}
 	}
+}
+
+// listsNeed reports whether the key needs of a map has a name, as required or as optional.
+func listsNeed(n *node, name string) bool {
+	needs := n.get("needs").texts()
+	return slices.Contains(needs, name) || slices.Contains(needs, name+"?")
 }
 
 // alignRows returns, for each new row, the index of the old row that it continues, or -1. It keeps the order of the
 // rows, and finds the alignment with the most rows that are unchanged, then with the most that keep their duty or their
 // role.
 func alignRows(old, rows []pair) []int {
-	likeness := func(a, b pair) int {
-		duty := isSameText(a.value, b.value, "duty")
-		role := isSameText(a.value, b.value, "owner") || a.value.get("written") != nil && isSameText(a.value, b.value, "written")
-		switch {
-		case (a.key.text == collectState) != (b.key.text == collectState):
-			return 0
-		case duty && role, a.key.text == collectState:
-			return 10000 + int(oneIf(a.value.get("within").String() == b.value.get("within").String()))
-		case duty:
-			return 1000
-		case role:
-			return 100 + sharedWords(a.value.get("duty").String(), b.value.get("duty").String())
-		}
-		return 0
-	}
-	best := make([][]int, len(old)+1) // the score of old[j:] and rows[i:]
+	// This is a longest common subsequence with weights. best[j][i] is the best score of old[j:] and rows[i:].
+	best := make([][]int, len(old)+1)
 	best[len(old)] = make([]int, len(rows)+1)
 	for j := range slices.Backward(old) {
 		best[j] = make([]int, len(rows)+1)
 		for i := range slices.Backward(rows) {
-			best[j][i] = max(best[j+1][i], best[j][i+1], best[j+1][i+1]+likeness(old[j], rows[i]))
+			best[j][i] = max(best[j+1][i], best[j][i+1], best[j+1][i+1]+rowLikeness(old[j], rows[i]))
 		}
 	}
+
+	// Retrace the choices that gave the best score.
 	continued := slices.Repeat([]int{-1}, len(rows))
-	for i, j := 0, 0; i < len(rows) && j < len(old); {
-		switch n := likeness(old[j], rows[i]); {
-		case n > 0 && best[j][i] == best[j+1][i+1]+n:
-			continued[i], i, j = j, i+1, j+1
-		case best[j][i] == best[j+1][i]:
+	var i, j int
+	for i < len(rows) && j < len(old) {
+		likeness := rowLikeness(old[j], rows[i])
+		switch {
+		case likeness > 0 && best[j][i] == best[j+1][i+1]+likeness:
+			continued[i] = j
+			i++
 			j++
-		default:
+		case best[j][i] == best[j+1][i]: // the old row is dropped
+			j++
+		default: // the row is new
 			i++
 		}
 	}
 	return continued
 }
 
-// sharedWords counts the words of a that b has too, up to 50.
-func sharedWords(a, b string) (n int) {
-	others := strings.Fields(strings.ToLower(b))
-	for word := range strings.FieldsSeq(strings.ToLower(a)) {
-		n += int(oneIf(slices.Contains(others, word)))
+// rowLikeness scores how well row continues old. It is 0 if it cannot.
+func rowLikeness(old, row pair) int {
+	isHandOver := old.key.text == collectState
+	if isHandOver != (row.key.text == collectState) { // only the hand-over continues the hand-over
+		return 0
 	}
-	return min(n, 50)
+
+	sameDuty := isSameText(old.value, row.value, "duty")
+	sameWritten := old.value.get("written") != nil && isSameText(old.value, row.value, "written")
+	sameRole := sameWritten || isSameText(old.value, row.value, "owner")
+
+	// Among matches of one kind, prefer a row with the same time, or with more words in common.
+	switch {
+	case isHandOver, sameDuty && sameRole:
+		sameTime := old.value.get("within").String() == row.value.get("within").String()
+		return 10000 + int(oneIf(sameTime))
+	case sameDuty:
+		return 1000
+	case sameRole:
+		return 100 + sharedWords(old.value.get("duty").String(), row.value.get("duty").String())
+	}
+	return 0
+}
+
+// sharedWords counts the words of a that b has too, up to 50.
+func sharedWords(a, b string) int {
+	others := strings.Fields(strings.ToLower(b))
+	count := 0
+	for word := range strings.FieldsSeq(strings.ToLower(a)) {
+		if slices.Contains(others, word) {
+			count++
+		}
+	}
+	return min(count, 50)
 }
 
 func oneIf(b bool) int64 {

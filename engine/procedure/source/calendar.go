@@ -33,36 +33,44 @@ var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").Str
 // The zone's changes of offset are copied into the calendar, from the machine's zone database or
 // else from Go's. roll_forward is Vietnamese law, so it is false by default in any other named zone.
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
-	d := calendarFile{Data: calendar.Data{Offset: noOffset}}
-	r, _ := decodeFile(file, b, calendarKeys(&d))
+	stated := calendarFile{Data: calendar.Data{Offset: noOffset}}
+	r, _ := decodeFile(file, b, calendarKeys(&stated))
 	if len(r.faults) == 0 {
-		d.setLocalTime(r)
+		stated.setLocalTime(r)
 	}
 	if err := r.faults.sorted().Err(); err != nil {
 		return nil, err
 	}
-	c, err := calendar.New(d.Data)
+
+	cal, err := calendar.New(stated.Data)
 	if err != nil {
-		f := r.fault("C04", "calendar")
+		fault := r.fault("C04", "calendar")
 		if refused, ok := err.(*calendar.InputError); ok {
-			f.Message = refused.Text()
+			fault.Message = refused.Text()
 		}
 		return nil, r.faults.Err()
 	}
-	return c, nil
+	return cal, nil
 }
 
 // CalendarWarnings returns the warnings about a calendar file. It returns none for a file of any other kind.
 func CalendarWarnings(file string, b []byte) Faults {
-	const unstated = calendar.YearFirst + 1
-	d := calendarFile{Data: calendar.Data{Dates: unstated}}
-	r, _ := decodeFile(file, b, calendarKeys(&d))
-	if len(r.faults) > 0 || d.zone.Location == nil || d.Dates != unstated || (&calendar.Data{Zone: d.zone.String()}).LocalZone().IsVietnam() {
+	const unstated = calendar.YearFirst + 1 // no valid order of dates
+	stated := calendarFile{Data: calendar.Data{Dates: unstated}}
+	r, _ := decodeFile(file, b, calendarKeys(&stated))
+	if len(r.faults) > 0 || stated.zone.Location == nil || stated.Dates != unstated {
 		return nil
 	}
-	f := r.fault("C04", "zone")
-	f.Warning = true
-	f.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+
+	// By default the day comes first, which is right in Vietnam and may surprise elsewhere.
+	zoneOnly := &calendar.Data{Zone: stated.zone.String()}
+	if zoneOnly.LocalZone().IsVietnam() {
+		return nil
+	}
+
+	fault := r.fault("C04", "zone")
+	fault.Warning = true
+	fault.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
 	return r.faults
 }
 
@@ -76,17 +84,27 @@ type calendarFile struct {
 // noOffset marks an offset that the file does not state.
 const noOffset = 24 * 60
 
-// setLocalTime fills in the data that depends on the zone.
+// setLocalTime fills in the data that depends on the zone, or reports to r why it cannot.
 func (d *calendarFile) setLocalTime(r *reader) {
 	hasZone := d.zone.Location != nil
-	switch {
-	case hasZone == (d.Offset != noOffset):
+	hasOffset := d.Offset != noOffset
+	if hasZone == hasOffset {
 		r.fault("C04", "zone").Message = i18n.T("give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: \"+01:00\"")
-	case hasZone && !d.zone.copyTo(&d.Data):
-		r.fault("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
-	case d.rollForward != nil:
+		return
+	}
+
+	if hasZone {
+		inWholeMinutes := d.zone.copyTo(&d.Data)
+		if !inWholeMinutes {
+			r.fault("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
+			return
+		}
+	}
+
+	// Moving a deadline to the next open day is Vietnamese law, so it is not the default in other zones.
+	if d.rollForward != nil {
 		d.NoRollForward = !*d.rollForward
-	default:
+	} else {
 		d.NoRollForward = hasZone && !d.LocalZone().IsVietnam()
 	}
 }
@@ -98,7 +116,9 @@ func calendarKeys(d *calendarFile) mapping {
 		required("edition", str(&d.Edition)),
 		required("title", text(&d.Title)),
 		key("zone", textValue(&d.zone, wantZone)),
-		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) { d.rollForward = new(r.boolean(n, path)) })),
+		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) {
+			d.rollForward = new(r.boolean(n, path))
+		})),
 		key("dates", textValue(&d.Dates, i18n.T("dmy, mdy or ymd").String())),
 		key("offset", textValue(&d.Offset, wantOffset)),
 		required("from", date(&d.From)),

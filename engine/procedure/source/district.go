@@ -26,27 +26,37 @@ type DistrictFile struct {
 // District reads a district file and checks it on its own. [DistrictFile.Check] checks it
 // against its procedures.
 func District(file string, b []byte) DistrictFile {
-	f := &organisation.File{}
-	r, parsed := decodeFile(file, b, districtKeys(f))
-	d := DistrictFile{File: f, reader: r}
+	district := &organisation.File{}
+	r, parsed := decodeFile(file, b, districtKeys(district))
+	result := DistrictFile{File: district, reader: r}
 	if !parsed {
-		return d
+		return result
 	}
+
 	// An unknown key in a unit may be a failed declaration, which would explain unknown names.
-	hasUnknownKey := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
-	for _, x := range f.Check() {
-		path := countFromOne(x.Path)
-		if r.hasFault(path, path) || x.Unknown != "" && hasUnknownKey {
+	hasUnknownKey := slices.ContainsFunc(r.faults, func(f Fault) bool {
+		return f.Code == "C01" && strings.HasPrefix(f.Path, "units.")
+	})
+
+	for _, found := range district.Check() {
+		path := countFromOne(found.Path)
+		isUnknownName := found.Unknown != ""
+		followsFromEarlier := r.hasFault(path, path) || (isUnknownName && hasUnknownKey)
+		if followsFromEarlier {
 			continue
 		}
-		if x.Unknown != "" {
-			r.fault("C03", path, excerpt(x.Unknown)).Hint = didYouMean(x.Unknown, districtNames(f, path))
+
+		if isUnknownName {
+			fault := r.fault("C03", path, excerpt(found.Unknown))
+			fault.Hint = didYouMean(found.Unknown, districtNames(district, path))
 			continue
 		}
+
 		fault := r.fault("C04", path)
-		fault.Message, fault.Warning = x.Text, x.Warning
+		fault.Message = found.Text
+		fault.Warning = found.Warning
 	}
-	return d
+	return result
 }
 
 // Faults returns the errors and warnings that [District] found.
@@ -55,7 +65,13 @@ func (d DistrictFile) Faults() Faults { return slices.Clone(d.reader.faults).sor
 // Warning returns a warning at a path of the file, such as "procedures.permit".
 func (d DistrictFile) Warning(path string, message i18n.Text) Fault {
 	at := d.reader.positions.At(path)
-	return Fault{File: d.reader.file, Line: at.Line, Col: at.Col, Fault: procedure.Fault{Code: "C04", Path: path, Warning: true}, Message: message}
+	return Fault{
+		File:    d.reader.file,
+		Line:    at.Line,
+		Col:     at.Col,
+		Fault:   procedure.Fault{Code: "C04", Path: path, Warning: true},
+		Message: message,
+	}
 }
 
 func districtKeys(f *organisation.File) mapping {
@@ -122,8 +138,11 @@ func officer(o *organisation.Officer, name string) decoder {
 
 func officerKeys(o *organisation.Officer) mapping {
 	return mapping{
-		key("name", str(&o.Name)), key("login", str(&o.Login)), key("email", with(&o.Email, (*reader).email)),
-		key("listed_as", str(&o.ListedAs)), key("roles", words(&o.Roles)),
+		key("name", str(&o.Name)),
+		key("login", str(&o.Login)),
+		key("email", with(&o.Email, (*reader).email)),
+		key("listed_as", str(&o.ListedAs)),
+		key("roles", words(&o.Roles)),
 	}
 }
 
@@ -168,12 +187,13 @@ func sessionKeys(s *calendar.Sessions) mapping {
 // hours reads the spans of a day. It rejects an empty list, which could mean all day or never.
 func (r *reader) hours(n *node, path string) []calendar.Span {
 	var list []calendar.Span
-	r.list(n, path, func(v *node, at string) {
+	r.list(n, path, func(item *node, at string) {
 		var span calendar.Span
-		if r.unmarshal(v, at, wantHours, &span) {
+		if r.unmarshal(item, at, wantHours, &span) {
 			list = append(list, span)
 		}
 	})
+
 	if list == nil && !r.hasFault(path, path) {
 		r.fault("C04", path, "hours", wantHours)
 	}
@@ -194,18 +214,27 @@ func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 
 // closures reads a list of closures and expands each range into one closure per date.
 func (r *reader) closures(n *node, path string) []calendar.Closure {
+	const maxRangeDays = 366
 	var all []calendar.Closure
-	r.list(n, path, func(v *node, at string) {
-		var c calendar.Closure
+	r.list(n, path, func(item *node, at string) {
+		var closure calendar.Closure
 		var last calendar.Date
-		closureKeys(&c, &last).decode(r, v, at)
-		if until := at + ".to"; r.positions[until] == (Position{}) {
-			last = c.Date
-		} else if (last < c.Date || last-c.Date > 366) && !r.hasFault(at, until) && !r.hasFault(at, at+".date") {
-			r.fault("C04", until, "to", i18n.T("a date later than the date key, by at most a year").String())
+		closureKeys(&closure, &last).decode(r, item, at)
+
+		lastPath := at + ".to"
+		if !r.positions.has(lastPath) {
+			last = closure.Date
 		}
-		for ; c.Date <= last && last-c.Date <= 366; c.Date++ {
-			all = append(all, c)
+		if last < closure.Date || last-closure.Date > maxRangeDays {
+			// A date that could not be read has been reported already.
+			if !r.hasFault(at, lastPath) && !r.hasFault(at, at+".date") {
+				r.fault("C04", lastPath, "to", i18n.T("a date later than the date key, by at most a year").String())
+			}
+			return
+		}
+
+		for ; closure.Date <= last; closure.Date++ {
+			all = append(all, closure)
 		}
 	})
 	return all
@@ -228,20 +257,31 @@ func (r *reader) bindings(n *node, path string) []organisation.Binding {
 // it, which may be nothing.
 func (r *reader) districtProcedures(n *node, path string) (list []organisation.Procedure) {
 	if n.kind == listNode {
-		r.list(n, path, func(v *node, at string) {
-			p := organisation.Procedure{Name: r.name(v, at)}
-			if p.Name != "" && !slices.ContainsFunc(list, func(o organisation.Procedure) bool { return o.Name == p.Name }) {
-				list = append(list, p)
-				r.positions[pathOf(&p)] = r.positions.At(at)
-			}
-		})
-		return list
+		return r.listedProcedures(n, path)
 	}
-	r.entries(n, path, func(name string, v *node, at string) {
+
+	r.entries(n, path, func(name string, settings *node, at string) {
 		p := organisation.Procedure{Name: name}
-		if v.kind != emptyNode {
-			districtProcedureKeys(&p, name).decode(r, v, at)
+		if settings.kind != emptyNode {
+			districtProcedureKeys(&p, name).decode(r, settings, at)
 		}
+		list = append(list, p)
+	})
+	return list
+}
+
+// listedProcedures reads a list of the names of procedures, and ignores repeated names.
+func (r *reader) listedProcedures(n *node, path string) (list []organisation.Procedure) {
+	r.list(n, path, func(item *node, at string) {
+		name := r.name(item, at)
+		isRepeated := slices.ContainsFunc(list, func(p organisation.Procedure) bool { return p.Name == name })
+		if name == "" || isRepeated {
+			return
+		}
+
+		// Later checks report a procedure under its name, as if the list were a map.
+		p := organisation.Procedure{Name: name}
+		r.positions[pathOf(&p)] = r.positions.At(at)
 		list = append(list, p)
 	})
 	return list
@@ -256,20 +296,22 @@ func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	}
 }
 
-// tightening decodes the limits with which a district shortens an allowance.
+// tightening decodes the limits with which a district shortens an allowance. It rejects a reason and an until
+// limit, which have no amount to compare.
 func tightening(t *organisation.Tightening, name string) decoder {
 	t.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
-		limits := r.allowance(n, path, wantLimit)
-		if !limits.Reason.IsZero() {
-			r.fault("C04", path, excerpt(limits.Reason.String()), wantLimit)
+		within := r.allowance(n, path, wantLimit)
+		if !within.Reason.IsZero() {
+			r.fault("C04", path, excerpt(within.Reason.String()), wantLimit)
 		}
-		for _, l := range limits.Limits {
-			if l.Limit.Until != "" {
-				r.fault("C04", path, l.Limit.String(), wantCounted)
+
+		for _, def := range within.Limits {
+			if def.Limit.Until != "" {
+				r.fault("C04", path, def.Limit.String(), wantCounted)
 				continue
 			}
-			t.Items = append(t.Items, organisation.TightenedLimit{When: l.When, Limit: l.Limit.Limit})
+			t.Items = append(t.Items, organisation.TightenedLimit{When: def.When, Limit: def.Limit.Limit})
 		}
 	})
 }
@@ -277,26 +319,32 @@ func tightening(t *organisation.Tightening, name string) decoder {
 // countFromOne converts a path of package organisation, which counts leave from 0, to one that
 // counts from 1.
 func countFromOne(path string) string {
-	words := strings.Split(path, ".")
-	for i, w := range words {
-		if n, err := strconv.Atoi(w); err == nil && i > 0 && words[0] == "leave" {
-			words[i] = strconv.Itoa(n + 1)
+	keys := strings.Split(path, ".")
+	if keys[0] != "leave" {
+		return path
+	}
+
+	for i, key := range keys {
+		if index, err := strconv.Atoi(key); err == nil {
+			keys[i] = strconv.Itoa(index + 1)
 		}
 	}
-	return strings.Join(words, ".")
+	return strings.Join(keys, ".")
 }
 
 // districtNames returns the IDs that are valid at a path of a district file: those of units or
 // of officers.
 func districtNames(f *organisation.File, path string) []string {
+	expectsUnit := strings.HasSuffix(path, ".parent") || strings.Contains(path, "roles.")
+
 	var names []string
-	for _, u := range f.Units {
-		if strings.HasSuffix(path, ".parent") || strings.Contains(path, "roles.") {
-			names = append(names, u.ID)
+	for _, unit := range f.Units {
+		if expectsUnit {
+			names = append(names, unit.ID)
 			continue
 		}
-		for _, o := range u.Officers {
-			names = append(names, o.ID)
+		for _, officer := range unit.Officers {
+			names = append(names, officer.ID)
 		}
 	}
 	return names

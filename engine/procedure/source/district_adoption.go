@@ -1,8 +1,6 @@
 package source
 
 import (
-	"slices"
-
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -19,29 +17,37 @@ type Obstacles struct {
 
 // CheckAdoption makes the checks of [DistrictFile.Check] that concern one procedure, for a district
 // as it is in force.
-func CheckAdoption(org *organisation.View, m *procedure.Machine, d *procedure.Definition) (o Obstacles) {
-	p := &organisation.Procedure{Name: m.Name, Version: m.Version}
-	c := &districtCheck{reader: &reader{}, file: &organisation.File{Units: org.Units()}}
-	for _, role := range m.Roles {
-		units := org.BoundUnits(m.Name, role.Name)
+func CheckAdoption(org *organisation.View, machine *procedure.Machine, def *procedure.Definition) Obstacles {
+	var obstacles Obstacles
+	check := &districtCheck{reader: &reader{}, file: &organisation.File{Units: org.Units()}}
+
+	for _, role := range machine.Roles {
+		units := org.BoundUnits(machine.Name, role.Name)
 		switch {
 		case units == nil:
-			o.Unbound = append(o.Unbound, role.Name)
-		case len(VacantUnits(m, role.Name, units, c.unit)) > 0:
-			o.Vacant = append(o.Vacant, role.Name)
+			obstacles.Unbound = append(obstacles.Unbound, role.Name)
+		case len(VacantUnits(machine, role.Name, units, check.unit)) > 0:
+			obstacles.Vacant = append(obstacles.Vacant, role.Name)
 		}
-		c.checkLocal(role.Name, m, role.Name, units)
+		check.checkLocal(role.Name, machine, role.Name, units)
 	}
-	for _, name := range org.TightenedNames(m.Name) {
-		if _, _, known := allowanceOf(m, name); known {
-			p.Within = append(p.Within, organisation.Tightening{Name: name, Items: org.Tightened(m.Name, name)})
+
+	// Rebuild the entry that the district's file would have for this version.
+	entry := &organisation.Procedure{Name: machine.Name, Version: machine.Version}
+	for _, name := range org.TightenedNames(machine.Name) {
+		if _, _, known := allowanceOf(machine, name); !known {
+			check.report(name, "the district shortens the limit of «%s», which this version does not have; remove that", name)
 			continue
 		}
-		c.report(name, "the district shortens the limit of «%s», which this version does not have; remove that", name)
+		limits := org.Tightened(machine.Name, name)
+		entry.Within = append(entry.Within, organisation.Tightening{Name: name, Items: limits})
 	}
-	c.checkTightened(p, m, d)
-	for _, f := range slices.DeleteFunc(c.faults, func(f Fault) bool { return f.Warning }) {
-		o.Others = append(o.Others, f.Text())
+	check.checkTightened(entry, machine, def)
+
+	for _, fault := range check.faults {
+		if !fault.Warning {
+			obstacles.Others = append(obstacles.Others, fault.Text())
+		}
 	}
-	return o
+	return obstacles
 }

@@ -29,80 +29,118 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 // inForce may be nil if no district is in force. The roles of the other machines are accepted
 // too: open cases may still need them, or a version that is yet to be adopted.
 func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Faults {
-	r, f := new(*d.reader), d.File
-	r.faults = slices.Clone(r.faults) // leave d as it is
-	if r.faults.ErrorCount() > 0 && f.District == "" {
-		return r.faults.sorted()
+	if d.reader.faults.ErrorCount() > 0 && d.District == "" { // not even its name could be read
+		return d.Faults()
 	}
 	if inForce == nil {
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
 	}
-	c := &districtCheck{reader: r, file: f, others: others, roles: map[string]bool{
-		organisation.Auditor: true, organisation.Administrator: true, organisation.ListKeeper: true, organisation.ListReader: true,
-	}}
-	c.allowsVacancies = d.AllowsVacancies
-	if c.current, _ = inForce(f.District); c.current == nil {
-		c.current = new(organisation.View)
-	}
-	c.roles[deskRole] = true
-	for _, rank := range procedure.Ranks {
-		c.roles[rank.Name] = true
-	}
-	for _, m := range others {
-		c.addRoles(m)
-	}
-	for i := range f.Procedures {
-		p := &f.Procedures[i]
-		m, d := procedures(p.Name, p.Version)
-		if m == nil {
-			c.rolesIncomplete = true
-			c.reportUnknown(p)
+
+	check := d.newCheck(inForce, others)
+	for i := range d.Procedures {
+		entry := &d.Procedures[i]
+		machine, def := procedures(entry.Name, entry.Version)
+		if machine == nil {
+			check.rolesIncomplete = true
+			check.reportUnknown(entry)
 			continue
 		}
-		c.checkBindings(p, m)
-		c.checkTightened(p, m, d)
+
+		check.checkBindings(entry, machine)
+		check.checkTightened(entry, machine, def)
 	}
-	if by := c.current.ContinuedBy(); by != "" {
-		c.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»", f.District, by)
-		return r.faults.sorted()
+
+	if successor := check.current.ContinuedBy(); successor != "" {
+		check.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»",
+			d.District, successor)
+		return check.faults.sorted()
 	}
-	c.checkSuccessors(f.District, c.current)
-	c.checkContinued(inForce)
-	c.checkAnswers(inForce)
-	c.checkDependencies(procedures)
-	c.checkRoleNames()
-	if r.faults.ErrorCount() == len(c.unbound) { // otherwise these checks would repeat an earlier fault
-		for i := range f.Procedures {
-			if m, _ := procedures(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
-				c.checkStaffing(&f.Procedures[i], m)
-			}
+
+	check.checkSuccessors(d.District, check.current)
+	check.checkContinued(inForce)
+	check.checkAnswers(inForce)
+	check.checkDependencies(procedures)
+	check.checkRoleNames()
+
+	// After any error but an unbound role, the remaining checks would repeat that error.
+	if check.faults.ErrorCount() != len(check.unbound) {
+		return check.faults.sorted()
+	}
+
+	for i := range d.Procedures {
+		entry := &d.Procedures[i]
+		if machine, _ := procedures(entry.Name, entry.Version); machine != nil {
+			check.checkStaffing(entry, machine)
 		}
-		c.checkForeignUnits("roles", f.Roles, inForce)
-		for _, p := range f.Procedures {
-			c.checkForeignUnits(pathOf(&p)+".roles", p.Roles, inForce)
-		}
 	}
-	return r.faults.sorted()
+
+	check.checkForeignUnits("roles", d.Roles, inForce)
+	for _, entry := range d.Procedures {
+		check.checkForeignUnits(pathOf(&entry)+".roles", entry.Roles, inForce)
+	}
+	return check.faults.sorted()
+}
+
+// newCheck returns the state in which Check begins. It has a copy of the file's faults, so that d stays as it is.
+func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
+	r := *d.reader
+	r.faults = slices.Clone(r.faults)
+
+	current, _ := inForce(d.District)
+	if current == nil {
+		current = new(organisation.View)
+	}
+
+	check := &districtCheck{
+		reader:          &r,
+		file:            d.File,
+		allowsVacancies: d.AllowsVacancies,
+		current:         current,
+		others:          others,
+	}
+
+	// Any district may use these roles and the ranks, whichever procedures it runs.
+	check.roles = map[string]bool{
+		organisation.Auditor:       true,
+		organisation.Administrator: true,
+		organisation.ListKeeper:    true,
+		organisation.ListReader:    true,
+		deskRole:                   true,
+	}
+	for _, rank := range procedure.Ranks {
+		check.roles[rank.Name] = true
+	}
+
+	for _, machine := range others {
+		check.addRoles(machine)
+	}
+	return check
 }
 
 // CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on a
 // date. It returns nothing else.
 func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Faults {
-	c := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
+	check := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
 		_, def := procedures(p.Name, p.Version)
 		if def == nil {
 			continue
 		}
-		switch path, l := pathOf(&p), def.Legal; {
-		case on < l.From:
-			f := c.report(path, "version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date", p.Version, p.Name, l.From)
-			f.Warning, f.Cause = true, causeEarly
-		case l.To != 0 && on > l.To:
-			c.report(path, "version %d of «%s» was valid only until %s; use a later version", p.Version, p.Name, l.To).Warning = true
+
+		legal := def.Legal
+		switch {
+		case on < legal.From:
+			fault := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date",
+				p.Version, p.Name, legal.From)
+			fault.Warning = true
+			fault.Cause = causeEarly
+		case legal.To != 0 && on > legal.To:
+			fault := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
+				p.Version, p.Name, legal.To)
+			fault.Warning = true
 		}
 	}
-	return c.faults.sorted()
+	return check.faults.sorted()
 }
 
 // districtCheck holds the state of [DistrictFile.Check].
@@ -110,47 +148,78 @@ type districtCheck struct {
 	*reader
 	file            *organisation.File
 	allowsVacancies bool
-	current         *organisation.View // the district as it is in force; empty for a new one
-	roles           map[string]bool    // of all its procedures
-	rolesIncomplete bool               // a procedure was not found, so roles may be missing
-	others          []*procedure.Machine
-	unbound         []string // the roles that were reported as not bound
+	current         *organisation.View   // the district as it is in force; empty for a new one
+	roles           map[string]bool      // the roles and bodies that the file may name
+	rolesIncomplete bool                 // a procedure was not found, so roles may be missing
+	others          []*procedure.Machine // not in the file, but their roles are accepted too
+	unbound         []string             // the roles that were reported as not bound
 }
 
 // reportUnknown reports a procedure that was not found, as an undeclared name.
 func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
-	switch path := pathOf(p); {
-	case c.hasFault(path, path):
-	case p.Version == 0:
-		c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
-	default:
-		c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder", p.Version, excerpt(p.Name)).Code = "C03"
+	path := pathOf(p)
+	if c.hasFault(path, path) {
+		return
+	}
+
+	var fault *Fault
+	if p.Version == 0 {
+		fault = c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder",
+			excerpt(p.Name))
+	} else {
+		fault = c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
+			p.Version, excerpt(p.Name))
+	}
+	fault.Code = "C03"
+}
+
+// checkBindings checks that the file binds only roles that the procedure has, and binds all of them.
+func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *procedure.Machine) {
+	path := pathOf(entry)
+	names := c.addRoles(machine)
+	for _, binding := range entry.Roles {
+		if !slices.Contains(names, binding.Role) && !c.isRoleOfOtherVersion(machine.Name, binding.Role) {
+			c.fault("C03", path+".roles."+binding.Role, excerpt(binding.Role)).Hint = didYouMean(binding.Role, names)
+		}
+	}
+
+	entryHasFault := c.hasFault(path, path)
+	for _, role := range machine.Roles {
+		at, units := c.boundUnits(entry, role.Name)
+		if units == nil {
+			// An earlier fault in the entry or in the binding may be why the role has no units.
+			bindingHasFault := at != path && c.hasFault(at, at)
+			if !entryHasFault && !bindingHasFault {
+				c.reportUnbound(path, role.Name)
+			}
+		}
+		c.checkLocal(at, machine, role.Name, units)
 	}
 }
 
-// checkBindings checks the bindings of one procedure's roles.
-func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Machine) {
-	path := pathOf(p)
-	names := c.addRoles(m)
-	for _, b := range p.Roles {
-		inOtherVersion := func(o *procedure.Machine) bool { return o.Name == m.Name && slices.Contains(bindableNames(o), b.Role) }
-		if !slices.Contains(names, b.Role) && !slices.ContainsFunc(c.others, inOtherVersion) {
-			c.fault("C03", path+".roles."+b.Role, excerpt(b.Role)).Hint = didYouMean(b.Role, names)
-		}
+// isRoleOfOtherVersion reports whether one of the other machines is a version of the named procedure that has a
+// role or a body.
+func (c *districtCheck) isRoleOfOtherVersion(procedureName, role string) bool {
+	return slices.ContainsFunc(c.others, func(other *procedure.Machine) bool {
+		return other.Name == procedureName && slices.Contains(bindableNames(other), role)
+	})
+}
+
+// reportUnbound reports a role that has no unit, once for the whole file. For a role written rank@body it names the
+// body, because one binding of the body serves all its ranks.
+func (c *districtCheck) reportUnbound(path, role string) {
+	name := role
+	kind := i18n.T("role")
+	if _, body := procedure.SplitRole(role); body != "" {
+		name = body
+		kind = i18n.T("body")
 	}
-	isFaulty := c.hasFault(path, path) // which may be why a binding is missing
-	for _, role := range m.Roles {
-		at, units := c.boundUnits(p, role.Name)
-		name, kind := role.Name, i18n.T("role")
-		if _, body := procedure.SplitRole(name); body != "" {
-			name, kind = body, i18n.T("body")
-		}
-		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
-			c.unbound = append(c.unbound, name)
-			c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
-		}
-		c.checkLocal(at, m, role.Name, units)
+	if slices.Contains(c.unbound, name) {
+		return
 	}
+
+	c.unbound = append(c.unbound, name)
+	c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
 }
 
 // addRoles accepts the [bindableNames] of a procedure in the file, and returns them.
@@ -175,9 +244,11 @@ func bindableNames(m *procedure.Machine) (names []string) {
 
 // checkLocal checks that a role which holds or moves cases is bound within the district.
 func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string, units []string) {
-	for _, u := range units {
-		if strings.Contains(u, ":") && acts(m, role) {
-			c.report(at, "role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", role, u)
+	for _, unit := range units {
+		isForeign := strings.Contains(unit, ":") // written district:unit
+		if isForeign && acts(m, role) {
+			c.report(at, "role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district",
+				role, unit)
 		}
 	}
 }
@@ -205,56 +276,94 @@ func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 		if other, _ := inForce(district); other != nil || district == c.file.District {
 			continue
 		}
-		f := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name", excerpt(district))
-		f.Warning = true
-		f.Cause = causeMissingDistrict
-		f.Args = []string{district}
+
+		fault := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name",
+			excerpt(district))
+		fault.setMissingDistrict(district)
 	}
+}
+
+// setMissingDistrict makes f a warning for which [Fault.MissingDistrict] returns district.
+func (f *Fault) setMissingDistrict(district string) {
+	f.Warning = true
+	f.Cause = causeMissingDistrict
+	f.Args = []string{district}
 }
 
 // checkForeignUnits warns about bindings to a district that is not loaded, or to a unit that it
 // does not have. Neither is an error, because that district's file may be loaded next.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
-	for _, b := range bindings {
-		for _, bound := range b.Units {
-			district, unit, elsewhere := strings.Cut(bound, ":")
-			if !elsewhere {
+	for _, binding := range bindings {
+		at := path + "." + binding.Role
+		for _, bound := range binding.Units {
+			district, unit, isForeign := strings.Cut(bound, ":")
+			if !isForeign {
 				continue
 			}
+
 			other, _ := inForce(district)
-			isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
-			if other == nil && district != c.file.District && !isReported {
-				f := c.report(path+"."+b.Role, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name", excerpt(district))
-				f.Warning = true
-				f.Cause = causeMissingDistrict
-				f.Args = []string{district}
+			if other == nil {
+				c.warnOfMissingDistrict(at, district)
+			} else if other.Unit(other.CurrentUnit(unit)) == nil {
+				c.warnOfMissingUnit(at, district, unit, other)
 			}
-			if other == nil || other.Unit(other.CurrentUnit(unit)) != nil {
-				continue
-			}
-			var ids []string
-			for _, u := range other.Units() {
-				ids = append(ids, u.ID)
-			}
-			c.report(path+"."+b.Role, "«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s", district, unit, strings.Join(ids, ", ")).Warning = true
 		}
 	}
 }
 
+// warnOfMissingDistrict warns, once for each district, that a role is bound to one that is not loaded. The file's
+// own district needs no warning, since this file loads it.
+func (c *districtCheck) warnOfMissingDistrict(at, district string) {
+	isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
+	if isReported || district == c.file.District {
+		return
+	}
+
+	fault := c.report(at, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name",
+		excerpt(district))
+	fault.setMissingDistrict(district)
+}
+
+// warnOfMissingUnit warns that a role is bound to a unit that another district does not have. org is the
+// organisation of that district.
+func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organisation.View) {
+	var ids []string
+	for _, existing := range org.Units() {
+		ids = append(ids, existing.ID)
+	}
+
+	fault := c.report(at, "«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s",
+		district, unit, strings.Join(ids, ", "))
+	fault.Warning = true
+}
+
 // boundUnits returns the path of a role's binding and its units. A binding under the procedure
-// overrides the district's, and that of a role the one of its body.
-func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (string, []string) {
+// overrides the district's, and that of a role the one of its body. For a role without a binding it
+// returns the path of the procedure and no units.
+func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path string, units []string) {
 	_, body := procedure.SplitRole(role)
-	for i, bindings := range [...][]organisation.Binding{p.Roles, c.file.Roles} {
-		path := [...]string{pathOf(p) + ".roles.", "roles."}[i]
-		if j := slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == role }); j >= 0 {
-			return path + role, bindings[j].Units
+	scopes := [...]struct {
+		prefix   string
+		bindings []organisation.Binding
+	}{
+		{pathOf(p) + ".roles.", p.Roles},
+		{"roles.", c.file.Roles},
+	}
+
+	for _, scope := range scopes {
+		if i := indexOfBinding(scope.bindings, role); i >= 0 {
+			return scope.prefix + role, scope.bindings[i].Units
 		}
-		if j := slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == body }); j >= 0 && body != "" {
-			return path + body, organisation.UnitsOfBody(bindings[j].Units, role, c.unit)
+		if i := indexOfBinding(scope.bindings, body); i >= 0 && body != "" {
+			return scope.prefix + body, organisation.UnitsOfBody(scope.bindings[i].Units, role, c.unit)
 		}
 	}
 	return pathOf(p), nil
+}
+
+// indexOfBinding returns the index of the binding of a role or a body, or -1.
+func indexOfBinding(bindings []organisation.Binding, name string) int {
+	return slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == name })
 }
 
 // checkDependencies warns about dependency cycles (C42), including cycles through procedures
@@ -265,14 +374,17 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 		versions[p.Name] = p.Version
 	}
 	find := func(name string) *procedure.Machine {
-		m, _ := procedures(name, versions[name])
-		return m
+		machine, _ := procedures(name, versions[name]) // 0, the latest, for one that is not in the file
+		return machine
 	}
+
 	for _, p := range c.file.Procedures {
-		if m := find(p.Name); m != nil {
-			for _, x := range m.DependencyCycles(find) {
-				c.fault("C42", pathOf(&p), x.Path).Warning = true
-			}
+		machine := find(p.Name)
+		if machine == nil {
+			continue
+		}
+		for _, cycle := range machine.DependencyCycles(find) {
+			c.fault("C42", pathOf(&p), cycle.Path).Warning = true
 		}
 	}
 }
@@ -287,203 +399,68 @@ func acts(m *procedure.Machine, role string) bool {
 
 // holds reports whether a unit can hold a case of the procedure in this role.
 func holds(m *procedure.Machine, role string) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return s.Owner == role || slices.Contains(s.ForwardTo, role) })
-}
-
-// checkTightened checks the tightened allowances of one procedure.
-func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
-	valid := len(p.Within) > 0
-	for _, t := range p.Within {
-		at := pathOf(p) + ".within." + t.Name
-		if c.hasFault(at, at) {
-			valid = false
-			continue
-		}
-		allowance, fixed, known := allowanceOf(m, t.Name)
-		switch {
-		case !known:
-			c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
-		case fixed:
-			c.report(at, "a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
-		case !isTighter(t.Items, allowance.Limits):
-			f := c.report(at, "allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
-			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
-				f.Message = i18n.T("%v, in the same unit as the procedure: days and hours are never converted", f.Message)
-			}
-		default:
-			continue
-		}
-		valid = false
-	}
-	if valid && d != nil {
-		c.checkDesignedPaths(p, d)
-	}
-}
-
-// allowanceOf returns the allowance of a clock or state. fixed is true if a district may not
-// tighten it, and known is false if there is no such name.
-func allowanceOf(m *procedure.Machine, name string) (a procedure.Allowance, fixed, known bool) {
-	if k := m.Clock(name); k != nil {
-		a, known = k.Within, true
-	} else if s := m.State(name); s != nil {
-		a, fixed, known = s.Within, !s.Works(), true
-	}
-	for _, l := range a.Limits {
-		fixed = fixed || l.Limit.Until != "" || l.Limit.IsRest
-	}
-	return a, fixed || len(a.Limits) == 0, known
-}
-
-// tightenableNames returns the names of the clocks and working states.
-func tightenableNames(m *procedure.Machine) []string {
-	var names []string
-	for _, k := range m.Clocks {
-		names = append(names, k.Name)
-	}
-	for _, s := range m.States {
-		if s.Works() {
-			names = append(names, s.Name)
-		}
-	}
-	return names
-}
-
-// isTighter reports whether each item has the same guard as the limit at its index and is
-// never due later.
-func isTighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimit) bool {
-	if len(items) != len(limits) {
-		return false
-	}
-	for i, l := range limits {
-		when := ""
-		if l.When != nil {
-			when = l.When.Source
-		}
-		if items[i].When != when || !neverLater(items[i].Limit, l.Limit.Limit) {
-			return false
-		}
-	}
-	return true
-}
-
-// neverLater reports whether a is never due later than b. It must be of the same kind, with no
-// larger number and no earlier cut-off, since a later cut-off lets more cases start counting
-// today.
-func neverLater(a, b calendar.Limit) bool {
-	if a.Unit.Kind() != b.Unit.Kind() {
-		return false
-	}
-	switch {
-	case a.Unit == calendar.SameDay && b.Unit != calendar.SameDay:
-		return true
-	case a.Unit != b.Unit:
-		return false
-	case a.Unit != calendar.SameDay && a.N > b.N:
-		return false
-	}
-	return cutOffRank(a) >= cutOffRank(b)
-}
-
-// cutOffRank returns the cut-off in minutes after midnight. No cut-off ranks as the latest.
-func cutOffRank(l calendar.Limit) int {
-	switch l.CutOff {
-	case 0:
-		return 24 * 60
-	case calendar.CutOffMidnight:
-		return 0
-	}
-	return l.CutOff
-}
-
-// checkDesignedPaths compiles the procedure with its tightened allowances and reports the C35
-// faults that it did not have before.
-func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, d *procedure.Definition) {
-	before := designedPathFaults(d)
-	short := *d
-	short.Clocks = slices.Clone(d.Clocks)
-	short.States = slices.Clone(d.States)
-	for _, t := range p.Within {
-		var within procedure.AllowanceDef
-		for _, i := range t.Items {
-			within.Limits = append(within.Limits, procedure.LimitDef{When: i.When, Limit: procedure.Limit{Limit: i.Limit}})
-		}
-		for i := range short.Clocks {
-			if short.Clocks[i].Name == t.Name {
-				short.Clocks[i].Within = within
-			}
-		}
-		for i := range short.States {
-			if short.States[i].Name == t.Name {
-				short.States[i].Within = within
-			}
-		}
-	}
-	for _, f := range designedPathFaults(&short) {
-		same := func(o procedure.Fault) bool {
-			return o.Path == f.Path && o.Warning == f.Warning && slices.Equal(o.Args, f.Args)
-		}
-		if slices.ContainsFunc(before, same) {
-			continue
-		}
-		at := pathOf(p) + ".within"
-		if name := lastKey(strings.TrimSuffix(f.Path, ".within")); c.positions[at+"."+name] != (Position{}) {
-			at += "." + name
-		}
-		c.fault("C35", at, f.Args...).Warning = f.Warning
-	}
-}
-
-// designedPathFaults returns the C35 faults of d. They do not depend on its children.
-func designedPathFaults(d *procedure.Definition) []procedure.Fault {
-	_, faults := procedure.Compile(d, nil)
-	return slices.DeleteFunc(faults, func(f procedure.Fault) bool { return f.Code != "C35" })
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
+		return s.Owner == role || slices.Contains(s.ForwardTo, role)
+	})
 }
 
 // checkRoleNames checks that every role that the district binds or gives to an officer belongs
 // to one of its procedures. One that is in force may stay, for the cases of a procedure that was dropped.
 // A district may also name its bodies before any procedure needs them.
 func (c *districtCheck) checkRoleNames() {
-	if c.rolesIncomplete {
+	if c.rolesIncomplete { // any name could be a role of the procedure that was not found
 		return
 	}
+
 	names := slices.Sorted(maps.Keys(c.roles))
-	isInForce := func(role string) bool {
-		return c.current.BoundUnits("", role) != nil ||
-			slices.ContainsFunc(c.current.Units(), func(u organisation.Unit) bool { return len(u.OfficersInRole(role)) > 0 })
-	}
-	check := func(path, role string) {
-		if !c.roles[role] && !isInForce(role) {
+	checkName := func(path, role string) {
+		if !c.roles[role] && !c.isRoleInForce(role) {
 			c.fault("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}
-	for _, b := range c.file.Roles {
-		if !c.isBody(b) {
-			check("roles."+b.Role, b.Role)
+
+	for _, binding := range c.file.Roles {
+		if !c.isBody(binding) {
+			checkName("roles."+binding.Role, binding.Role)
 		}
 	}
-	for _, u := range c.file.Units {
-		for _, o := range u.Officers {
-			path := "units." + u.ID + ".officers." + o.ID
-			for i, role := range o.Roles {
-				if len(o.Roles) == 1 {
-					check(path, role)
+
+	for _, unit := range c.file.Units {
+		for _, officer := range unit.Officers {
+			path := "units." + unit.ID + ".officers." + officer.ID
+			for i, role := range officer.Roles {
+				if len(officer.Roles) == 1 { // the only item of a list has the path of the list
+					checkName(path, role)
 				} else {
-					check(indexPath(path, i), role)
+					checkName(indexPath(path, i), role)
 				}
 			}
 		}
 	}
 }
 
-// isBody reports whether a binding can be that of a body: somebody in its units has a rank, and nobody has its name as a role.
-func (c *districtCheck) isBody(b organisation.Binding) bool {
+// isRoleInForce reports whether the district, as it is in force, binds a role or gives it to an officer.
+func (c *districtCheck) isRoleInForce(role string) bool {
+	if c.current.BoundUnits("", role) != nil {
+		return true
+	}
+	return slices.ContainsFunc(c.current.Units(), func(u organisation.Unit) bool {
+		return len(u.OfficersInRole(role)) > 0
+	})
+}
+
+// isBody reports whether a binding can be that of a body: somebody in its units has a rank, and nobody has its
+// name as a role.
+func (c *districtCheck) isBody(binding organisation.Binding) bool {
 	hasRank := false
-	for _, u := range c.file.Units {
-		for _, o := range u.Officers {
-			if slices.Contains(o.Roles, b.Role) {
+	for _, unit := range c.file.Units {
+		for _, officer := range unit.Officers {
+			if slices.Contains(officer.Roles, binding.Role) {
 				return false
 			}
-			hasRank = hasRank || slices.Contains(b.Units, u.ID) && slices.ContainsFunc(o.Roles, procedure.IsRank)
+			if !hasRank && slices.Contains(binding.Units, unit.ID) {
+				hasRank = slices.ContainsFunc(officer.Roles, procedure.IsRank)
+			}
 		}
 	}
 	return hasRank

@@ -7,76 +7,97 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // FormatDistrict writes a district as a file that [District] reads back. All text is escaped: an
 // invalid value causes an error when the file is read, and cannot inject a key.
-func FormatDistrict(f *organisation.File) []byte {
-	var top, units, procedures form
+func FormatDistrict(file *organisation.File) []byte {
+	var top form
 	top.set("language", "1")
-	top.set("district", scalar(f.District))
-	top.set("revision", number(f.Revision))
-	top.set("base", scalar(f.Base))
-	top.set("title", phrase(f.Title))
-	top.set("continues", set(f.Continues))
-	top.set("code", scalar(f.Code))
-	top.set("province", scalar(f.Province))
-	top.set("answers", set(f.Answers))
-	top.set("calendar", scalar(f.Calendar))
-	top.nest("sessions", itemsOf(f.Sessions, func(s calendar.Sessions) (x form) {
-		x.set("days", stringer(s.Days))
-		x.set("hours", listOf(s.Hours, stringer))
-		x.set("season", stringer(s.Season))
-		return x
-	}))
-	top.set("announced", listOf(f.Announced, number))
-	top.nest("closures", itemsOf(f.Closures, func(c calendar.Closure) (x form) {
-		x.set("date", stringer(c.Date))
-		x.set("hours", listOf(c.Hours, stringer))
-		x.set("title", phrase(c.Title))
-		x.set("basis", listOf(c.Basis, inQuotes))
-		return x
-	}))
-	top.nest("worked", itemsOf(f.Worked, func(w calendar.WorkedDay) (x form) {
-		x.set("date", stringer(w.Date))
-		x.set("for", stringer(w.For))
-		x.set("title", phrase(w.Title))
-		x.set("basis", listOf(w.Basis, inQuotes))
-		return x
-	}))
-	for i := range f.Units {
-		units.nestOrEmpty(f.Units[i].ID, formatUnit(&f.Units[i]))
+	top.set("district", scalar(file.District))
+	top.set("revision", number(file.Revision))
+	top.set("base", scalar(file.Base))
+	top.set("title", phrase(file.Title))
+	top.set("continues", set(file.Continues))
+	top.set("code", scalar(file.Code))
+	top.set("province", scalar(file.Province))
+	top.set("answers", set(file.Answers))
+
+	top.set("calendar", scalar(file.Calendar))
+	top.nest("sessions", itemsOf(file.Sessions, formatSessions))
+	top.set("announced", listOf(file.Announced, number))
+	top.nest("closures", itemsOf(file.Closures, formatClosure))
+	top.nest("worked", itemsOf(file.Worked, formatWorkedDay))
+
+	var units form
+	for i := range file.Units {
+		units.nestOrEmpty(file.Units[i].ID, formatUnit(&file.Units[i]))
 	}
 	top.nestOrEmpty("units", units)
-	top.nest("leave", itemsOf(f.Leave, func(l organisation.Leave) (x form) {
-		x.set("officer", scalar(l.Officer))
-		x.set("from", stringer(l.From))
-		x.set("to", stringer(l.To))
-		x.set("hours", listOf(l.Hours, stringer))
-		x.set("substitute", scalar(l.Substitute))
-		return x
-	}))
-	top.nestOrEmpty("roles", formatBindings(f.Roles))
-	for _, p := range f.Procedures {
-		var x, within form
-		for _, t := range p.Within {
-			within.set(t.Name, formatTightening(t.Items))
-		}
-		x.set("version", number(p.Version))
-		x.set("roles", formatBindings(p.Roles).flow())
-		x.set("within", within.flow())
-		procedures.set(p.Name, cmp.Or(x.flow(), "{}"))
+	top.nest("leave", itemsOf(file.Leave, formatLeave))
+	top.nestOrEmpty("roles", formatBindings(file.Roles))
+
+	var procedures form
+	for _, p := range file.Procedures {
+		procedures.set(p.Name, cmp.Or(formatDistrictProcedure(p).flow(), "{}"))
 	}
 	top.nestOrEmpty("procedures", procedures)
+
 	return []byte(strings.Join(top, "\n") + "\n")
+}
+
+func formatSessions(sessions calendar.Sessions) (f form) {
+	f.set("days", stringer(sessions.Days))
+	f.set("hours", listOf(sessions.Hours, stringer))
+	f.set("season", stringer(sessions.Season))
+	return f
+}
+
+func formatClosure(closure calendar.Closure) (f form) {
+	f.set("date", stringer(closure.Date))
+	f.set("hours", listOf(closure.Hours, stringer))
+	f.set("title", phrase(closure.Title))
+	f.set("basis", listOf(closure.Basis, inQuotes))
+	return f
+}
+
+func formatWorkedDay(day calendar.WorkedDay) (f form) {
+	f.set("date", stringer(day.Date))
+	f.set("for", stringer(day.For))
+	f.set("title", phrase(day.Title))
+	f.set("basis", listOf(day.Basis, inQuotes))
+	return f
+}
+
+func formatLeave(leave organisation.Leave) (f form) {
+	f.set("officer", scalar(leave.Officer))
+	f.set("from", stringer(leave.From))
+	f.set("to", stringer(leave.To))
+	f.set("hours", listOf(leave.Hours, stringer))
+	f.set("substitute", scalar(leave.Substitute))
+	return f
+}
+
+// formatDistrictProcedure writes what a district sets for one procedure, which may be nothing.
+func formatDistrictProcedure(p organisation.Procedure) (f form) {
+	var within form
+	for _, tightened := range p.Within {
+		within.set(tightened.Name, formatTightening(tightened.Items))
+	}
+
+	f.set("version", number(p.Version))
+	f.set("roles", formatBindings(p.Roles).flow())
+	f.set("within", within.flow())
+	return f
 }
 
 // nestOrEmpty is nest for a key that must be there.
 func (f *form) nestOrEmpty(key string, inner form) {
-	if f.nest(key, inner); len(inner) == 0 {
+	if len(inner) == 0 {
 		f.set(key, "{}")
+		return
 	}
+	f.nest(key, inner)
 }
 
 // itemsOf writes a list with one item on each line.
@@ -89,26 +110,30 @@ func itemsOf[T any](items []T, format func(T) form) (lines form) {
 
 func stringer[T fmt.Stringer](v T) string { return scalar(v.String()) }
 
-func formatUnit(u *organisation.Unit) (f form) {
-	f.set("title", phrase(u.Title))
-	f.set("parent", scalar(u.Parent))
-	f.set("level", scalar(u.Level))
-	f.set("division", scalar(u.Division))
-	f.set("head", scalar(u.Head))
-	f.set("phone", scalar(u.Phone))
-	f.set("address", scalar(u.Address))
-	f.set("succeeds", set(u.Succeeds))
+func formatUnit(unit *organisation.Unit) (f form) {
+	f.set("title", phrase(unit.Title))
+	f.set("parent", scalar(unit.Parent))
+	f.set("level", scalar(unit.Level))
+	f.set("division", scalar(unit.Division))
+	f.set("head", scalar(unit.Head))
+	f.set("phone", scalar(unit.Phone))
+	f.set("address", scalar(unit.Address))
+	f.set("succeeds", set(unit.Succeeds))
+
 	var officers form
-	for _, o := range u.Officers {
-		var x form
-		x.set("name", scalar(o.Name))
-		x.set("login", scalar(o.Login))
-		x.set("email", scalar(o.Email))
-		x.set("listed_as", scalar(o.ListedAs))
-		x.set("roles", set(o.Roles))
-		officers.set(o.ID, cmp.Or(x.flow(), "{}"))
+	for _, officer := range unit.Officers {
+		officers.set(officer.ID, cmp.Or(formatOfficer(officer).flow(), "{}"))
 	}
 	f.nest("officers", officers)
+	return f
+}
+
+func formatOfficer(officer organisation.Officer) (f form) {
+	f.set("name", scalar(officer.Name))
+	f.set("login", scalar(officer.Login))
+	f.set("email", scalar(officer.Email))
+	f.set("listed_as", scalar(officer.ListedAs))
+	f.set("roles", set(officer.Roles))
 	return f
 }
 
@@ -120,9 +145,5 @@ func formatBindings(list []organisation.Binding) (f form) {
 }
 
 func formatTightening(items []organisation.TightenedLimit) string {
-	var a procedure.AllowanceDef
-	for _, l := range items {
-		a.Limits = append(a.Limits, procedure.LimitDef{When: l.When, Limit: procedure.Limit{Limit: l.Limit}})
-	}
-	return formatAllowance(a)
+	return formatAllowance(tightenedAllowance(items))
 }

@@ -20,46 +20,59 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 		if len(vacant) == 0 || c.hasFault(at, at) {
 			continue
 		}
-		inForce := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
-		for _, u := range vacant {
-			c.reportVacant(at, role.Name, u, inForce || c.allowsVacancies)
+
+		versionInForce := c.current.Version(p.Name) == p.Version
+		bothInForce := versionInForce && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
+		for _, unit := range vacant {
+			c.reportVacant(at, role.Name, unit, bothInForce || c.allowsVacancies)
 		}
 	}
+
 	c.checkSeparation(p, m)
 }
 
 // VacantUnits returns those of a role's units in which nobody has it. It returns none if the role
 // has no work, or another unit can make its moves. find returns a unit by its id, or nil.
-func VacantUnits(m *procedure.Machine, role string, units []string, find func(string) *organisation.Unit) (vacant []*organisation.Unit) {
+func VacantUnits(
+	m *procedure.Machine, role string, units []string, find func(string) *organisation.Unit,
+) (vacant []*organisation.Unit) {
 	for _, id := range units {
-		if u := find(id); u != nil && len(u.OfficersInRole(role)) == 0 {
-			vacant = append(vacant, u)
+		if unit := find(id); unit != nil && len(unit.OfficersInRole(role)) == 0 {
+			vacant = append(vacant, unit)
 		}
 	}
-	if slices.ContainsFunc(m.Opinions, func(opinion *procedure.Machine) bool { return holds(opinion, role) }) {
+
+	// A request for an opinion would wait unseen in a vacant unit, although the role has no work in m itself.
+	givesOpinion := slices.ContainsFunc(m.Opinions, func(opinion *procedure.Machine) bool {
+		return holds(opinion, role)
+	})
+	if givesOpinion {
 		return vacant
 	}
-	if len(vacant) < len(units) && !holds(m, role) || !acts(m, role) {
+
+	anotherUnitCanMove := len(vacant) < len(units) && !holds(m, role)
+	if anotherUnitCanMove || !acts(m, role) {
 		return nil
 	}
 	return vacant
 }
 
-// reportVacant reports that no officer of u has a role that is bound to it.
-func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, inForce bool) {
-	role, _ = procedure.SplitRole(role) // people have only the rank
+// reportVacant reports that no officer of a unit has a role that is bound to it.
+func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, isWarning bool) {
 	advice := i18n.T("add an officer with this role, or bind another unit")
-	if len(u.Officers) > 0 {
+	if len(unit.Officers) > 0 {
 		var officers []string
-		for _, o := range u.Officers {
-			officers = append(officers, c.file.DisplayName(o.ID))
+		for _, officer := range unit.Officers {
+			officers = append(officers, c.file.DisplayName(officer.ID))
 		}
 		advice = i18n.T("give the role to one of: %s; or bind another unit", strings.Join(officers, ", "))
 	}
-	if inForce {
+	if isWarning {
 		advice = i18n.T("%s; until then, cases sent there will wait", advice)
 	}
-	c.report(at, "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = inForce
+
+	rank, _ := procedure.SplitRole(role) // people have only the rank
+	c.report(at, "nobody in unit «%s» has role «%s»; %s", unit.ID, rank, advice).Warning = isWarning
 }
 
 // unit returns the unit of the file with this ID, or nil.
@@ -76,27 +89,42 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 // officer can also make the earlier move. Nobody would be left to continue such a case.
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	reported := map[string]bool{}
-	for _, s := range m.States {
-		for _, mv := range s.Moves {
-			if len(mv.NotBy) == 0 || reported[mv.Event] || slices.Contains(mv.By, procedure.ByApplicant) {
+	for _, state := range m.States {
+		for _, move := range state.Moves {
+			applicantMayMove := slices.Contains(move.By, procedure.ByApplicant)
+			if len(move.NotBy) == 0 || reported[move.Event] || applicantMayMove {
 				continue
 			}
-			officers := c.officersForMove(p, s, mv)
-			for _, event := range mv.NotBy {
-				if len(officers) != 1 || !slices.Contains(c.officersForEvent(p, m, event), officers[0]) {
-					continue
+
+			officers := c.officersForMove(p, state, move)
+			if len(officers) != 1 {
+				continue
+			}
+
+			for _, earlier := range move.NotBy {
+				if slices.Contains(c.officersForEvent(p, m, earlier), officers[0]) {
+					reported[move.Event] = true
+					c.warnOfOnlyOfficer(p, officers[0], move.Title, titleOfEvent(m, earlier))
+					break
 				}
-				reported[mv.Event] = true
-				first := m.Open.Title
-				if e := m.Event(event); e != nil {
-					first = e.Title
-				}
-				who := c.file.DisplayName(officers[0])
-				c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer", who, mv.Title, first).Warning = true
-				break
 			}
 		}
 	}
+}
+
+// warnOfOnlyOfficer warns that the only officer who may make a move is barred from it after making an earlier one.
+func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, move, earlier i18n.Text) {
+	fault := c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
+		c.file.DisplayName(officer), move, earlier)
+	fault.Warning = true
+}
+
+// titleOfEvent returns the title of an event that not_by names, which may be the opening.
+func titleOfEvent(m *procedure.Machine, name string) i18n.Text {
+	if event := m.Event(name); event != nil {
+		return event.Title
+	}
+	return m.Open.Title
 }
 
 // officersForEvent returns the officers who may make an event in some state.
@@ -104,51 +132,59 @@ func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure
 	if event == procedure.OpenEvent {
 		return c.officersForMove(p, nil, m.Open)
 	}
-	var list []string
-	for _, s := range m.States {
-		if mv := s.Move(event); mv != nil {
-			list = append(list, c.officersForMove(p, s, mv)...)
+
+	var officers []string
+	for _, state := range m.States {
+		if move := state.Move(event); move != nil {
+			officers = append(officers, c.officersForMove(p, state, move)...)
 		}
 	}
-	return list
+	return officers
 }
 
 // officersForMove returns the officers whose roles allow them to make a move, sorted. s is nil
 // for the opening.
-func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.State, mv *procedure.Move) []string {
-	var list []string
-	for _, role := range mv.By {
+func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.State, move *procedure.Move) []string {
+	var officers []string
+	for _, role := range move.By {
 		if role == procedure.ByHolder && s != nil {
 			role = s.Owner
 		}
+
 		_, units := c.boundUnits(p, role)
 		for _, id := range units {
-			if u := c.unit(id); u != nil {
-				list = append(list, u.OfficersInRole(role)...)
+			if unit := c.unit(id); unit != nil {
+				officers = append(officers, unit.OfficersInRole(role)...)
 			}
 		}
 	}
-	slices.Sort(list)
-	return slices.Compact(list)
+
+	slices.Sort(officers)
+	return slices.Compact(officers)
 }
 
 // checkSuccessors reports units of this district, or of one that it continues, that the file
 // removes without a successor. Their open cases would have no holder.
 func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
-	named := map[string]bool{}
-	for _, u := range c.file.Units {
-		named[u.ID] = true
-		for _, old := range u.Succeeds {
-			named[old] = true
+	keptOrSucceeded := map[string]bool{}
+	for _, unit := range c.file.Units {
+		keptOrSucceeded[unit.ID] = true
+		for _, old := range unit.Succeeds {
+			keptOrSucceeded[old] = true
 		}
 	}
-	for _, u := range before.Units() {
-		if id := u.ID; !named[id] && !named[district+":"+id] {
-			if district != c.file.District {
-				id = district + ":" + id
-			}
-			c.report("units", "unit «%[1]s» is no longer in the file; add succeeds: [%[1]s] to the unit that takes over its open cases", id)
+
+	for _, unit := range before.Units() {
+		qualifiedID := district + ":" + unit.ID
+		if keptOrSucceeded[unit.ID] || keptOrSucceeded[qualifiedID] {
+			continue
 		}
+
+		id := unit.ID
+		if district != c.file.District {
+			id = qualifiedID
+		}
+		c.report("units", "unit «%[1]s» is no longer in the file; add succeeds: [%[1]s] to the unit that takes over its open cases", id)
 	}
 }
 
@@ -162,23 +198,30 @@ type DistrictLookup func(district string) (*organisation.View, map[string]organi
 func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 	alreadyContinued := c.current.Continues()
 	posts := map[string]post{}
-	_, people := inForce(c.file.District)
-	c.checkSharedIDs(posts, c.file.District, c.current, people)
+	_, ownPeople := inForce(c.file.District)
+	c.checkSharedIDs(posts, c.file.District, c.current, ownPeople)
+
 	for i, name := range c.file.Continues {
 		at := indexPath("continues", i)
 		before, people := inForce(name)
-		switch {
-		case name == c.file.District || slices.Contains(c.file.Continues[:i], name):
+		if name == c.file.District || slices.Contains(c.file.Continues[:i], name) {
 			c.report(at, "remove «%s» here: a district cannot continue itself, or list the same district twice", name)
 			continue
-		case before == nil:
+		}
+		if before == nil {
 			c.report(at, "there is no district «%s»; correct the name, or load its file first", name)
 			continue
 		}
-		if by := before.ContinuedBy(); by != "" && by != c.file.District && !slices.Contains(c.file.Continues, by) {
-			c.report(at, "«%[1]s» is already continued by «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»", name, by)
+
+		// Another successor is no obstacle if this district continues that one too.
+		successor := before.ContinuedBy()
+		hasOtherSuccessor := successor != "" && successor != c.file.District
+		if hasOtherSuccessor && !slices.Contains(c.file.Continues, successor) {
+			c.report(at, "«%[1]s» is already continued by «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»",
+				name, successor)
 			continue
 		}
+
 		c.checkSuccessors(name, before)
 		if !slices.Contains(alreadyContinued, name) {
 			c.checkSharedIDs(posts, name, before, people)
@@ -196,16 +239,23 @@ type post struct {
 // checkSharedIDs adds the officers of a district to posts. An ID must mean one person in all
 // logs of a ward, so it reports an ID that two districts use, unless both give the same name
 // and login. A name alone proves nothing, because many people share one.
-func (c *districtCheck) checkSharedIDs(posts map[string]post, district string, v *organisation.View, people map[string]organisation.Person) {
-	units := v.Units()
-	for i := range units {
-		for _, o := range units[i].Officers {
-			here, earlier := post{district, people[o.ID]}, posts[o.ID]
-			if earlier.district != "" && earlier.district != district && (earlier.Name != here.Name || earlier.Login != here.Login || here.Name == "" || here.Login == "") {
-				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file", o.ID, earlier.district, district)
+func (c *districtCheck) checkSharedIDs(
+	posts map[string]post, district string, org *organisation.View, people map[string]organisation.Person,
+) {
+	for _, unit := range org.Units() {
+		for _, officer := range unit.Officers {
+			here := post{district, people[officer.ID]}
+			earlier := posts[officer.ID]
+
+			isShared := earlier.district != "" && earlier.district != district
+			hasNameAndLogin := here.Name != "" && here.Login != ""
+			isSamePerson := hasNameAndLogin && earlier.Name == here.Name && earlier.Login == here.Login
+			if isShared && !isSamePerson {
+				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
+					officer.ID, earlier.district, district)
 				return
 			}
-			posts[o.ID] = here
+			posts[officer.ID] = here
 		}
 	}
 }
@@ -215,9 +265,15 @@ func (c *districtCheck) checkSharedIDs(posts map[string]post, district string, v
 func (c *districtCheck) checkReusedIDs(at, district string, before map[string]organisation.Person) {
 	people := c.file.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		here, earlier := people[id], before[id]
-		if here.Name != "" && earlier.Name != "" && i18n.Fold(here.Name) != i18n.Fold(earlier.Name) &&
-			(here.Login == "" || here.Login != earlier.Login) && !c.hasFault("continues", "continues") {
+		here := people[id]
+		earlier := before[id]
+		if here.Name == "" || earlier.Name == "" {
+			continue
+		}
+
+		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
+		hasSameLogin := here.Login != "" && here.Login == earlier.Login
+		if namesDiffer && !hasSameLogin && !c.hasFault("continues", "continues") {
 			c.report(at, "«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
 		}
 	}

@@ -13,5 +13,6 @@ func (e *DuplicateError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *DuplicateError) Text() i18n.Text {
-	return i18n.T("%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
+	return i18n.T("%s and %s both declare %s, version %d; remove one, or give it the next version",
+		e.Files[0], e.Files[1], e.Procedure, e.Version)
 }

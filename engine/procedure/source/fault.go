@@ -38,7 +38,7 @@ const Generated = "(generated)"
 // whole file has no code, and is formatted as "file: text".
 func (f Fault) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
 
-// line puts the position and the code before a wording of the fault.
+// line puts the position and the code before the text of the fault, in any language.
 func (f Fault) line(text string) string {
 	if f.File == Generated {
 		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + text)
@@ -46,6 +46,7 @@ func (f Fault) line(text string) string {
 	if f.Code == "" {
 		return sanitise(f.File + ": " + text)
 	}
+
 	at := fmt.Sprintf("%s:%d:%d", f.File, f.Line, f.Col)
 	if f.Path != "" {
 		at += " " + f.Path
@@ -109,14 +110,21 @@ func (fs Faults) lines(in func(i18n.Text) string) string {
 
 // sorted sorts the faults in file order, in place, and removes duplicates.
 func (fs Faults) sorted() Faults {
-	slices.SortStableFunc(fs, func(a, b Fault) int {
-		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Col, b.Col),
-			cmp.Compare(a.Code, b.Code), cmp.Compare(a.Path, b.Path), slices.Compare(a.Args, b.Args))
-	})
+	slices.SortStableFunc(fs, compareFaults)
 	return slices.CompactFunc(fs, func(a, b Fault) bool {
-		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path &&
-			slices.Equal(a.Args, b.Args) && a.Message == b.Message
+		return compareFaults(a, b) == 0 && a.Message == b.Message
 	})
+}
+
+// compareFaults orders faults by position, code, path and arguments.
+func compareFaults(a, b Fault) int {
+	return cmp.Or(
+		cmp.Compare(a.Line, b.Line),
+		cmp.Compare(a.Col, b.Col),
+		cmp.Compare(a.Code, b.Code),
+		cmp.Compare(a.Path, b.Path),
+		slices.Compare(a.Args, b.Args),
+	)
 }
 
 // Position is a line and a column, both counted from 1. Col counts characters.
@@ -133,10 +141,16 @@ func (p Positions) At(path string) Position {
 		if at, ok := p[path]; ok {
 			return at
 		}
-		path = path[:max(strings.LastIndexByte(path, '.'), 0)]
+		path = parentPath(path)
 	}
 	return Position{Line: 1, Col: 1}
 }
+
+// has reports whether path itself is in the file.
+func (p Positions) has(path string) bool { return p[path] != Position{} }
+
+// parentPath returns a path without its last key, or "" if it has only one.
+func parentPath(path string) string { return path[:max(strings.LastIndexByte(path, '.'), 0)] }
 
 func joinPath(path, name string) string {
 	if path == "" {
@@ -158,8 +172,10 @@ func excerpt(s string) string {
 		}
 		return c
 	}, s)
-	if r := []rune(s); len(r) > 80 {
-		return string(r[:80]) + "…"
+
+	const maxRunes = 80
+	if runes := []rune(s); len(runes) > maxRunes {
+		return string(runes[:maxRunes]) + "…"
 	}
 	return s
 }

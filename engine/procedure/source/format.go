@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -14,63 +15,79 @@ import (
 // Format writes a definition without errors as a file in the long form, which compiles to the
 // same machine. The comments of the file that it was read from are lost. If the definition has
 // errors, so has the file.
-func Format(d *procedure.Definition) []byte {
+func Format(def *procedure.Definition) []byte {
 	var top form
-	top.set("language", number(d.Language))
-	top.set("procedure", scalar(d.Name))
-	top.set("version", number(d.Version))
-	top.set("code", scalar(d.Code))
-	top.set("level", scalar(d.Level))
-	top.set("title", phrase(d.Title))
-	top.set("sector", phrase(d.Sector))
-	top.nest("legal", formatLegal(d.Legal))
-	top.set("fee", formatFee(d))
-	top.set("confidential", truth(d.Confidential))
-	top.nest("roles", formatNamed(d.Roles))
-	var documents, data, clocks, states form
-	for _, p := range d.Documents {
-		value := phrase(p.Title)
-		if len(p.ResultOf) > 0 {
-			value = form{"title: " + value, "result_of: " + set(p.ResultOf)}.flow()
-		}
-		documents.set(p.Name, value)
+	top.set("language", number(def.Language))
+	top.set("procedure", scalar(def.Name))
+	top.set("version", number(def.Version))
+	top.set("code", scalar(def.Code))
+	top.set("level", scalar(def.Level))
+	top.set("title", phrase(def.Title))
+	top.set("sector", phrase(def.Sector))
+	top.nest("legal", formatLegal(def.Legal))
+	top.set("fee", formatFee(def))
+	top.set("confidential", truth(def.Confidential))
+
+	var data, clocks form
+	for _, field := range def.Data {
+		data.set(field.Name, formatField(field).flow())
 	}
-	for _, f := range d.Data {
-		data.set(f.Name, formatField(f).flow())
+	for _, clock := range def.Clocks {
+		clocks.nest(clock.Name, formatClock(clock))
 	}
-	for _, k := range d.Clocks {
-		clocks.nest(k.Name, formatClock(k))
-	}
-	for _, s := range d.States {
-		if s.Outcome != "" {
-			states.set(s.Name, formatState(s).flow())
-		} else {
-			states.nest(s.Name, formatState(s))
-		}
-	}
-	top.nest("documents", documents)
+
+	top.nest("roles", formatNamed(def.Roles))
+	top.nest("documents", formatDocuments(def.Documents))
 	top.nest("data", data)
 	top.nest("clocks", clocks)
-	if d.Open != nil {
-		top.set("open", formatMove(*d.Open))
+
+	if def.Open != nil {
+		top.set("open", formatMove(*def.Open))
 	}
-	top.nest("everywhere", formatMoves(d.Everywhere))
-	if p := d.LoopPolicy; p != nil {
-		top.set("loop_policy", form{"at_most: " + number(p.AtMost), "refuse: " + phrase(p.Refuse)}.flow())
+	top.nest("everywhere", formatMoves(def.Everywhere))
+	if policy := def.LoopPolicy; policy != nil {
+		top.set("loop_policy", form{"at_most: " + number(policy.AtMost), "refuse: " + phrase(policy.Refuse)}.flow())
 	}
-	top.nest("states", states)
+	top.nest("states", formatStates(def.States))
+
 	return []byte(strings.Join(top, "\n") + "\n")
+}
+
+// formatDocuments writes a document that has only a title as that title, and any other as a map.
+func formatDocuments(documents []procedure.Document) (f form) {
+	for _, document := range documents {
+		value := phrase(document.Title)
+		if len(document.ResultOf) > 0 {
+			value = form{"title: " + value, "result_of: " + set(document.ResultOf)}.flow()
+		}
+		f.set(document.Name, value)
+	}
+	return f
+}
+
+// formatStates writes a final state on one line, and any other as a block.
+func formatStates(states []procedure.StateDef) (f form) {
+	for _, state := range states {
+		if state.Outcome != "" {
+			f.set(state.Name, formatState(state).flow())
+		} else {
+			f.nest(state.Name, formatState(state))
+		}
+	}
+	return f
 }
 
 // form is a YAML map being written, as lines. Keys with empty values are left out.
 type form []string
 
+// set adds a key with a value that is already written as YAML.
 func (f *form) set(key, value string) {
 	if value != "" {
 		*f = append(*f, scalar(key)+": "+value)
 	}
 }
 
+// nest adds a key with an indented block.
 func (f *form) nest(key string, inner form) {
 	if len(inner) > 0 {
 		*f = append(*f, scalar(key)+":")
@@ -91,8 +108,13 @@ func (f form) flow() string {
 // needsNoQuotes matches texts that YAML reads as they stand, even inside brackets.
 var needsNoQuotes = regexp.MustCompile(`^[\pL\pN]([\pL\pN _|()./%@-]*[\pL\pN).%])?$`)
 
+// scalar writes a text, in quotes if the reader would take it for something else. The empty text stays empty, so
+// that [form.set] leaves its key out.
 func scalar(s string) string {
-	if s == "" || needsNoQuotes.MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
+	if s == "" {
+		return ""
+	}
+	if needsNoQuotes.MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
 		return s
 	}
 	return inQuotes(s)
@@ -107,17 +129,25 @@ func inQuotes(s string) string {
 	return strconv.Quote(s)
 }
 
+// phrase writes a text in both languages.
 func phrase(t i18n.Text) string { return scalar(t.String()) }
 
 // formatFee writes the fee. Abroad, one that was read from a number stays a number, so that it gains no currency.
 func formatFee(d *procedure.Definition) string {
-	n, err := strconv.Atoi(strings.ReplaceAll(strings.TrimSuffix(d.Fee.EN, " VND"), ",", ""))
-	if err == nil && d.Fee == feeOf(strconv.Itoa(n)) && !d.HasVietnamese() {
-		return strconv.Itoa(n)
+	digits := strings.ReplaceAll(strings.TrimSuffix(d.Fee.EN, " VND"), ",", "")
+	amount, err := strconv.Atoi(digits)
+	if err != nil {
+		return phrase(d.Fee)
+	}
+
+	wasNumber := d.Fee == feeOf(strconv.Itoa(amount))
+	if wasNumber && !d.HasVietnamese() {
+		return strconv.Itoa(amount)
 	}
 	return phrase(d.Fee)
 }
 
+// number writes n, or returns "" for 0, so that its key is left out.
 func number(n int) string {
 	if n == 0 {
 		return ""
@@ -125,6 +155,7 @@ func number(n int) string {
 	return strconv.Itoa(n)
 }
 
+// truth writes true, or returns "" for false, so that its key is left out.
 func truth(b bool) string {
 	if b {
 		return "true"
@@ -132,17 +163,20 @@ func truth(b bool) string {
 	return ""
 }
 
+// listOf writes a list on one line, or returns "" for an empty one.
 func listOf[T any](items []T, format func(T) string) string {
 	if len(items) == 0 {
 		return ""
 	}
+
 	written := make([]string, len(items))
-	for i, x := range items {
-		written[i] = format(x)
+	for i, item := range items {
+		written[i] = format(item)
 	}
 	return "[" + strings.Join(written, ", ") + "]"
 }
 
+// set writes a list of names.
 func set[S ~string](names []S) string {
 	return listOf(names, func(s S) string { return scalar(string(s)) })
 }
@@ -154,38 +188,40 @@ func formatNamed(list []procedure.Named) (f form) {
 	return f
 }
 
-func formatLegal(l procedure.Legal) (f form) {
-	day := func(d calendar.Date) string {
+func formatLegal(legal procedure.Legal) (f form) {
+	optionalDate := func(d calendar.Date) string {
 		if d == 0 {
 			return ""
 		}
 		return scalar(d.String())
 	}
-	f.set("basis", listOf(l.Basis, inQuotes))
-	f.set("decision", scalar(l.Decision))
-	f.set("source", scalar(l.Source))
-	f.set("from", day(l.From))
-	f.set("to", day(l.To))
-	f.set("unverified", listOf(l.Unverified, inQuotes))
-	f.nest("differs", formatNamed(l.Differs))
+
+	f.set("basis", listOf(legal.Basis, inQuotes))
+	f.set("decision", scalar(legal.Decision))
+	f.set("source", scalar(legal.Source))
+	f.set("from", optionalDate(legal.From))
+	f.set("to", optionalDate(legal.To))
+	f.set("unverified", listOf(legal.Unverified, inQuotes))
+	f.nest("differs", formatNamed(legal.Differs))
 	return f
 }
 
-func formatField(x procedure.Field) (f form) {
-	f.set("type", string(x.Type))
-	if len(x.Titles) == 0 {
-		f.set("values", set(x.Values))
+func formatField(field procedure.Field) (f form) {
+	f.set("type", string(field.Type))
+	if len(field.Titles) == 0 {
+		f.set("values", set(field.Values))
 	} else {
 		var values form
-		for _, v := range x.Values {
-			values.set(v, phrase(x.Titles[v]))
+		for _, value := range field.Values {
+			values.set(value, phrase(field.Titles[value]))
 		}
 		f.set("values", values.flow())
 	}
-	f.set("personal", truth(x.Personal))
-	f.set("from_parent", truth(x.FromParent))
-	f.set("search", truth(x.Search))
-	f.set("title", phrase(x.Title))
+
+	f.set("personal", truth(field.Personal))
+	f.set("from_parent", truth(field.FromParent))
+	f.set("search", truth(field.Search))
+	f.set("title", phrase(field.Title))
 	return f
 }
 
@@ -200,34 +236,38 @@ func formatClock(k procedure.ClockDef) (f form) {
 	return f
 }
 
-func formatState(s procedure.StateDef) (f form) {
-	f.set("title", phrase(s.Title))
-	f.set("outcome", string(s.Outcome))
-	f.set("national_status", number(int(s.NationalStatus)))
-	f.set("owner", scalar(s.Owner))
-	f.set("duty", phrase(s.Duty))
-	f.set("waits_for", string(s.WaitsFor))
-	f.set("agency", phrase(s.Agency))
-	f.set("task", scalar(s.Task))
-	f.set("within", formatAllowance(s.Within))
-	f.set("warn_at", listOf(s.WarnAt, formatWarning))
-	f.set("forward_to", set(s.ForwardTo))
+func formatState(state procedure.StateDef) (f form) {
+	f.set("title", phrase(state.Title))
+	f.set("outcome", string(state.Outcome))
+	f.set("national_status", number(int(state.NationalStatus)))
+	f.set("owner", scalar(state.Owner))
+	f.set("duty", phrase(state.Duty))
+	f.set("waits_for", string(state.WaitsFor))
+	f.set("agency", phrase(state.Agency))
+	f.set("task", scalar(state.Task))
+	f.set("within", formatAllowance(state.Within))
+	f.set("warn_at", listOf(state.WarnAt, formatWarning))
+	f.set("forward_to", set(state.ForwardTo))
+
 	var children form
-	for _, c := range s.Opens {
-		var child form
-		child.set("procedure", scalar(c.Procedure))
-		child.set("at", scalar(c.At))
-		if c.Within != (procedure.Limit{}) {
-			child.set("within", formatLimit(c.Within))
-		}
-		child.set("silence", scalar(c.Silence))
-		child.set("when", scalar(c.When))
-		child.set("with", formatPairs(c.With))
-		child.set("returns", formatPairs(c.Returns))
-		children.set(c.Name, child.flow())
+	for _, child := range state.Opens {
+		children.set(child.Name, formatChild(child).flow())
 	}
 	f.nest("opens", children)
-	f.nest("moves", formatMoves(s.Moves))
+	f.nest("moves", formatMoves(state.Moves))
+	return f
+}
+
+func formatChild(child procedure.ChildDef) (f form) {
+	f.set("procedure", scalar(child.Procedure))
+	f.set("at", scalar(child.At))
+	if child.Within != (procedure.Limit{}) {
+		f.set("within", formatLimit(child.Within))
+	}
+	f.set("silence", scalar(child.Silence))
+	f.set("when", scalar(child.When))
+	f.set("with", formatPairs(child.With))
+	f.set("returns", formatPairs(child.Returns))
 	return f
 }
 
@@ -240,45 +280,51 @@ func formatPairs(pairs []procedure.Pair) string {
 }
 
 func formatMoves(moves []procedure.MoveDef) (f form) {
-	for _, m := range moves {
-		if written := formatMove(m); written != "" {
-			f.set(m.Event, written)
-		} else {
-			f.set(m.Event, "{}")
-		}
+	for _, move := range moves {
+		f.set(move.Event, cmp.Or(formatMove(move), "{}")) // set would leave out a move without keys
 	}
 	return f
 }
 
-func formatMove(m procedure.MoveDef) string {
-	var f, extends form
-	f.set("title", phrase(m.Title))
-	f.set("by", set(m.By))
-	f.set("not_by", set(m.NotBy))
-	f.set("when", scalar(m.When))
-	f.set("needs", listOf(m.Needs, formatNeed))
-	f.set("at_most", number(m.AtMost))
-	if m.After != nil {
-		f.set("after", formatTrigger(m.After))
+// formatMove writes a move on one line. It returns "" if the move has no keys.
+func formatMove(move procedure.MoveDef) string {
+	var keys form
+	keys.set("title", phrase(move.Title))
+	keys.set("by", set(move.By))
+	keys.set("not_by", set(move.NotBy))
+	keys.set("when", scalar(move.When))
+	keys.set("needs", listOf(move.Needs, formatNeed))
+	keys.set("at_most", number(move.AtMost))
+	if move.After != nil {
+		keys.set("after", formatTrigger(move.After))
 	}
-	f.set("issues", set(m.Issues))
-	f.set("sends_back", truth(m.SendsBack))
-	if m.NoTakeBack {
-		f.set("take_back", "false")
+
+	keys.set("issues", set(move.Issues))
+	keys.set("sends_back", truth(move.SendsBack))
+	if move.NoTakeBack {
+		keys.set("take_back", "false")
 	}
-	for _, e := range m.Extends {
-		extends.set(e.Clock, formatLimit(e.Limit))
+
+	var extends form
+	for _, extension := range move.Extends {
+		extends.set(extension.Clock, formatLimit(extension.Limit))
 	}
-	f.set("extends", extends.flow())
-	if s := m.Suspends; s != nil && s.Reason.IsZero() {
-		f.set("suspends", formatLimit(s.Limit))
-	} else if s != nil {
-		f.set("suspends", formatReason(s.Reason))
+	keys.set("extends", extends.flow())
+	if move.Suspends != nil {
+		keys.set("suspends", formatSuspension(move.Suspends))
 	}
-	f.set("except", set(m.Except))
-	f.set("to", scalar(m.To))
-	f.set("choose", listOf(m.Choose, formatBranch))
-	return f.flow()
+
+	keys.set("except", set(move.Except))
+	keys.set("to", scalar(move.To))
+	keys.set("choose", listOf(move.Choose, formatBranch))
+	return keys.flow()
+}
+
+func formatSuspension(s *procedure.Suspension) string {
+	if s.Reason.IsZero() {
+		return formatLimit(s.Limit)
+	}
+	return formatReason(s.Reason)
 }
 
 func formatBranch(b procedure.BranchDef) string {
@@ -324,6 +370,7 @@ func formatAllowance(a procedure.AllowanceDef) string {
 	case len(a.Limits) == 1:
 		return formatLimit(a.Limits[0].Limit)
 	}
+
 	return listOf(a.Limits, func(l procedure.LimitDef) string {
 		if l.When == "" {
 			return formatLimit(l.Limit)

@@ -35,11 +35,13 @@ func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fau
 	if err := r.faults.sorted().Err(); err != nil {
 		return d, err
 	}
-	for _, x := range check(d) {
-		if meant := nearest(x.Name, x.Known); meant != "" {
-			x.Text = i18n.T("%s (%s)", x.Text, hintDidYouMean(meant))
+
+	for _, found := range check(d) {
+		message := found.Text
+		if meant := nearest(found.Name, found.Known); meant != "" {
+			message = i18n.T("%s (%s)", message, hintDidYouMean(meant))
 		}
-		r.fault("C04", x.Path).Message = x.Text
+		r.fault("C04", found.Path).Message = message
 	}
 	return d, r.faults.sorted().Err()
 }

@@ -28,29 +28,42 @@ var headingKeys = []string{"procedure", "version", "code", "level", "title", "le
 // of these keys if it can, which is many times faster than [Read]. For an invalid file the result
 // may be incomplete.
 func ReadHeading(b []byte) Heading {
-	d := &procedure.Definition{}
-	r, _ := decodeFile("", headingLines(b), headerKeys(d))
-	if len(r.faults) > 0 || d.Name == "" || d.Version == 0 || d.Title.IsZero() {
-		d = Read(b).Definition
+	def := &procedure.Definition{}
+	r, _ := decodeFile("", headingLines(b), headerKeys(def))
+	isComplete := def.Name != "" && def.Version != 0 && !def.Title.IsZero()
+	if len(r.faults) > 0 || !isComplete {
+		def = Read(b).Definition
 	}
+
 	return Heading{
-		Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level, Title: d.Title, Decision: d.Legal.Decision, From: d.Legal.From,
-		Confidential: d.Confidential,
+		Name:         def.Name,
+		Version:      def.Version,
+		Code:         def.Code,
+		Level:        def.Level,
+		Title:        def.Title,
+		Decision:     def.Legal.Decision,
+		From:         def.Legal.From,
+		Confidential: def.Confidential,
 	}
 }
 
 // headingLines returns the lines of the heading's keys. It returns none if a line at the margin is
 // not a plain key, since the file is then laid out in some other way.
 func headingLines(b []byte) (lines []byte) {
+	isForeignToKey := func(c rune) bool { return (c < 'a' || c > 'z') && c != '_' }
+
 	isWanted := false
 	for line := range bytes.Lines(b) {
-		if !bytes.ContainsAny(line[:1], " #-\r\n") {
+		// Indented lines, comments, list items and empty lines belong to the key above them.
+		startsKey := !bytes.ContainsAny(line[:1], " #-\r\n")
+		if startsKey {
 			key, _, _ := bytes.Cut(line, []byte(":"))
-			if bytes.ContainsFunc(key, func(c rune) bool { return (c < 'a' || c > 'z') && c != '_' }) {
+			if bytes.ContainsFunc(key, isForeignToKey) {
 				return nil
 			}
 			isWanted = slices.Contains(headingKeys, string(key))
 		}
+
 		if isWanted {
 			lines = append(lines, line...)
 		}

@@ -43,23 +43,26 @@ func hintDidYouMean(name string) i18n.Text {
 
 // hintQuote suggests how to write an ambiguous value.
 func hintQuote(s string) i18n.Text {
-	q := `"` + s + `"`
+	asText := `"` + s + `"`
 	switch strings.ToLower(s) {
 	case "y", "yes", "on", "true", "n", "no", "off", "false":
-		return i18n.T("write true or false; if you mean the word, write %s", q)
+		return i18n.T("write true or false; if you mean the word, write %s", asText)
 	case "~", "null":
-		return i18n.T("leave the key out; if you mean the word, write %s", q)
+		return i18n.T("leave the key out; if you mean the word, write %s", asText)
 	}
-	if bare := strings.ReplaceAll(s, "_", ""); bare != s && isDecimal(bare) {
-		return i18n.T("write %s; if you mean text, write %s", bare, q)
+
+	digits := strings.ReplaceAll(s, "_", "")
+	if digits != s && isDecimal(digits) { // such as 1_000
+		return i18n.T("write %s; if you mean text, write %s", digits, asText)
 	}
-	q = `"` + excerpt(s) + `"`
-	return i18n.T("write %s", q)
+	return i18n.T("write %s", `"`+excerpt(s)+`"`)
 }
 
 // textHint guesses why a value is not of the form "Vietnamese | English".
 func (r *reader) textHint(n *node) i18n.Text {
-	bare := strings.ReplaceAll(n.text, "\u00a0", " ")
+	withPlainSpaces := strings.ReplaceAll(n.text, "\u00a0", " ")
+	hasNoBreakSpaceAtBar := strings.Contains(withPlainSpaces, " | ") && !strings.Contains(n.text, " | ")
+
 	switch {
 	case n.splitByComma:
 		return hintComma
@@ -67,7 +70,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 		return hintBracket
 	case strings.Contains(n.text, "\n"):
 		return hintLines
-	case bare != n.text && strings.Contains(bare, " | ") && !strings.Contains(n.text, " | "):
+	case hasNoBreakSpaceAtBar:
 		return hintBarNoBreak
 	case n.plain && r.trailingComment(n) != "":
 		return hintHash
@@ -81,11 +84,13 @@ func (r *reader) textHint(n *node) i18n.Text {
 
 // trailingComment returns the comment that follows n on its line, or "".
 func (r *reader) trailingComment(n *node) string {
-	rest := []rune(r.line(n.pos.Line))
-	if n.pos.Col-1 > len(rest) {
+	line := []rune(r.line(n.pos.Line))
+	start := max(n.pos.Col-1, 0)
+	if start > len(line) {
 		return ""
 	}
-	_, comment, _ := strings.Cut(string(rest[max(n.pos.Col-1, 0):]), " #")
+
+	_, comment, _ := strings.Cut(string(line[start:]), " #")
 	return comment
 }
 
@@ -104,22 +109,30 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 	if strings.Contains(indent, "\t") {
 		return hintTab
 	}
+
+	// The other mistakes are in the value, which follows the dash of an item and the key.
 	value := strings.TrimLeft(line, " -")
-	if _, v, keyed := strings.Cut(value, ": "); keyed {
-		value = strings.TrimLeft(v, " ")
+	if _, afterKey, hasKey := strings.Cut(value, ": "); hasKey {
+		value = strings.TrimLeft(afterKey, " ")
 	}
+	if value == "" {
+		return i18n.Text{}
+	}
+
+	first := rune(value[0])
+	isQuoted := first == '"' || first == '\''
+	opensWithBracket := first == '[' || first == '{'
+	endsWithBracket := strings.HasSuffix(value, "]") || strings.HasSuffix(value, "}")
 	switch {
-	case value == "":
 	case hasUnclosedBracket(line):
 		return hintUnclosed
-	case strings.ContainsRune("[{", rune(value[0])):
-		if strings.HasSuffix(value, "]") || strings.HasSuffix(value, "}") {
-			break
-		}
+	case opensWithBracket && endsWithBracket: // a real list or map, in which a colon is normal
+		return i18n.Text{}
+	case opensWithBracket:
 		return hintBracket
-	case strings.ContainsRune("!%&*@`|>", rune(value[0])):
+	case strings.ContainsRune("!%&*@`|>", first):
 		return hintSpecialMark
-	case value[0] != '"' && value[0] != '\'' && strings.Contains(value, ": "):
+	case !isQuoted && strings.Contains(value, ": "):
 		return hintColon
 	}
 	return i18n.Text{}
@@ -128,18 +141,20 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 // hasUnclosedBracket reports whether s opens more brackets than it closes, outside quotes.
 func hasUnclosedBracket(s string) bool {
 	depth := 0
-	quote := rune(0)
-	last := ' '
+	openQuote := rune(0)
+	previous := ' '
 	for _, c := range s {
-		begins := strings.ContainsRune(" [{,", last)
-		last = c
+		// A quotation mark inside a word, such as an apostrophe, opens nothing.
+		startsWord := strings.ContainsRune(" [{,", previous)
+		previous = c
+
 		switch {
-		case quote != 0:
-			if c == quote {
-				quote = 0
+		case openQuote != 0:
+			if c == openQuote {
+				openQuote = 0
 			}
-		case begins && (c == '"' || c == '\''):
-			quote = c
+		case startsWord && (c == '"' || c == '\''):
+			openQuote = c
 		case c == '[' || c == '{':
 			depth++
 		case c == ']' || c == '}':
@@ -153,57 +168,58 @@ func hasUnclosedBracket(s string) bool {
 // procedure is among the broken ones.
 func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool) i18n.Text {
 	switch {
-	case f.Code == "C03":
+	case f.Code == "C03": // an undeclared name
 		return didYouMean(f.Args[0], candidates(d, f))
-	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words
+	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words, not a description
 		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
-	case f.Code == "C34" && f.Cause == "missing" && broken[f.Args[0]]:
+	case f.Code == "C34" && f.Cause == "missing" && broken[f.Args[0]]: // the procedure of a child case
 		return hintChild
-	case f.Code == "C43" && broken[f.Args[0]]:
+	case f.Code == "C43" && broken[f.Args[0]]: // a procedure whose result this one needs
 		return hintSupplier
 	}
 	return i18n.Text{}
 }
 
 // candidates returns the names that would be valid where a C03 fault found an unknown one.
-func candidates(d *procedure.Definition, f procedure.Fault) (names []string) {
+func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 	keys := strings.Split(f.Path, ".")
 	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
+
 	switch f.Cause {
 	case "state":
-		for _, s := range d.States {
-			names = append(names, s.Name)
+		for _, state := range def.States {
+			names = append(names, state.Name)
 		}
 	case "role":
-		for _, r := range d.Roles {
-			names = append(names, r.Name)
+		for _, role := range def.Roles {
+			names = append(names, role.Name)
 		}
 		if slices.Contains(keys, "by") {
 			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
 		}
 	case "event":
-		for _, m := range d.Everywhere {
-			names = append(names, m.Event)
+		for _, move := range def.Everywhere {
+			names = append(names, move.Event)
 		}
-		for _, s := range d.States {
-			for _, m := range s.Moves {
-				names = append(names, m.Event)
+		for _, state := range def.States {
+			for _, move := range state.Moves {
+				names = append(names, move.Event)
 			}
 		}
 	case "clock":
-		for _, k := range d.Clocks {
-			names = append(names, k.Name)
+		for _, clock := range def.Clocks {
+			names = append(names, clock.Name)
 		}
 	case "need":
-		for _, p := range d.Documents {
-			names = append(names, p.Name)
+		for _, document := range def.Documents {
+			names = append(names, document.Name)
 		}
 		if slices.Contains(keys, "needs") {
 			names = append(names, procedure.NeedReason, procedure.NeedLacks)
 		}
-		fallthrough
+		fallthrough // a move may also need a field
 	case "field":
-		for _, field := range d.Data {
+		for _, field := range def.Data {
 			names = append(names, field.Name)
 		}
 	}
@@ -221,16 +237,23 @@ func didYouMean(name string, candidates []string) i18n.Text {
 // nearest returns the candidate with the smallest edit distance from name, or "" if all differ
 // in more than a third of its letters. Ties go to the first in alphabetical order.
 func nearest(name string, candidates []string) string {
-	if utf8.RuneCountInString(name) > maxName {
+	length := utf8.RuneCountInString(name)
+	if length > maxName {
 		return ""
 	}
-	best, least := "", utf8.RuneCountInString(name)/3+1
-	for _, c := range candidates {
-		if c == name {
+
+	best := ""
+	bestDistance := length/3 + 1 // the smallest distance that is too far
+	for _, candidate := range candidates {
+		if candidate == name {
 			continue
 		}
-		if d := i18n.Distance(name, c); d < least || d == least && best != "" && c < best {
-			best, least = c, d
+
+		distance := i18n.Distance(name, candidate)
+		winsTie := distance == bestDistance && best != "" && candidate < best
+		if distance < bestDistance || winsTie {
+			best = candidate
+			bestDistance = distance
 		}
 	}
 	return best
@@ -266,7 +289,10 @@ var syntaxErrors = []i18n.Msg{
 // translateSyntaxError returns the parser's message as "Vietnamese | English", the argument of
 // C00.
 func translateSyntaxError(message string) string {
-	shown := excerpt(strings.ReplaceAll(strings.ReplaceAll(message, "\t", "\\t"), " | ", " "))
+	shown := strings.ReplaceAll(message, "\t", "\\t")
+	shown = strings.ReplaceAll(shown, " | ", " ") // it would be read as the bar between the languages
+	shown = excerpt(shown)
+
 	translated := i18n.T("syntax_error::%s", shown)
 	switch {
 	case slices.Contains(syntaxErrors, i18n.Msg(message)):

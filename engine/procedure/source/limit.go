@@ -17,20 +17,33 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if n.kind == listNode {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}
 	}
-	if name, ok := strings.CutPrefix(n.text, "as "); ok && want == wantReason && !isProse(n) && name != "" && len(name) <= maxName {
-		return procedure.AllowanceDef{As: name}
+
+	// Only a state or a step may share the time of another, or have a share of the total.
+	if isOfState := want == wantReason; isOfState {
+		name, isShared := strings.CutPrefix(n.text, "as ")
+		isValidName := name != "" && len(name) <= maxName
+		if isShared && isValidName && !isProse(n) {
+			return procedure.AllowanceDef{As: name}
+		}
+		if share, ok := parseShare(n.text); ok {
+			return allowanceOfLimit(share)
+		}
 	}
-	if l, ok := parseShare(n.text); ok && want == wantReason {
-		return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: l}}}
-	}
+
 	if isProse(n) {
 		return procedure.AllowanceDef{Reason: r.text(n, path)}
 	}
-	l, ok := r.limit(n, path, want)
+
+	limit, ok := r.limit(n, path, want)
 	if !ok {
 		return procedure.AllowanceDef{}
 	}
-	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: l}}}
+	return allowanceOfLimit(limit)
+}
+
+// allowanceOfLimit returns the allowance that has one limit, without a guard.
+func allowanceOfLimit(limit procedure.Limit) procedure.AllowanceDef {
+	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: limit}}}
 }
 
 // limits reads a list whose items are limits or maps {when, within}.
@@ -38,20 +51,22 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	if len(n.items) == 0 {
 		r.expected(n, path, wantLimit)
 	}
+
 	var list []procedure.LimitDef
-	r.oneOrList(n, path, func(v *node, at string) {
-		if v.kind != mapNode {
-			if l, ok := r.limit(v, at, wantLimit); ok {
-				list = append(list, procedure.LimitDef{Limit: l})
+	r.oneOrList(n, path, func(item *node, at string) {
+		if item.kind != mapNode {
+			if limit, ok := r.limit(item, at, wantLimit); ok {
+				list = append(list, procedure.LimitDef{Limit: limit})
 			}
 			return
 		}
-		var d procedure.LimitDef
-		guardedLimitKeys(&d).decode(r, v, at)
-		if d.Limit == (procedure.Limit{}) && !r.hasFault(at, at+".within") {
+
+		var guarded procedure.LimitDef
+		guardedLimitKeys(&guarded).decode(r, item, at)
+		if guarded.Limit == (procedure.Limit{}) && !r.hasFault(at, at+".within") {
 			r.fault("C04", at, "within", wantLimit)
 		}
-		list = append(list, d)
+		list = append(list, guarded)
 	})
 	return list
 }
@@ -66,47 +81,57 @@ func guardedLimitKeys(d *procedure.LimitDef) mapping {
 // limit reads one limit and reports whether it is valid.
 func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 	if n.kind == textNode {
-		if field, until := strings.CutPrefix(n.text, "until "); until && field != "" && len(field) <= maxName {
+		field, isUntil := strings.CutPrefix(n.text, "until ")
+		if isUntil && field != "" && len(field) <= maxName {
 			return procedure.Limit{Until: field}, true
 		}
-		if l, ok := parseLimit(n.text); ok {
-			return procedure.Limit{Limit: l}, true
+		if limit, ok := parseLimit(n.text); ok {
+			return procedure.Limit{Limit: limit}, true
 		}
 	}
+
 	r.expectedLimit(n, path, want)
 	return procedure.Limit{}, false
 }
 
+// parseLimit is [calendar.ParseLimit] for callers that do not need to know why s is no limit.
 func parseLimit(s string) (calendar.Limit, bool) {
-	l, err := calendar.ParseLimit(s)
-	return l, err == nil
+	limit, err := calendar.ParseLimit(s)
+	if err != nil {
+		return limit, false
+	}
+	return limit, true
 }
 
 // parseShare parses a share of the total: "40 of 80 working hours", or "rest of the total".
 func parseShare(s string) (procedure.Limit, bool) {
-	if rest := (procedure.Limit{IsRest: true}); s == rest.String() {
+	rest := procedure.Limit{IsRest: true}
+	if s == rest.String() {
 		return rest, true
 	}
+
 	amount, whole, _ := strings.Cut(s, " of ")
 	_, unit, _ := strings.Cut(whole, " ")
 	part, isPart := parseLimit(amount + " " + unit)
 	sum, isSum := parseLimit(whole)
-	return procedure.Limit{Limit: part, Of: sum.N}, isPart && isSum && part.Unit == sum.Unit
+	isValid := isPart && isSum && part.Unit == sum.Unit
+	return procedure.Limit{Limit: part, Of: sum.N}, isValid
 }
 
 // resolveShared gives each state that says "within: as NAME" the limits of that clock or state.
 // Compile reports a state that is left without any.
 func resolveShared(d *procedure.Definition) {
-	own := map[string][]procedure.LimitDef{}
-	for _, k := range d.Clocks {
-		own[k.Name] = k.Within.Limits
+	limitsOf := map[string][]procedure.LimitDef{}
+	for _, clock := range d.Clocks {
+		limitsOf[clock.Name] = clock.Within.Limits
 	}
-	for _, s := range d.States {
-		own[s.Name] = s.Within.Limits
+	for _, state := range d.States {
+		limitsOf[state.Name] = state.Within.Limits
 	}
+
 	for i := range d.States {
-		if w := &d.States[i].Within; w.As != "" {
-			w.Limits = own[w.As]
+		if within := &d.States[i].Within; within.As != "" {
+			within.Limits = limitsOf[within.As]
 		}
 	}
 }
@@ -125,15 +150,18 @@ func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
 
 // parseWarning parses "50%", "3 days before" or "1 day after"; in Vietnamese, "trước" and "sau".
 func parseWarning(s string) (procedure.Warning, bool) {
-	if digits, ok := strings.CutSuffix(s, "%"); ok && isDecimal(digits) && len(digits) <= 3 {
+	digits, isPercentage := strings.CutSuffix(s, "%")
+	if isPercentage && isDecimal(digits) && len(digits) <= 3 {
 		percent, _ := strconv.Atoi(digits)
 		return procedure.Warning{Percent: percent}, percent > 0
 	}
-	i := strings.LastIndexByte(s, ' ')
-	l, ok := parseLimit(s[:max(i, 0)])
+
 	//i18n:keep vocabulary
-	after, known := map[string]bool{"before": false, "trước": false, "after": true, "sau": true}[s[i+1:]]
-	return procedure.Warning{Limit: l, After: after}, ok && known
+	meansAfter := map[string]bool{"before": false, "trước": false, "after": true, "sau": true}
+	lastSpace := strings.LastIndexByte(s, ' ')
+	limit, isLimit := parseLimit(s[:max(lastSpace, 0)])
+	after, isKnownWord := meansAfter[s[lastSpace+1:]]
+	return procedure.Warning{Limit: limit, After: after}, isLimit && isKnownWord
 }
 
 // expectedLimit reports a value that is not a limit, with a hint about what to write instead.
@@ -147,10 +175,15 @@ func (r *reader) expectedLimit(n *node, path, want string) {
 // isProse reports whether a value that could be a limit is meant as a reason: it is in two
 // languages, was split by a comma, or looks like a sentence.
 func isProse(n *node) bool {
-	if _, ok := parseLimit(n.text); ok {
+	if n.kind != textNode {
 		return false
 	}
-	return n.kind == textNode && (strings.Contains(n.text, " |") || strings.Contains(n.text, "| ") || n.splitByComma || sentence.MatchString(n.text))
+	if _, isLimit := parseLimit(n.text); isLimit {
+		return false
+	}
+
+	hasTwoLanguages := strings.Contains(n.text, " |") || strings.Contains(n.text, "| ")
+	return hasTwoLanguages || n.splitByComma || sentence.MatchString(n.text)
 }
 
 // sentence matches several words that begin with a capital letter.

@@ -45,33 +45,56 @@ func (m mapping) keys() []string {
 	return keys
 }
 
+// decode decodes each key of a map, and reports unknown keys (C01) and missing ones (C04).
 func (m mapping) decode(r *reader, n *node, path string) {
 	if !r.isMap(n, path) {
 		return
 	}
+
 	keys := m.keys()
-	rest := r.findCommaSplits(n, func(key string) bool { return slices.Contains(keys, key) })
+	splitFrom := r.findCommaSplits(n, func(key string) bool { return slices.Contains(keys, key) })
+
 	var given []string
-	for _, v := range n.pairs {
-		key, at := v.key.text, joinPath(path, v.key.text)
+	for _, entry := range n.pairs {
+		key := entry.key.text
+		at := joinPath(path, key)
 		if i := slices.Index(keys, key); i >= 0 {
 			given = append(given, key)
-			m[i].value.decode(r, v.value, at)
-		} else if rest[v.key] != nil {
-			r.reportCommaSplit(v, rest[v.key], at)
-		} else if meant := nearest(key, keys); meant != "" {
-			given = append(given, meant) // misspelt, not missing
-			r.misspelt = append(r.misspelt, joinPath(path, meant))
-			r.fault("C01", at, excerpt(key)).Hint = hintDidYouMean(meant)
+			m[i].value.decode(r, entry.value, at)
+		} else if base := splitFrom[entry.key]; base != nil { // not a key, but the rest of a text
+			r.reportCommaSplit(entry, base, at)
 		} else {
-			r.fault("C01", at, excerpt(key)).Hint = r.sectionHint(key)
+			meant := r.reportUnknownKey(path, key, keys)
+			given = append(given, meant) // a misspelt key is not also missing
 		}
 	}
+
+	m.reportMissing(r, path, given)
+}
+
+// reportMissing reports the required keys that are not among those given in the map at path.
+func (m mapping) reportMissing(r *reader, path string, given []string) {
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
 			r.fault("C04", joinPath(path, f.key), f.key, wantKey)
 		}
 	}
+}
+
+// reportUnknownKey reports a key that the map at path does not have. If it looks like a misspelling of one of the
+// valid keys, reportUnknownKey returns that key, and otherwise "".
+func (r *reader) reportUnknownKey(path, key string, valid []string) (meant string) {
+	fault := r.fault("C01", joinPath(path, key), excerpt(key))
+
+	meant = nearest(key, valid)
+	if meant == "" {
+		fault.Hint = r.sectionHint(key)
+		return ""
+	}
+
+	fault.Hint = hintDidYouMean(meant)
+	r.misspelt = append(r.misspelt, joinPath(path, meant))
+	return meant
 }
 
 // section is a mapping with its display name.
@@ -83,11 +106,12 @@ type section struct {
 // sectionHint returns a hint that names the sections in which key is valid, if there are any.
 func (r *reader) sectionHint(key string) i18n.Text {
 	var names []i18n.Text
-	for _, p := range r.sections {
-		if slices.Contains(p.keys(), key) {
-			names = append(names, p.name)
+	for _, section := range r.sections {
+		if slices.Contains(section.keys(), key) {
+			names = append(names, section.name)
 		}
 	}
+
 	if names == nil {
 		return i18n.Text{}
 	}
@@ -149,7 +173,8 @@ func words(s *[]string) decoder { return with(s, (*reader).names) }
 // officerID decodes a reference to an officer. Whether they are declared is checked later.
 func officerID(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
-		if *s = r.str(n, path, wantWord); len(*s) > organisation.MaxOfficerID {
+		*s = r.str(n, path, wantWord)
+		if len(*s) > organisation.MaxOfficerID {
 			r.fault("C03", path, excerpt(*s))
 			*s = ""
 		}

@@ -28,16 +28,22 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		f.Message = i18n.T("no step decides the case; write «decides: true» in the step that approves or signs the result")
 		return
 	}
-	for i, x := range s.steps {
-		path := "steps." + x.state.Name + ".decides"
+
+	for i, row := range s.steps {
+		if !row.decides {
+			continue
+		}
+
+		path := "steps." + row.state.Name + ".decides"
 		switch {
-		case !x.decides:
-		case x.state.Name == collectState:
-			r.fault("C04", path, "decides", "false").Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
+		case row.state.Name == collectState:
+			f := r.fault("C04", path, "decides", "false")
+			f.Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
 		case i > first:
 			f := r.fault("C04", path, "decides", "false")
 			f.Cause = CauseDecidingStep
-			f.Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only", s.steps[first].state.Name)
+			f.Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only",
+				s.steps[first].state.Name)
 		}
 	}
 }
@@ -46,11 +52,12 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 // decides. Then it is the office's signature before that step, or else any signer's or head's step. It returns -1 if
 // the office has none.
 func (s *shortForm) ownSigner() int {
-	decides := s.decidingStep()
-	if !s.steps[decides].isOutside() {
-		return decides
+	deciding := s.decidingStep()
+	if !s.steps[deciding].isOutside() {
+		return deciding
 	}
-	if i := s.signerBefore(decides); i >= 0 {
+
+	if i := s.signerBefore(deciding); i >= 0 {
 		return i
 	}
 	if i := s.lastOf(procedure.RankSigner, len(s.steps)); i >= 0 {
@@ -59,8 +66,9 @@ func (s *shortForm) ownSigner() int {
 	return s.lastOf(procedure.RankHead, len(s.steps))
 }
 
-// signerBefore guesses the signature among the steps before end: that of the last signer after an officer, else that of
-// the last head after an officer, else the last signer's, else -1. A signer before all officers may only assign the work.
+// signerBefore guesses the signature among the steps before end: that of the last signer after an officer, else
+// that of the last head after an officer, else the last signer's, else -1. A signer before all officers may only
+// assign the work.
 func (s *shortForm) signerBefore(end int) int {
 	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
 		if i := s.lastOf(rank, end); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
@@ -70,15 +78,16 @@ func (s *shortForm) signerBefore(end int) int {
 	return s.lastOf(procedure.RankSigner, end)
 }
 
-// returnOfDecision returns the step to which the deciding step sends a case back: the nearest earlier step that examines,
-// or else the nearest at which the office works. It returns "" if there is neither.
+// returnOfDecision returns the step to which the deciding step sends a case back: the nearest earlier step that
+// examines, or else the nearest at which the office works. It returns "" if there is neither.
 func (x *expansion) returnOfDecision() string {
-	for i := x.signs - 1; i >= 0; i-- {
+	for i := x.deciding - 1; i >= 0; i-- {
 		if x.examines(i) {
 			return x.steps[i].state.Name
 		}
 	}
-	for _, earlier := range slices.Backward(x.steps[:x.signs]) {
+
+	for _, earlier := range slices.Backward(x.steps[:x.deciding]) {
 		if !earlier.waits() {
 			return earlier.state.Name
 		}
@@ -90,9 +99,9 @@ func (x *expansion) returnOfDecision() string {
 // like the result, so the same people are barred from it and the same clerk issues it.
 func (x *expansion) refuseAsDecided() procedure.MoveDef {
 	m := refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
-	if x.issues != x.signs {
+	if x.issuing != x.deciding {
 		m = procedure.MoveDef{Event: m.Event, Title: m.Title, Needs: needsReason, To: sealRefusalState}
 	}
-	m.NotBy = x.steps[x.signs].move.NotBy
+	m.NotBy = x.steps[x.deciding].move.NotBy
 	return m
 }

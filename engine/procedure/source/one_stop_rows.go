@@ -18,7 +18,7 @@ func (x *step) isOutside() bool { return x.state.WaitsFor == procedure.WaitsForA
 
 // declaredTitle returns the title that the file gives a role or a body under roles, or the zero Text.
 func (s *shortForm) declaredTitle(name string) i18n.Text {
-	if i := slices.IndexFunc(s.def.Roles, func(r procedure.Named) bool { return r.Name == name }); i >= 0 {
+	if i := indexOfNamed(s.def.Roles, name); i >= 0 {
 		return s.def.Roles[i].Title
 	}
 	return i18n.Text{}
@@ -32,22 +32,31 @@ func (s *shortForm) titleRoles() {
 			s.def.Roles = append(s.def.Roles, procedure.Named{Name: role, Title: title})
 		}
 	}
-	for _, x := range s.steps {
-		declare(x.state.Owner, x.written)
+
+	for _, row := range s.steps {
+		declare(row.state.Owner, row.written)
 	}
-	for _, x := range s.steps {
-		rank, body := procedure.SplitRole(x.state.Owner)
-		if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank }); i >= 0 && body != "" {
-			declare(x.state.Owner, i18n.Pairf("%s, %s", "%s, %s", procedure.Ranks[i].Title, cmp.Or(s.declaredTitle(body), i18n.Verbatim(body))))
+
+	for _, row := range s.steps {
+		rank, body := procedure.SplitRole(row.state.Owner)
+		i := indexOfNamed(procedure.Ranks, rank)
+		if i < 0 || body == "" {
+			continue
 		}
+
+		bodyTitle := cmp.Or(s.declaredTitle(body), i18n.Verbatim(body))
+		declare(row.state.Owner, i18n.Pairf("%s, %s", "%s, %s", procedure.Ranks[i].Title, bodyTitle))
 	}
 }
 
 // isOnlyWritten reports whether a name under roles is a body or an outside role of the rows, and so owns no step.
 func (s *shortForm) isOnlyWritten(name string) bool {
-	return !slices.ContainsFunc(s.steps, func(x step) bool { return x.state.Owner == name }) && slices.ContainsFunc(s.rows, func(r Row) bool {
-		_, body := procedure.SplitRole(r.Owner)
-		return name == r.Owner || name == body
+	if s.ownsStep(name) {
+		return false
+	}
+	return slices.ContainsFunc(s.rows, func(row Row) bool {
+		_, body := procedure.SplitRole(row.Owner)
+		return name == row.Owner || name == body
 	})
 }
 
@@ -55,38 +64,51 @@ func (s *shortForm) isOnlyWritten(name string) bool {
 // waits for the body of the deciding row, if that is among them, or else of the first.
 func (s *shortForm) joinOutsideRows() {
 	var steps []step
-	for _, x := range s.steps {
-		n := len(steps)
-		switch {
-		case !x.isOutside():
-			steps = append(steps, x)
-		case n > 0 && steps[n-1].isOutside() && steps[n-1].pauses == x.pauses:
-			joined := &steps[n-1]
-			joined.state.Within = addTimes(joined.state.Within, x.state.Within)
-			joined.move.Needs = append(joined.move.Needs, x.move.Needs...)
-			if x.decides {
-				joined.decides = true
-				joined.waitFor(s.agencyOf(x))
-				if slices.ContainsFunc(steps[:n-1], func(o step) bool { return o.state.Name == x.backTo }) {
-					joined.backTo = x.backTo
-				}
-			}
-		default:
-			x.waitFor(s.agencyOf(x))
-			if !x.decides {
-				x.backTo = ""
-			}
-			x.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
-			steps = append(steps, x)
+	for _, row := range s.steps {
+		if !row.isOutside() {
+			steps = append(steps, row)
+			continue
 		}
+
+		last := len(steps) - 1
+		continuesWait := last >= 0 && steps[last].isOutside() && steps[last].pauses == row.pauses
+		if continuesWait {
+			s.joinRow(&steps[last], row, steps[:last])
+			continue
+		}
+
+		row.waitFor(s.agencyOf(row))
+		if !row.decides {
+			row.backTo = ""
+		}
+		row.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
+		steps = append(steps, row)
 	}
 	s.steps = steps
 }
 
+// joinRow adds an outside row to the wait that precedes it. earlier are the steps before that wait.
+func (s *shortForm) joinRow(wait *step, row step, earlier []step) {
+	wait.state.Within = addTimes(wait.state.Within, row.state.Within)
+	wait.move.Needs = append(wait.move.Needs, row.move.Needs...)
+	if !row.decides {
+		return
+	}
+
+	wait.decides = true
+	wait.waitFor(s.agencyOf(row))
+
+	// The row may send back to one that has been joined, and so is no earlier step any more.
+	if slices.ContainsFunc(earlier, func(other step) bool { return other.state.Name == row.backTo }) {
+		wait.backTo = row.backTo
+	}
+}
+
 // agencyOf returns the title of the body that does an outside row.
-func (s *shortForm) agencyOf(x step) i18n.Text {
-	_, body := procedure.SplitRole(x.state.Owner)
-	return cmp.Or(s.declaredTitle(body), x.written, s.declaredTitle(x.state.Owner), i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"})
+func (s *shortForm) agencyOf(row step) i18n.Text {
+	_, body := procedure.SplitRole(row.state.Owner)
+	unnamed := i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"}
+	return cmp.Or(s.declaredTitle(body), row.written, s.declaredTitle(row.state.Owner), unnamed)
 }
 
 // waitFor makes a step the desk's wait for the answer of an outside body.
@@ -99,19 +121,23 @@ func (x *step) waitFor(agency i18n.Text) {
 
 // addTimes returns the time of two outside rows together. A row without a time of its own adds none.
 func addTimes(a, b procedure.AllowanceDef) procedure.AllowanceDef {
-	first, second := rowMinutes(a), rowMinutes(b)
-	if second == 0 {
+	minutesA := rowMinutes(a)
+	minutesB := rowMinutes(b)
+	if minutesB == 0 {
 		return a
 	}
-	if first == 0 {
+	if minutesA == 0 {
 		return b
 	}
-	sum, next := a.Limits[0].Limit, b.Limits[0].Limit
+
+	// Amounts of different units, and "same day", can be added only as office minutes.
+	sum := a.Limits[0].Limit
+	next := b.Limits[0].Limit
 	if sum.Unit != next.Unit || sum.Unit == calendar.SameDay {
-		return procedure.Within(first+second, calendar.WorkingMinute)
+		return procedure.Within(minutesA+minutesB, calendar.WorkingMinute)
 	}
 	sum.N += next.N
-	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: sum}}}
+	return allowanceOfLimit(sum)
 }
 
 // rowMinutes returns the office minutes of a row. It is 0 unless the row has one limit that is an amount of time.
@@ -125,27 +151,37 @@ func rowMinutes(a procedure.AllowanceDef) int64 {
 // countRowTimes gives each counted row its share of the total. Rows that share one time divide it equally, and a row
 // without a time gets the rest of the total.
 func (s *shortForm) countRowTimes() {
-	minutes, sharers := map[string]int64{}, map[string]int64{}
+	minutes := map[string]int64{} // that each row states itself
+	sharers := map[string]int64{} // the number of rows that use the time of each row
 	var sum int64
-	for _, x := range s.steps {
-		if !x.pauses {
-			own := rowMinutes(x.state.Within)
-			minutes[x.state.Name], sum = own, sum+own
-			sharers[cmp.Or(x.state.Within.As, x.state.Name)]++
-		}
-	}
-	for i := range s.steps {
-		x := &s.steps[i]
-		within := &x.state.Within
-		limit := procedure.Limit{IsRest: true}
-		switch name := cmp.Or(within.As, x.state.Name); {
-		case x.pauses || x.state.Name == collectState:
+	for _, row := range s.steps {
+		if row.pauses {
 			continue
-		case minutes[name] > 0:
-			limit = procedure.Limit{Limit: calendar.Limit{N: max(minutes[name]/sharers[name], 1), Unit: calendar.WorkingMinute}, Of: sum}
-		case name != legalClock && (within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()):
-			continue // it stays as it is written, or is reported
 		}
-		*within = procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: limit}}}
+
+		own := rowMinutes(row.state.Within)
+		minutes[row.state.Name] = own
+		sum += own
+		sharers[cmp.Or(row.state.Within.As, row.state.Name)]++
+	}
+
+	for i := range s.steps {
+		row := &s.steps[i]
+		if row.pauses || row.state.Name == collectState {
+			continue
+		}
+
+		within := row.state.Within
+		timeOf := cmp.Or(within.As, row.state.Name)
+		isStated := within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()
+		switch {
+		case minutes[timeOf] > 0:
+			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
+			row.state.Within = allowanceOfLimit(procedure.Limit{Limit: share, Of: sum})
+		case timeOf == legalClock || !isStated:
+			row.state.Within = allowanceOfLimit(procedure.Limit{IsRest: true})
+		default:
+			// Any other time stays as it is written, or is reported by the compiler.
+		}
 	}
 }

@@ -15,8 +15,10 @@ import (
 // lookup returns the file of another procedure that this one opens or whose result it needs.
 // Any error means that there is no such procedure. It is called at most once for each name,
 // and only with valid procedure names. A nil lookup knows no procedures.
-func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) (*procedure.Machine, *procedure.Definition, Faults) {
-	return Read(b).Compile(file, func(name string) *Parsed {
+func Procedure(
+	file string, b []byte, lookup func(name string) ([]byte, error),
+) (*procedure.Machine, *procedure.Definition, Faults) {
+	readOther := func(name string) *Parsed {
 		if lookup == nil {
 			return nil
 		}
@@ -25,7 +27,9 @@ func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) 
 			return nil
 		}
 		return Read(other)
-	})
+	}
+
+	return Read(b).Compile(file, readOther)
 }
 
 // Parsed is a procedure file that has been read but not compiled. It is immutable, so callers
@@ -43,51 +47,62 @@ type Parsed struct {
 // its errors.
 func Read(b []byte) *Parsed {
 	r, root := parseYAML("", b)
-	p := &Parsed{Definition: &procedure.Definition{}, reader: r}
+	parsed := &Parsed{Definition: &procedure.Definition{}, reader: r}
+	if root == nil {
+		return parsed
+	}
+
 	switch {
-	case root == nil:
 	case root.kind != mapNode:
 		r.expected(root, "", wantMap)
-	case root.hasKey("follows", "steps"):
+	case root.hasKey("follows", "steps"): // the short form
 		r.sections = shortSections
-		p.short = r.readShort(root, p.Definition)
-		p.isProcedure = p.short != nil
-	case !root.hasKey("open", "states"):
-		r.expected(root, "", wantProcedure) // one fault for, say, a district file, not one for each key
+		parsed.short = r.readShort(root, parsed.Definition)
+		parsed.isProcedure = parsed.short != nil
+	case root.hasKey("open", "states"): // the long form
+		r.sections = sections
+		parsed.isProcedure = true
+		procedureKeys(parsed.Definition).decode(r, root, "")
+		resolveShared(parsed.Definition)
 	default:
-		r.sections, p.isProcedure = sections, true
-		procedureKeys(p.Definition).decode(r, root, "")
-		resolveShared(p.Definition)
+		r.expected(root, "", wantProcedure) // one fault for, say, a district file, not one for each key
 	}
-	return p
+	return parsed
 }
 
 // Compile is like [Procedure] for files that are already parsed. lookup returns nil for an
 // unknown procedure.
-func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*procedure.Machine, *procedure.Definition, Faults) {
-	r, d := p.reader, p.Definition
-	faults := r.faultsOf(file)
+func (p *Parsed) Compile(
+	file string, lookup func(name string) *Parsed,
+) (*procedure.Machine, *procedure.Definition, Faults) {
+	def := p.Definition
+	faults := p.reader.faultsOf(file)
 	if !p.isProcedure {
-		return nil, d, faults.sorted()
+		return nil, def, faults.sorted()
 	}
-	readFaults := make([]procedure.Fault, 0, len(faults)+len(r.misspelt))
+
+	// The compiler reports no consequences of the faults that it is told about. A misspelt key is passed
+	// under its right name, so that it is not also reported as missing.
+	readFaults := make([]procedure.Fault, 0, len(faults)+len(p.reader.misspelt))
 	for _, f := range faults {
 		readFaults = append(readFaults, f.Fault)
 	}
-	for _, path := range r.misspelt {
+	for _, path := range p.reader.misspelt {
 		readFaults = append(readFaults, procedure.Fault{Code: "C04", Path: path})
 	}
+
 	others := &related{lookup: lookup, definitions: map[string]*procedure.Definition{}, broken: map[string]bool{}}
-	m, compileFaults := procedure.Compile(d, others.find, readFaults...)
+	machine, compileFaults := procedure.Compile(def, others.find, readFaults...)
+
 	for _, f := range compileFaults {
-		f.Hint = hintFor(d, f, others.broken)
-		if p.short != nil {
+		f.Hint = hintFor(def, f, others.broken)
+		if p.short != nil { // the compiler saw the expansion, which is not in the file
 			f.Path = p.short.origin(f.Path)
 		}
-		pos := r.positions.At(f.Path)
+		pos := p.reader.positions.At(f.Path)
 		faults = append(faults, Fault{File: file, Line: pos.Line, Col: pos.Col, Fault: f})
 	}
-	return m, d, faults.sorted()
+	return machine, def, faults.sorted()
 }
 
 // Parse reads a procedure without compiling it. The definition is never nil; it is empty if
@@ -113,22 +128,28 @@ type related struct {
 	broken      map[string]bool // found, but with errors of their own
 }
 
+// find returns the definition of a procedure, or nil if it is unknown or its file has errors.
 func (r *related) find(name string) *procedure.Definition {
-	if d, known := r.definitions[name]; known {
-		return d
+	if def, known := r.definitions[name]; known {
+		return def
 	}
-	r.definitions[name] = nil
+
+	r.definitions[name] = nil // remember a failure too
 	if !validProcedureName.MatchString(name) {
 		return nil
 	}
-	switch p := r.lookup(name); {
-	case p == nil:
-	case p.reader.faults.ErrorCount() > 0:
-		r.broken[name] = true
-	default:
-		r.definitions[name] = p.Definition
+
+	parsed := r.lookup(name)
+	if parsed == nil {
+		return nil
 	}
-	return r.definitions[name]
+	if parsed.reader.faults.ErrorCount() > 0 {
+		r.broken[name] = true
+		return nil
+	}
+
+	r.definitions[name] = parsed.Definition
+	return parsed.Definition
 }
 
 // validProcedureName matches the names that may be looked up as procedures, and so may become
@@ -197,9 +218,19 @@ var sections = []section{
 var shortSections = []section{
 	{(&shortForm{def: &procedure.Definition{}}).keys(), i18n.T("section::the top of the file")},
 	{new(shortForm).stepKeys(&step{}, ""), i18n.T("section::a step")},
-	{slices.Concat(procedureKeys(&procedure.Definition{})[len(headerKeys(&procedure.Definition{})):], mapping{key("moves", nil), key("opens", nil)}),
-		i18n.T("section::the long form, into which the short one expands")},
-	sections[1], sections[2], sections[3], sections[10],
+	{longFormOnlyKeys(), i18n.T("section::the long form, into which the short one expands")},
+	sections[1],  // legal
+	sections[2],  // a document
+	sections[3],  // a field
+	sections[10], // loop_policy
+}
+
+// longFormOnlyKeys returns keys that an author may carry over from the long form to a short file, which does not
+// have them. The result serves for hints, and cannot decode.
+func longFormOnlyKeys() mapping {
+	var def procedure.Definition
+	topLevel := procedureKeys(&def)[len(headerKeys(&def)):]
+	return slices.Concat(topLevel, mapping{key("moves", nil), key("opens", nil)})
 }
 
 func legalKeys(l *procedure.Legal) mapping {
@@ -250,7 +281,9 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 	f.Name = name
 	return mapping{
 		key("type", word(&f.Type)),
-		key("values", decodeFunc(func(r *reader, n *node, path string) { f.Values, f.Titles = r.enumValues(n, path) })),
+		key("values", decodeFunc(func(r *reader, n *node, path string) {
+			f.Values, f.Titles = r.enumValues(n, path)
+		})),
 		key("personal", boolean(&f.Personal)),
 		key("from_parent", boolean(&f.FromParent)),
 		key("search", boolean(&f.Search)),
@@ -260,20 +293,23 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 
 // enumValues reads the members of an enum: a map from name to title, or a list of names.
 func (r *reader) enumValues(n *node, path string) (values []string, titles map[string]i18n.Text) {
-	switch n.kind {
-	case listNode:
+	if n.kind == listNode {
 		return r.names(n, path), nil
-	case mapNode:
-		var list []procedure.Named
-		entries(&list, named).decode(r, n, path)
-		titles = map[string]i18n.Text{}
-		for _, v := range list {
-			values, titles[v.Name] = append(values, v.Name), v.Title
-		}
-		return values, titles
 	}
-	r.expected(n, path, wantList)
-	return nil, nil
+	if n.kind != mapNode {
+		r.expected(n, path, wantList)
+		return nil, nil
+	}
+
+	var members []procedure.Named
+	entries(&members, named).decode(r, n, path)
+
+	titles = map[string]i18n.Text{}
+	for _, member := range members {
+		values = append(values, member.Name)
+		titles[member.Name] = member.Title
+	}
+	return values, titles
 }
 
 func clockKeys(k *procedure.ClockDef, name string) mapping {
@@ -368,9 +404,10 @@ func (r *reader) branches(n *node, path string) []procedure.BranchDef {
 		r.expected(n, path, wantBranches)
 		return nil
 	}
+
 	list := make([]procedure.BranchDef, len(n.items))
-	for i, v := range n.items {
-		branchKeys(&list[i]).decode(r, v, indexPath(path, i))
+	for i, item := range n.items {
+		branchKeys(&list[i]).decode(r, item, indexPath(path, i))
 	}
 	return list
 }
@@ -419,36 +456,41 @@ func (r *reader) extensions(n *node, path string) []procedure.Extension {
 	return list
 }
 
+// suspension reads the value of suspends: a limit, or a reason for having none. It returns nil for an invalid limit.
 func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 	if isProse(n) {
 		return &procedure.Suspension{Reason: r.text(n, path)}
 	}
-	l, ok := r.limit(n, path, wantReason)
+
+	limit, ok := r.limit(n, path, wantReason)
 	if !ok {
 		return nil
 	}
-	return &procedure.Suspension{Limit: l}
+	return &procedure.Suspension{Limit: limit}
 }
 
-// trigger reads the value of after.
+// trigger reads the value of after: a keyword or a limit. It returns nil for an invalid value.
 func (r *reader) trigger(n *node, path string) *procedure.Trigger {
-	clock, ofClock := strings.CutPrefix(n.text, "expiry of ")
-	switch {
-	case n.kind != textNode:
-	case n.text == "expiry":
-		return &procedure.Trigger{Kind: procedure.TriggerExpiry}
-	case n.text == "all children":
-		return &procedure.Trigger{Kind: procedure.TriggerAllChildren}
-	case n.text == "any child":
-		return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
-	case n.text == "supplied":
-		return &procedure.Trigger{Kind: procedure.TriggerSupplied}
-	case ofClock && len(clock) <= maxName:
-		return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Clock: clock}
+	if n.kind == textNode {
+		clock, namesClock := strings.CutPrefix(n.text, "expiry of ")
+		switch {
+		case n.text == "expiry":
+			return &procedure.Trigger{Kind: procedure.TriggerExpiry}
+		case n.text == "all children":
+			return &procedure.Trigger{Kind: procedure.TriggerAllChildren}
+		case n.text == "any child":
+			return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
+		case n.text == "supplied":
+			return &procedure.Trigger{Kind: procedure.TriggerSupplied}
+		case namesClock && len(clock) <= maxName:
+			return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Clock: clock}
+		}
 	}
-	l, ok := r.limit(n, path, wantTrigger)
+
+	// Anything else must be a limit, and is reported if it is not.
+	limit, ok := r.limit(n, path, wantTrigger)
 	if !ok {
 		return nil
 	}
-	return &procedure.Trigger{Kind: procedure.TriggerLimit, Limit: l}
+	return &procedure.Trigger{Kind: procedure.TriggerLimit, Limit: limit}
 }

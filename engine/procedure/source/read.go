@@ -52,40 +52,45 @@ func (r *reader) entries(n *node, path string, each func(name string, v *node, a
 	if !r.isMap(n, path) {
 		return
 	}
-	rest := r.findCommaSplits(n, func(key string) bool { return !strings.ContainsAny(key, " |") })
+
+	looksLikeName := func(key string) bool { return !strings.ContainsAny(key, " |") }
+	splitFrom := r.findCommaSplits(n, looksLikeName)
 	for _, p := range n.pairs {
 		at := joinPath(path, p.key.text)
-		if rest[p.key] != nil {
-			r.reportCommaSplit(p, rest[p.key], at)
+		if base := splitFrom[p.key]; base != nil {
+			r.reportCommaSplit(p, base, at)
 			continue
 		}
 		each(p.key.text, p.value, at)
 	}
 }
 
+// isMap reports whether n is a map, and records a fault if it is not.
 func (r *reader) isMap(n *node, path string) bool {
 	if n.kind != mapNode {
 		r.expected(n, path, wantMap)
+		return false
 	}
-	return n.kind == mapNode
+	return true
 }
 
 // findCommaSplits finds unquoted texts in { } that contain a comma. YAML reads the part after
 // the comma as a key without a value. The result maps each such key to the text it was split
-// from, which is marked splitByComma.
-func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*node {
+// from, which is marked splitByComma. A key for which isRealKey is true is never taken for such a part.
+func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node]*node {
 	if !n.flow {
 		return nil
 	}
-	var rest map[*node]*node
-	var base *node
+
+	var splitFrom map[*node]*node
+	var base *node // the unquoted value that the next key may continue
 	for _, p := range n.pairs {
 		switch {
-		case base != nil && p.value.kind == emptyNode && !known(p.key.text):
-			if rest == nil {
-				rest = map[*node]*node{}
+		case base != nil && p.value.kind == emptyNode && !isRealKey(p.key.text):
+			if splitFrom == nil {
+				splitFrom = map[*node]*node{}
 			}
-			rest[p.key] = base
+			splitFrom[p.key] = base
 			base.splitByComma = true
 		case (p.value.kind == textNode || p.value.kind == intNode) && p.value.plain:
 			base = p.value
@@ -93,7 +98,7 @@ func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*no
 			base = nil
 		}
 	}
-	return rest
+	return splitFrom
 }
 
 // reportCommaSplit reports the part of a text after a comma, unless the first part, base, was
@@ -111,29 +116,42 @@ func (r *reader) expected(n *node, path, want string) {
 	}
 }
 
-// text reads a text of the form "Vietnamese | English".
+// text reads a text of the form "Vietnamese | English". It reports anything else (C05).
 func (r *reader) text(n *node, path string) i18n.Text {
 	if n.kind == invalidNode {
 		return i18n.Text{}
 	}
-	if n.kind == textNode && !strings.Contains(n.text, "\n") {
-		// A text in one language may have lost the other to a comma or a comment.
-		complete := strings.Contains(n.text, "|") || !n.splitByComma && !(n.plain && strings.Contains(r.trailingComment(n), "|"))
-		if t, ok := i18n.Parse(n.text); ok && complete {
-			return t
+
+	isOneLine := n.kind == textNode && !strings.Contains(n.text, "\n")
+	if isOneLine && !r.mayHaveLostLanguage(n) {
+		if parsed, ok := i18n.Parse(n.text); ok {
+			return parsed
 		}
 	}
+
 	n.reported = true
 	r.fault("C05", path).Hint = r.textHint(n)
 	return i18n.Text{}
 }
 
-// str reads a string in no particular language.
+// mayHaveLostLanguage reports whether a text in one language may have lost the other to a comma, or to a #
+// that YAML took for the start of a comment.
+func (r *reader) mayHaveLostLanguage(n *node) bool {
+	if strings.Contains(n.text, "|") {
+		return false
+	}
+	if n.splitByComma {
+		return true
+	}
+	return n.plain && strings.Contains(r.trailingComment(n), "|")
+}
+
+// str reads a string in no particular language. want describes the expected value in a fault.
 func (r *reader) str(n *node, path, want string) string {
 	switch n.kind {
 	case textNode:
 		return n.text
-	case intNode, boolNode:
+	case intNode, boolNode: // a string only if it is quoted
 		r.fault("C38", path).Hint = hintQuote(n.text)
 		return n.text
 	case invalidNode:
@@ -162,8 +180,9 @@ func (r *reader) names(n *node, path string) (list []string) {
 		r.expected(n, path, wantSet)
 		return nil
 	}
-	r.oneOrList(n, path, func(v *node, at string) {
-		if name := r.name(v, at); name != "" {
+
+	r.oneOrList(n, path, func(item *node, at string) {
+		if name := r.name(item, at); name != "" {
 			list = append(list, name)
 		}
 	})
@@ -177,12 +196,17 @@ func (r *reader) strings(n *node, path string) []string {
 		r.expected(n, path, wantList)
 		return nil
 	}
+
 	var list []string
-	r.oneOrList(n, path, func(v *node, at string) {
-		s := r.str(v, at, wantString)
-		if v.plain && v.kind == textNode && (strings.Contains(s, ", ") || len(list) > 0 && n.flow && startsProvision(s)) {
-			r.fault("C38", at).Hint = hintItem
+	r.oneOrList(n, path, func(item *node, at string) {
+		s := r.str(item, at, wantString)
+		if item.plain && item.kind == textNode {
+			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
+			if wasSplitOff || strings.Contains(s, ", ") {
+				r.fault("C38", at).Hint = hintItem
+			}
 		}
+
 		if s != "" {
 			list = append(list, s)
 		}
@@ -206,40 +230,54 @@ func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 		f(n, path)
 		return
 	}
-	for i, v := range n.items {
+
+	for i, item := range n.items {
 		at := path
 		if len(n.items) > 1 {
 			at = indexPath(path, i)
 		}
-		f(v, at)
+		f(item, at)
 	}
 }
 
-// positiveInt reads a whole number of at least 1. It returns 0 for anything else.
+// positiveInt reads a whole number of at least 1. It reports anything else, and returns 0 for it.
 func (r *reader) positiveInt(n *node, path string) int {
-	if n.kind == intNode {
-		if i, err := strconv.Atoi(n.text); err == nil && i > 0 && i < 1<<31 {
-			return i
-		}
-	}
 	if n.kind == textNode && isDecimal(n.text) {
 		r.fault("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
 		return 0
 	}
-	r.expected(n, path, wantNumber)
-	return 0
+	if n.kind != intNode {
+		r.expected(n, path, wantNumber)
+		return 0
+	}
+
+	value, err := strconv.ParseInt(n.text, 10, 32)
+	if err != nil { // too large
+		r.expected(n, path, wantNumber)
+		return 0
+	}
+	if value < 1 {
+		r.expected(n, path, wantNumber)
+		return 0
+	}
+	return int(value)
 }
 
+// boolean reads true or false, and reports anything else.
 func (r *reader) boolean(n *node, path string) bool {
 	if n.kind == boolNode {
 		return n.text == "true"
 	}
-	if n.kind == textNode && (n.text == "true" || n.text == "false") {
+
+	isQuotedBool := n.kind == textNode && (n.text == "true" || n.text == "false")
+	if isQuotedBool {
 		r.fault("C04", path, n.text, wantBool).Hint = hintBool
 	} else {
 		r.expected(n, path, wantBool)
 	}
-	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text)) // a best guess, to avoid follow-up faults
+
+	// Guess what was meant, to avoid follow-up faults.
+	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text))
 }
 
 // list calls f for each item of a list.
@@ -256,9 +294,10 @@ func (r *reader) list(n *node, path string, f func(v *node, at string)) {
 // unmarshal reads a string into v and reports whether it succeeded.
 func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
 	s := r.str(n, path, want)
-	if n.kind != textNode {
+	if n.kind != textNode { // already reported
 		return false
 	}
+
 	if err := v.UnmarshalText([]byte(s)); err != nil {
 		r.fault("C04", path, excerpt(s), want)
 		return false
@@ -306,9 +345,12 @@ const (
 // file that declares no other kind is a procedure.
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
-	for _, k := range []Kind{KindDistrict, KindMapping, KindFramework, KindCalendar} { // the first two also have a key calendar
-		if key := []byte("\n" + k + ":"); bytes.HasPrefix(b, key[1:]) || bytes.Contains(b, key) {
-			return k
+
+	// The order matters: districts and mappings also have a key calendar.
+	for _, kind := range []Kind{KindDistrict, KindMapping, KindFramework, KindCalendar} {
+		keyAtMargin := []byte("\n" + kind + ":")
+		if bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin) {
+			return kind
 		}
 	}
 	return KindProcedure
@@ -320,7 +362,9 @@ func DeclaresProcedure(b []byte) bool {
 	if KindOf(b) != KindProcedure {
 		return false
 	}
-	p := Read(b)
-	_, short := p.reader.positions["steps"]
-	return p.Definition.Name != "" && (short || len(p.Definition.States) > 0)
+
+	parsed := Read(b)
+	_, hasSteps := parsed.reader.positions["steps"]
+	hasStates := len(parsed.Definition.States) > 0
+	return parsed.Definition.Name != "" && (hasSteps || hasStates)
 }

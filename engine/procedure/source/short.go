@@ -40,11 +40,16 @@ type step struct {
 
 // Row says who acts in one step of a short file.
 type Row struct {
-	Name      string // of the step
-	Owner     string // the role
-	Written   string // who acts, in the Vietnamese words of the published table; "" if the file does not say
-	IsOutside bool   // the role belongs to an outside body, which no district binds
-	Decides   bool   // the step decides the case
+	// Name is the name of the step.
+	Name string
+	// Owner is the role that acts.
+	Owner string
+	// Written says who acts in the Vietnamese words of the published table, or is "" if the file does not say.
+	Written string
+	// IsOutside means that the role belongs to an outside body, which no district binds.
+	IsOutside bool
+	// Decides means that the step decides the case.
+	Decides bool
 }
 
 // Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
@@ -61,37 +66,66 @@ func (p *Parsed) Rows() []Row {
 //i18n:keep stored
 var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not counted"}
 
-// readShort reads a short file into d. It returns nil if the file has an error, because faults
+// readShort reads a short file into def. It returns nil if the file has an error, because faults
 // of the expansion would then only mislead.
-func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
-	s := &shortForm{def: d, origins: map[string]string{
-		"states": "follows", "everywhere": "follows", "open": "follows", "clocks": "follows",
-		"open.needs": "needs", "clocks.legal.within": "within", "clocks.legal.warn_at": "warn_at", "clocks.legal": "within",
-		"clocks.legal.basis": "legal.basis",
+func (r *reader) readShort(root *node, def *procedure.Definition) *shortForm {
+	short := &shortForm{def: def, origins: map[string]string{
+		"states":               "follows",
+		"everywhere":           "follows",
+		"open":                 "follows",
+		"open.needs":           "needs",
+		"clocks":               "follows",
+		"clocks.legal":         "within",
+		"clocks.legal.within":  "within",
+		"clocks.legal.warn_at": "warn_at",
+		"clocks.legal.basis":   "legal.basis",
 	}}
-	// The total comes first, wherever it stands: the limits of the steps are read in its light.
-	sorted := *root
-	sorted.pairs = slices.Clone(root.pairs)
-	if i := slices.IndexFunc(sorted.pairs, func(p pair) bool { return p.key.text == "within" }); i >= 0 {
-		total := sorted.pairs[i]
-		//i18n:keep vocabulary
-		if strings.HasSuffix(strings.ToLower(total.value.text), " giờ") {
-			total.value = s.inKindOfTotal(total.value)
-		}
-		sorted.pairs = slices.Insert(slices.Delete(sorted.pairs, i, i+1), 0, total)
-	}
-	s.keys().decode(r, &sorted, "")
-	if r.faults.ErrorCount() == 0 {
-		s.check(r)
-	}
+
+	short.keys().decode(r, short.withTotalFirst(root), "")
 	if r.faults.ErrorCount() > 0 {
 		return nil
 	}
-	for _, x := range s.steps {
-		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, x.isOutside(), x.decides})
+
+	short.check(r)
+	if r.faults.ErrorCount() > 0 {
+		return nil
 	}
-	s.expand()
-	return s
+
+	// The expansion joins steps and changes their owners, so keep them as they are written.
+	for _, step := range short.steps {
+		short.rows = append(short.rows, Row{
+			Name:      step.state.Name,
+			Owner:     step.state.Owner,
+			Written:   step.written.VI,
+			IsOutside: step.isOutside(),
+			Decides:   step.decides,
+		})
+	}
+
+	short.expand()
+	return short
+}
+
+// withTotalFirst returns a copy of a file's top level that begins with the total, the key within. The total must
+// be decoded before the steps, because the unit of their limits depends on it: see [shortForm.inKindOfTotal].
+func (s *shortForm) withTotalFirst(root *node) *node {
+	reordered := *root
+	reordered.pairs = slices.Clone(root.pairs)
+	i := reordered.indexOf("within")
+	if i < 0 {
+		return &reordered
+	}
+
+	// A total in "giờ" means office hours, as it does in a step.
+	total := reordered.pairs[i]
+	//i18n:keep vocabulary
+	if strings.HasSuffix(strings.ToLower(total.value.text), " giờ") {
+		total.value = s.inKindOfTotal(total.value)
+	}
+
+	others := slices.Delete(reordered.pairs, i, i+1)
+	reordered.pairs = slices.Insert(others, 0, total)
+	return &reordered
 }
 
 // hasMove reports whether a move of the states so far passes a test.
@@ -101,11 +135,15 @@ func (s *shortForm) hasMove(test func(*procedure.MoveDef) bool) bool {
 	})
 }
 
-// takeHandOver removes the last step and returns it, if it describes the hand-over.
-func (s *shortForm) takeHandOver() (last step) {
-	if n := len(s.steps) - 1; s.steps[n].state.Name == collectState {
-		last, s.steps = s.steps[n], s.steps[:n]
+// takeHandOver removes the last step and returns it, if it describes the hand-over of the result to the
+// applicant. Otherwise it returns the zero step.
+func (s *shortForm) takeHandOver() step {
+	last := s.steps[len(s.steps)-1]
+	if last.state.Name != collectState {
+		return step{}
 	}
+
+	s.steps = s.steps[:len(s.steps)-1]
 	return last
 }
 
@@ -121,7 +159,8 @@ func (s *shortForm) keys() mapping {
 	)
 }
 
-// template checks the name of the template that a file follows. A file that follows a removed one is told what to write.
+// template checks the name of the template that a file follows. A file that follows a removed one is told what
+// to write.
 func (r *reader) template(n *node, path string) {
 	name := r.name(n, path)
 	if name == "" || name == oneStop {
@@ -138,51 +177,69 @@ func (r *reader) template(n *node, path string) {
 	}
 }
 
-func (s *shortForm) stepKeys(x *step, name string) mapping {
-	x.state.Name = name
+// stepKeys returns the keys of one step.
+func (s *shortForm) stepKeys(row *step, name string) mapping {
+	row.state.Name = name
 	return mapping{
-		key("title", text(&x.state.Title)),
-		required("owner", word(&x.state.Owner)),
-		required("duty", text(&x.state.Duty)),
-		key("within", decodeFunc(func(r *reader, n *node, path string) {
-			if strings.EqualFold(n.text, notCounted.VI) {
-				x.pauses = true
-				return
-			}
-			x.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
-			if limits := x.state.Within.Limits; len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute && !isInDays.MatchString(n.text) {
-				limits[0].Limit.Unit = calendar.WorkingMinute // the hours of a row are office hours in any language
+		key("title", text(&row.state.Title)),
+		required("owner", word(&row.state.Owner)),
+		required("duty", text(&row.state.Duty)),
+		key("within", s.stepTime(row)),
+		key("waits_for", word(&row.state.WaitsFor)),
+		key("pauses", decodeFunc(func(r *reader, n *node, path string) {
+			if r.boolean(n, path) { // false must not undo what within has set
+				row.pauses = true
 			}
 		})),
-		key("waits_for", word(&x.state.WaitsFor)),
-		key("pauses", decodeFunc(func(r *reader, n *node, path string) { x.pauses = r.boolean(n, path) || x.pauses })),
-		key("event", word(&x.move.Event)),
-		key("needs", with(&x.move.Needs, (*reader).needs)),
-		key("not_by", words(&x.move.NotBy)),
-		key("back_to", word(&x.backTo)),
-		key("written", text(&x.written)),
-		key("decides", boolean(&x.decides)),
+		key("event", word(&row.move.Event)),
+		key("needs", with(&row.move.Needs, (*reader).needs)),
+		key("not_by", words(&row.move.NotBy)),
+		key("back_to", word(&row.backTo)),
+		key("written", text(&row.written)),
+		key("decides", boolean(&row.decides)),
 	}
 }
 
-//i18n:keep vocabulary
-var isInDays = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
+// stepTime decodes the key within of a step: an allowance, or the words for a step that pauses the clock.
+func (s *shortForm) stepTime(row *step) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) {
+		if strings.EqualFold(n.text, notCounted.VI) {
+			row.pauses = true
+			return
+		}
+		row.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
 
-// inKindOfTotal returns the limit of a step with the "làm việc" that tables leave out: after
-// "ngày" under a total in working time, and after "giờ" and "phút". It returns any other
-// value as it is.
+		// The hours of a row are office hours in any language.
+		limits := row.state.Within.Limits
+		isInMinutes := len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute
+		if isInMinutes && !daysOrWeeks.MatchString(n.text) {
+			limits[0].Limit.Unit = calendar.WorkingMinute
+		}
+	})
+}
+
+//i18n:keep vocabulary
+var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
+
+// inKindOfTotal returns the limit of a step with the "làm việc" (working) that tables leave out: after
+// "ngày" (days) under a total in working time, and after "giờ" (hours) and "phút" (minutes). It returns
+// any other value as it is.
 //
 //i18n:keep vocabulary
 func (s *shortForm) inKindOfTotal(n *node) *node {
 	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
-	working := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
-	if _, ok := parseLimit(n.text + " làm việc"); ok && n.kind == textNode &&
-		((unit == "ngày" && working) || unit == "giờ" || unit == "phút") {
-		full := *n
-		full.text += " làm việc"
-		return &full
+	totalIsWorkingTime := len(s.within.Limits) > 0 && s.within.Limits[0].Limit.Unit.IsWorkingTime()
+	meansWorkingTime := unit == "giờ" || unit == "phút" || (unit == "ngày" && totalIsWorkingTime)
+	if n.kind != textNode || !meansWorkingTime {
+		return n
 	}
-	return n
+
+	completed := *n
+	completed.text += " làm việc"
+	if _, ok := parseLimit(completed.text); !ok {
+		return n
+	}
+	return &completed
 }
 
 // maxSteps leaves room for the states of the template.
@@ -193,23 +250,36 @@ func (s *shortForm) check(r *reader) {
 	if len(s.within.Limits) == 0 {
 		r.fault("C04", "within", "within", wantLimit)
 	}
-	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, func(x step) bool { return !x.pauses && x.state.Name != collectState }) {
+
+	isCounted := func(row step) bool { return !row.pauses && row.state.Name != collectState }
+	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, isCounted) {
 		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
 	}
+
 	s.checkDecidingStep(r)
+	s.checkStepNames(r)
+}
+
+// checkStepNames reports a step that has a reserved name, or whose back_to names no earlier step.
+func (s *shortForm) checkStepNames(r *reader) {
 	var earlier []string
-	for i, x := range s.steps {
-		name := x.state.Name
+	for i, row := range s.steps {
+		name := row.state.Name
 		path := "steps." + name
-		handsOver := name == collectState && i == len(s.steps)-1
+
+		// The template's names are reserved, except that the last step may describe the hand-over.
+		isHandOver := name == collectState && i == len(s.steps)-1
+		hasTime := len(row.state.Within.Limits) > 0 || row.state.Within.As != ""
 		switch {
-		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.backTo != "" || x.isOutside()):
+		case isHandOver && (hasTime || row.backTo != "" || row.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
-		case !handsOver && isTemplateName(name):
+		case !isHandOver && isTemplateName(name):
 			r.fault("C10 reserved", path)
 		}
-		if x.backTo != "" && !slices.Contains(earlier, x.backTo) {
-			r.fault("C04", path+".back_to", x.backTo, i18n.T("the name of an earlier step").String()).Hint = didYouMean(x.backTo, earlier)
+
+		if row.backTo != "" && !slices.Contains(earlier, row.backTo) {
+			fault := r.fault("C04", path+".back_to", row.backTo, i18n.T("the name of an earlier step").String())
+			fault.Hint = didYouMean(row.backTo, earlier)
 		}
 		earlier = append(earlier, name)
 	}
@@ -217,13 +287,15 @@ func (s *shortForm) check(r *reader) {
 
 // origin returns the path of the short file that a path of the expansion comes from.
 func (s *shortForm) origin(path string) string {
-	for prefix := path; prefix != ""; prefix = prefix[:max(strings.LastIndexByte(prefix, '.'), 0)] {
-		if from, ok := s.origins[prefix]; ok {
-			if from == "follows" {
-				return from
-			}
-			return from + path[len(prefix):]
+	for prefix := path; prefix != ""; prefix = parentPath(prefix) {
+		from, ok := s.origins[prefix]
+		if !ok {
+			continue
 		}
+		if from == "follows" { // the template made it, so the file has nothing more exact to point at
+			return from
+		}
+		return from + path[len(prefix):]
 	}
 	return path
 }
@@ -249,19 +321,21 @@ func (r *reader) codes(n *node, path string) string {
 // forward returns the move that ends step i and leads to the state next. Its event has the name
 // of the step, unless the engine or the template uses that name.
 func (s *shortForm) forward(i int, next string) procedure.MoveDef {
-	x := s.steps[i]
-	m := x.move
-	m.To = next
-	if m.Event == "" {
-		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || slices.Contains(templateEvents, m.Event) {
-			m.Event += "_done"
+	row := s.steps[i]
+	move := row.move
+	move.To = next
+	if move.Event == "" {
+		move.Event = row.state.Name
+		if procedure.IsReservedEvent(move.Event) || slices.Contains(templateEvents, move.Event) {
+			move.Event += "_done"
 		}
 	}
-	title := cmp.Or(x.state.Title, x.state.Duty)
+
+	title := cmp.Or(row.state.Title, row.state.Duty)
 	if len([]rune(title.VI)) > 60 { // too long for a button
 		//i18n:keep stored
 		title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
 	}
-	m.Title = cmp.Or(m.Title, title)
-	return m
+	move.Title = cmp.Or(move.Title, title)
+	return move
 }

@@ -58,41 +58,62 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
 		return nil
 	}
+
 	legal := root.get("legal")
-	notes := commentsOf(root, r.lines).above
-	t := &Table{
-		text: b, lang: lang, Name: root.get("procedure").String(), Version: root.get("version").String(), Online: root.get("online").String() == "true",
-		Codes: root.get("code").texts(), Basis: legal.get("basis").texts(), Unverified: legal.get("unverified").texts(),
+	table := &Table{
+		text:       b,
+		lang:       lang,
+		Name:       root.get("procedure").String(),
+		Version:    root.get("version").String(),
+		Online:     root.isTrue("online"),
+		Codes:      root.get("code").texts(),
+		Basis:      legal.get("basis").texts(),
+		Unverified: legal.get("unverified").texts(),
 	}
-	t.Title = t.cell(root.get("title"))
-	t.Total = t.cell(root.get("within"))
-	t.Fee = t.cell(root.get("fee"))
+	table.Title = table.cell(root.get("title"))
+	table.Total = table.cell(root.get("within"))
+	table.Fee = table.cell(root.get("fee"))
+
+	table.readSteps(root, commentsOf(root, r.lines))
+	table.readDecider(root)
+	table.Documents = table.items(root, "documents")
+	table.Fields = table.items(root, "data")
+	return table
+}
+
+// readSteps fills in the roles and the steps.
+func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
-		t.Roles = append(t.Roles, role.Title.In(lang))
+		t.Roles = append(t.Roles, role.Title.In(t.lang))
 	}
+
 	steps := root.get("steps").entries()
-	for _, p := range steps {
-		s := TableStep{Name: p.key.text, Who: p.value.get("owner").String(), Within: t.cell(p.value.get("within")), Duty: t.cell(p.value.get("duty"))}
-		if i := slices.IndexFunc(roles, func(r procedure.Named) bool { return r.Name == s.Who }); i >= 0 {
-			s.Who = t.Roles[i]
+	for _, step := range steps {
+		row := TableStep{
+			Name:    step.key.text,
+			Who:     step.value.get("owner").String(),
+			Within:  t.cell(step.value.get("within")),
+			Duty:    t.cell(step.value.get("duty")),
+			Note:    step.value.get("written").String(),
+			Decides: step.value.isTrue("decides"),
 		}
-		if i := slices.IndexFunc(steps, func(o pair) bool { return s.Within == "as "+o.key.text }); i >= 0 {
-			s.Within = asStep(i).In(lang)
+
+		// A table shows a role by its title, and another step by its number.
+		if i := indexOfNamed(roles, row.Who); i >= 0 {
+			row.Who = t.Roles[i]
 		}
-		s.Decides = p.value.get("decides").String() == "true"
-		s.Note = p.value.get("written").String()
-		for _, comment := range notes[p.key] {
+		if i := slices.IndexFunc(steps, func(other pair) bool { return row.Within == "as "+other.key.text }); i >= 0 {
+			row.Within = asStep(i).In(t.lang)
+		}
+
+		for _, comment := range notes.above[step.key] {
 			if !strings.HasPrefix(comment, RowComment) { // that one repeats the row's other cells
-				s.Note = strings.TrimSpace(s.Note + " " + strings.TrimLeft(comment, "# "))
+				row.Note = strings.TrimSpace(row.Note + " " + strings.TrimLeft(comment, "# "))
 			}
 		}
-		t.Steps = append(t.Steps, s)
+		t.Steps = append(t.Steps, row)
 	}
-	t.readDecider(root)
-	t.Documents = t.items(root, "documents")
-	t.Fields = t.items(root, "data")
-	return t
 }
 
 // readDecider finds the words for who decides.
@@ -101,16 +122,21 @@ func (t *Table) readDecider(root *node) {
 	if i < 0 {
 		return
 	}
+
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
-	_, body := procedure.SplitRole(owner)
-	var title string
+
+	// The expansion also has titles for the roles that the file leaves undeclared.
+	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {
-			title = role.Title.In(t.lang)
+			roleTitle = role.Title.In(t.lang)
 		}
 	}
-	t.Decider = cmp.Or(title, t.cell(step.get("written")), t.cell(root.get("roles").get(body)), t.Steps[i].Who)
+
+	_, body := procedure.SplitRole(owner)
+	bodyTitle := t.cell(root.get("roles").get(body))
+	t.Decider = cmp.Or(roleTitle, t.cell(step.get("written")), bodyTitle, t.Steps[i].Who)
 }
 
 // decidingStep returns the index of the step that decides, or -1 unless there is exactly one.
@@ -125,12 +151,25 @@ func (t *Table) decidingStep() int {
 
 // fitsTable reports whether a tree is a short file whose parts have the shapes that a table expects.
 func fitsTable(root *node) bool {
-	isNoMap := func(n *node) bool { return n != nil && n.kind != mapNode }
-	hasNoMap := func(key string) bool {
-		return slices.ContainsFunc(root.get(key).entries(), func(p pair) bool { return isNoMap(p.value) })
+	if !root.hasKey("follows") || root.hasEmptyValue() {
+		return false
 	}
-	return root.hasKey("follows") && !root.hasEmptyValue() && !hasNoMap("steps") && !hasNoMap("data") &&
-		!slices.ContainsFunc([]string{"legal", "roles", "documents", "data", "steps"}, func(key string) bool { return isNoMap(root.get(key)) })
+
+	for _, key := range []string{"legal", "roles", "documents", "data", "steps"} {
+		if section := root.get(key); section != nil && section.kind != mapNode {
+			return false
+		}
+	}
+
+	// Each step and each field must be a map too. A role or a document may be just a title.
+	for _, key := range []string{"steps", "data"} {
+		for _, entry := range root.get(key).entries() {
+			if entry.value.kind != mapNode {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // hasEmptyValue reports whether a key at any depth lacks its value, as when a comma has split a text.
@@ -139,52 +178,67 @@ func (n *node) hasEmptyValue() bool {
 		slices.ContainsFunc(n.pairs, func(p pair) bool { return p.value.hasEmptyValue() })
 }
 
+// asStep returns the words for sharing the time of step i, which is counted from 0.
 func asStep(i int) i18n.Text { return i18n.T("as step %d", i+1) }
 
-// wording returns the text of a node in both languages, even if it is not a valid text.
-func wording(n *node) i18n.Text {
+// bothLanguages returns the text of a node in both languages, even if it is not a valid text.
+func bothLanguages(n *node) i18n.Text {
 	if text, ok := i18n.Parse(n.String()); ok && n.kind == textNode {
 		return text
 	}
 	return i18n.Verbatim(n.String())
 }
 
-func (t *Table) cell(n *node) string { return wording(n).In(t.lang) }
+// cell returns the text of a node in the language of the table.
+func (t *Table) cell(n *node) string { return bothLanguages(n).In(t.lang) }
 
 // rolesOf returns the roles that a file declares, those with a body under their own names, and then the others of the
 // template.
 func rolesOf(root *node) (roles []procedure.Named) {
-	for _, p := range root.get("roles").entries() {
-		roles = append(roles, procedure.Named{Name: p.key.text, Title: wording(p.value)})
+	declared := root.get("roles")
+	for _, p := range declared.entries() {
+		roles = append(roles, procedure.Named{Name: p.key.text, Title: bothLanguages(p.value)})
 	}
-	for _, p := range root.get("steps").entries() {
-		owner := p.value.get("owner").String()
-		if strings.Contains(owner, "@") && !slices.ContainsFunc(roles, func(r procedure.Named) bool { return r.Name == owner }) {
+
+	for _, step := range root.get("steps").entries() {
+		owner := step.value.get("owner").String()
+		hasBody := strings.Contains(owner, "@")
+		if hasBody && indexOfNamed(roles, owner) < 0 {
 			roles = append(roles, procedure.Named{Name: owner, Title: i18n.Verbatim(owner)})
 		}
 	}
+
 	for _, role := range standardRoles {
-		if root.get("roles").get(role.Name) == nil {
+		if declared.get(role.Name) == nil {
 			roles = append(roles, role)
 		}
 	}
 	return roles
 }
 
+// items returns the entries of a section of the file, which is "documents" or "data".
 func (t *Table) items(root *node, section string) (list []TableItem) {
-	for _, p := range root.get(section).entries() {
-		x := TableItem{Name: p.key.text, Title: t.cell(p.value), Type: p.value.get("type").String(), IsPersonal: p.value.get("personal").String() == "true"}
-		if p.value.kind == mapNode {
-			x.Title = cmp.Or(t.cell(p.value.get("title")), x.Name)
+	for _, entry := range root.get(section).entries() {
+		name := entry.key.text
+		title := t.cell(entry.value)
+		if entry.value.kind == mapNode {
+			title = cmp.Or(t.cell(entry.value.get("title")), name)
 		}
-		x.IsOptional = slices.ContainsFunc(needers(root), func(n *node) bool { return slices.Contains(n.get("needs").texts(), x.Name+"?") })
-		list = append(list, x)
+
+		listsAsOptional := func(n *node) bool { return slices.Contains(n.get("needs").texts(), name+"?") }
+		list = append(list, TableItem{
+			Name:       name,
+			Title:      title,
+			IsOptional: slices.ContainsFunc(mapsWithNeeds(root), listsAsOptional),
+			Type:       entry.value.get("type").String(),
+			IsPersonal: entry.value.isTrue("personal"),
+		})
 	}
 	return list
 }
 
-// needers returns the maps that may have the key needs: the top of the file, and then each step.
-func needers(root *node) []*node {
+// mapsWithNeeds returns the maps that may have the key needs: the top of the file, and then each step.
+func mapsWithNeeds(root *node) []*node {
 	list := []*node{root}
 	for _, p := range root.get("steps").entries() {
 		list = append(list, p.value)
@@ -196,33 +250,48 @@ func needers(root *node) []*node {
 // in the unit of the total. order is negative, zero or positive if the sum is less than, equal to or
 // more than the total. ok is false unless the total and every limit are days, hours or minutes.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
-	total, ok := officeMinutes(t.Total)
-	var all int64
-	for _, s := range t.Steps {
-		minutes, isCounted := officeMinutes(s.Within)
-		_, isLimit := parseLimit(s.Within)
-		all, ok = all+minutes, ok && isCounted == isLimit
-	}
+	total, totalIsCounted := officeMinutes(t.Total)
 	_, unit, _ := strings.Cut(t.Total, " ")
-	one, isUnit := officeMinutes("1 " + unit)
-	if !ok || !isUnit || all == 0 {
+	unitMinutes, unitIsCounted := officeMinutes("1 " + unit)
+	if !totalIsCounted || !unitIsCounted {
 		return i18n.Text{}, 0, false
 	}
-	amount := strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%04d", all/one, all%one*10000/one), "0"), ".")
-	return i18n.T("%s %s", i18n.Number(amount), unit), cmp.Compare(all, total), true
+
+	var stepMinutes int64
+	for _, step := range t.Steps {
+		// A cell that is no limit adds nothing, but a limit such as one in months makes the sum unknown.
+		minutes, isCounted := officeMinutes(step.Within)
+		_, isLimit := parseLimit(step.Within)
+		if isCounted != isLimit {
+			return i18n.Text{}, 0, false
+		}
+		stepMinutes += minutes
+	}
+	if stepMinutes == 0 {
+		return i18n.Text{}, 0, false
+	}
+
+	// Write up to four decimals, without trailing zeros.
+	amount := fmt.Sprintf("%d.%04d", stepMinutes/unitMinutes, stepMinutes%unitMinutes*10000/unitMinutes)
+	amount = strings.TrimSuffix(strings.TrimRight(amount, "0"), ".")
+	return i18n.T("%s %s", i18n.Number(amount), unit), cmp.Compare(stepMinutes, total), true
 }
 
-func officeMinutes(limit string) (int64, bool) {
+// officeMinutes returns the minutes of a cell with a limit, where any day is 8 hours. It returns false unless the
+// limit is in days, hours or minutes.
+func officeMinutes(cell string) (int64, bool) {
 	//i18n:keep vocabulary
-	l, ok := parseLimit(limit + " làm việc")
+	limit, ok := parseLimit(cell + " làm việc") // "working", which tables leave out
 	if !ok {
-		l, ok = parseLimit(limit)
+		limit, ok = parseLimit(cell)
 	}
-	switch n := min(l.N, 1<<24); l.Unit {
+
+	amount := min(limit.N, 1<<24) // so that the arithmetic of Sum cannot overflow
+	switch limit.Unit {
 	case calendar.WorkingMinute, calendar.Minute:
-		return n, ok
+		return amount, ok
 	case calendar.WorkingDay, calendar.Day:
-		return n * 8 * 60, ok
+		return amount * 8 * 60, ok
 	}
 	return 0, false
 }

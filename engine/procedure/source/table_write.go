@@ -19,9 +19,9 @@ import (
 //
 // A changed text replaces both languages; "Việt | English" gives two. A removed item is also
 // removed from the keys that refer to it: back_to, not_by, needs and roles. A Who that matches no
-// role becomes a role's title; sort classifies its words as a role, or returns "". A role with a
+// role becomes a role's title; classify maps its words to a role, or returns "". A role with a
 // body, or one that is still free, takes the title, and otherwise a role is added.
-func (t *Table) File(sort func(who string) (role string)) []byte {
+func (t *Table) File(classify func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)
 	before := notes.file(root)
@@ -33,11 +33,13 @@ func (t *Table) File(sort func(who string) (role string)) []byte {
 	putAmount(root, "fee", t.Fee)
 	root.putFlag("online", t.Online)
 	putLines(root, "code", t.Codes, true)
+
 	legal := cmp.Or(root.get("legal"), &node{kind: mapNode})
 	putLines(legal, "basis", t.Basis, false)
 	putLines(legal, "unverified", t.Unverified, false)
 	root.putMap("legal", legal)
-	t.putSteps(root, sort)
+
+	t.putSteps(root, classify)
 	t.putItems(root)
 
 	if after := notes.file(root); after != before {
@@ -57,18 +59,18 @@ func tidy(cell string) string {
 	return norm.NFC.String(strings.Join(strings.Fields(visible), " "))
 }
 
-// says reports whether a cell shows a text, in either language.
-func says(cell string, text i18n.Text) bool {
-	wordings := []string{text.VI, text.EN, text.String()}
-	for _, l := range i18n.Languages() {
-		wordings = append(wordings, text.In(l))
+// cellShows reports whether a cell shows a text, in one of its languages or as "Vietnamese | English".
+func cellShows(cell string, text i18n.Text) bool {
+	variants := []string{text.VI, text.EN, text.String()}
+	for _, lang := range i18n.Languages() {
+		variants = append(variants, text.In(lang))
 	}
-	return slices.ContainsFunc(wordings, func(wording string) bool { return tidy(wording) == tidy(cell) })
+	return slices.ContainsFunc(variants, func(variant string) bool { return tidy(variant) == tidy(cell) })
 }
 
 // putText sets a key to the text of a cell, and reports whether that changed it.
 func putText(n *node, key, cell string) bool {
-	if says(cell, wording(n.get(key))) {
+	if cellShows(cell, bothLanguages(n.get(key))) {
 		return false
 	}
 	n.put(key, textOf(tidy(cell)))
@@ -77,23 +79,29 @@ func putText(n *node, key, cell string) bool {
 
 // putAmount is like putText, but writes digits as a number.
 func putAmount(n *node, key, cell string) {
-	if putText(n, key, cell) && isDecimal(tidy(cell)) {
+	changed := putText(n, key, cell)
+	if changed && isDecimal(tidy(cell)) {
 		n.get(key).kind = intNode
 	}
 }
 
+// putLines sets a key to the list of the cells that are not empty, unless they differ from it only in spacing.
 func putLines(n *node, key string, cells []string, flow bool) {
-	clean := func(list []string) (out []string) {
-		for _, s := range list {
-			if s = tidy(s); s != "" {
-				out = append(out, s)
-			}
-		}
-		return out
-	}
-	if lines := clean(cells); !slices.Equal(lines, clean(n.get(key).texts())) {
+	lines := tidyLines(cells)
+	if !slices.Equal(lines, tidyLines(n.get(key).texts())) {
 		n.putList(key, lines, flow)
 	}
+}
+
+// tidyLines applies [tidy] to each cell, and leaves out the empty ones.
+func tidyLines(cells []string) []string {
+	var lines []string
+	for _, cell := range cells {
+		if line := tidy(cell); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // putMap sets a key to a map, or removes the key if the map is empty.
@@ -107,60 +115,90 @@ func (n *node) putMap(key string, m *node) {
 // take returns the entry of a map that has a name, and removes it. If there is none, it returns a
 // new entry without a name.
 func (n *node) take(name string) pair {
-	i := slices.IndexFunc(n.pairs, func(p pair) bool { return p.key.text == name })
+	i := n.indexOf(name)
 	if i < 0 {
 		return pair{&node{}, &node{kind: mapNode}}
 	}
-	p := n.pairs[i]
+
+	entry := n.pairs[i]
 	n.pairs = slices.Delete(n.pairs, i, i+1)
-	return p
+	return entry
 }
 
-func (t *Table) putSteps(root *node, sort func(string) string) {
+// putSteps writes the steps and their owners, and removes what refers to a removed step.
+func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
+	formerOwners := ownersOf(old)
+	asRead := slices.Clone(old.pairs)
+	rows := t.takeRows(old)
+	removed := old.pairs
+
 	steps := &node{kind: mapNode, flow: old.flow}
-	ownersBefore := ownersOf(old)
-	read := slices.Clone(old.pairs)
-	rows := make([]pair, len(t.Steps))
-	taken := slices.Clone(read)
-	for i, s := range t.Steps {
-		if s.isEmpty() {
-			continue
-		}
-		rows[i] = old.take(s.Name)
-		_, isTimed := parseLimit(tidy(s.Within))
-		if s.Name == collectState && (isTimed || slices.ContainsFunc(t.Steps[i+1:], func(s TableStep) bool { return !s.isEmpty() })) {
-			rows[i].key.text = "" // only the last step, without a limit, is the hand-over
-		}
-		// A new step never gets the name of a removed one, because versions are compared by name.
-		if rows[i].key.text == "" {
-			rows[i].key.text = nameFor(s.Duty, "buoc", (&node{pairs: taken}).hasKey)
-			taken = append(taken, rows[i])
-		}
-		steps.pairs = append(steps.pairs, rows[i])
-	}
-	for i, s := range t.Steps {
-		if rows[i].key == nil {
-			continue
-		}
-		step := rows[i].value
-		for j, other := range read {
-			if says(strings.ToLower(s.Within), asStep(j)) {
-				s.Within = "as " + other.key.text
-			}
-		}
-		putAmount(step, "within", s.Within)
-		duty := step.get("duty").String()
-		title := strings.TrimSuffix(step.get("title").String(), "…")
-		if putText(step, "duty", s.Duty) && strings.Contains(duty, title) { // the title was cut from the duty
-			step.put("title", nil)
+	for i, cells := range t.Steps {
+		if rows[i].key != nil {
+			putTimeAndDuty(rows[i].value, cells, asRead)
+			steps.pairs = append(steps.pairs, rows[i])
 		}
 	}
-	t.putOwners(root, rows, sort)
-	dropUnusedRoles(root, ownersBefore, steps)
-	dropReferences(steps, old.pairs)
+
+	t.putOwners(root, rows, classify)
+	dropUnusedRoles(root, formerOwners, steps)
+	dropReferences(steps, removed)
 	t.putDecision(steps, rows)
 	root.putMap("steps", steps)
+}
+
+// takeRows returns the file's entry for each step of the table: one taken out of old, a new one, or the zero pair
+// for an empty step. So the entries that remain in old are those of removed steps.
+func (t *Table) takeRows(old *node) []pair {
+	// A new step never gets the name of a removed one, because versions are compared by name.
+	taken := &node{pairs: slices.Clone(old.pairs)}
+	isTaken := func(name string) bool { return taken.hasKey(name) }
+
+	rows := make([]pair, len(t.Steps))
+	for i, cells := range t.Steps {
+		if cells.isEmpty() {
+			continue
+		}
+
+		row := old.take(cells.Name)
+		if cells.Name == collectState && !t.canBeHandOver(i) {
+			row.key.text = "" // it becomes an ordinary step, and needs another name
+		}
+		if row.key.text == "" {
+			row.key.text = nameFor(cells.Duty, "buoc", isTaken)
+			taken.pairs = append(taken.pairs, row)
+		}
+		rows[i] = row
+	}
+	return rows
+}
+
+// canBeHandOver reports whether step i is the last step and has no limit, as the hand-over must.
+func (t *Table) canBeHandOver(i int) bool {
+	_, hasLimit := parseLimit(tidy(t.Steps[i].Within))
+	isLast := !slices.ContainsFunc(t.Steps[i+1:], func(later TableStep) bool { return !later.isEmpty() })
+	return isLast && !hasLimit
+}
+
+// putTimeAndDuty writes two cells of a step. asRead are the steps of the file as it was read, which "as step 2"
+// refers to.
+func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
+	within := cells.Within
+	for i, other := range asRead {
+		if cellShows(strings.ToLower(within), asStep(i)) {
+			within = "as " + other.key.text
+		}
+	}
+	putAmount(step, "within", within)
+
+	// A title that was cut from the duty would be out of date once the duty changes.
+	title := strings.TrimSuffix(step.get("title").String(), "…")
+	titleIsFromDuty := strings.Contains(step.get("duty").String(), title)
+	dutyChanged := putText(step, "duty", cells.Duty)
+	if dutyChanged && titleIsFromDuty {
+		step.put("title", nil)
+	}
 }
 
 // putDecision marks the deciding step. If that step was removed, none is marked, because only a person can choose.
@@ -169,9 +207,10 @@ func (t *Table) putDecision(steps *node, rows []pair) {
 	if i < 0 {
 		return
 	}
+
 	chosen := rows[i].key.text
-	for _, p := range steps.pairs {
-		p.value.putFlag("decides", p.key.text == chosen)
+	for _, step := range steps.pairs {
+		step.value.putFlag("decides", step.key.text == chosen)
 	}
 }
 
@@ -199,170 +238,226 @@ func ownersOf(steps *node) (roles []string) {
 
 // putOwners gives each row the role that its Who names. New titles come last, when it is known which
 // roles are free.
-func (t *Table) putOwners(root *node, rows []pair, sort func(string) string) {
+func (t *Table) putOwners(root *node, rows []pair, classify func(string) string) {
 	used := map[string]bool{}
-	for _, mayAdd := range []bool{false, true} {
-		for i, s := range t.Steps {
-			if rows[i].key == nil {
+	for _, mayDeclare := range []bool{false, true} {
+		for i, cells := range t.Steps {
+			if rows[i].key == nil { // an empty step
 				continue
 			}
-			who := tidy(s.Who)
-			role := findRole(rolesOf(root), who, rows[i].value.get("owner").String())
-			if role == "" && strings.Contains(who, "@") {
+
+			step := rows[i].value
+			who := tidy(cells.Who)
+			role := findRole(rolesOf(root), who, step.get("owner").String())
+			switch {
+			case role != "" || who == "": // a known role, or an empty cell
+			case strings.Contains(who, "@"): // the name of a role, written rank@body
 				role = who
-			} else if role == "" && who != "" {
-				if !mayAdd {
-					continue
-				}
-				roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
-				role = sort(who)
-				if role == "" || used[role] && role != deskRole && !strings.Contains(role, "@") {
-					role = nameFor(who, "role", roles.hasKey)
-				}
-				roles.put(role, textOf(who))
-				root.put("roles", roles)
+			case mayDeclare:
+				role = declareRole(root, who, classify(who), used)
+			default:
+				continue // a new title, which is left for the second pass
 			}
+
 			used[role] = true
-			putText(rows[i].value, "owner", role)
+			putText(step, "owner", role)
 		}
 	}
 }
 
-// findRole returns the role with a title or a name, or "". Of several it prefers the present one.
-func findRole(roles []procedure.Named, who, present string) (name string) {
-	if who == present {
-		return present
+// declareRole gives the proposed role a title, and returns the role. If none is proposed, or a step uses it under
+// another title, it declares a new role instead. The desk and a role with a body take the title even then.
+func declareRole(root *node, title, proposed string, used map[string]bool) (role string) {
+	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
+	mayBeRetitled := !used[proposed] || proposed == deskRole || strings.Contains(proposed, "@")
+
+	role = proposed
+	if proposed == "" || !mayBeRetitled {
+		role = nameFor(title, "role", func(name string) bool { return roles.hasKey(name) })
 	}
-	for _, r := range slices.Backward(roles) {
-		if who != "" && (says(who, r.Title) || strings.EqualFold(who, r.Title.VI) || who == r.Name) {
-			if name = r.Name; name == present {
-				break
-			}
+
+	roles.put(role, textOf(title))
+	root.put("roles", roles)
+	return role
+}
+
+// findRole returns the role whose title or name is who, or "". Of several it prefers the present one, and then the
+// first.
+func findRole(roles []procedure.Named, who, present string) string {
+	if who == present || who == "" {
+		return who
+	}
+
+	found := ""
+	for _, role := range slices.Backward(roles) {
+		matches := cellShows(who, role.Title) || strings.EqualFold(who, role.Title.VI) || who == role.Name
+		if !matches {
+			continue
 		}
+		if role.Name == present {
+			return present
+		}
+		found = role.Name
 	}
-	return name
+	return found
 }
 
 // dropReferences removes the returns to steps that are no longer earlier, and the removed steps from not_by.
 func dropReferences(steps *node, removed []pair) {
-	for i, p := range steps.pairs {
-		to := p.value.get("back_to").String()
-		if (&node{pairs: slices.Concat(removed, steps.pairs[i+1:])}).hasKey(to) {
-			p.value.put("back_to", nil)
+	// The event of a step whose name is reserved ends in _done: see [shortForm.forward].
+	isOfRemovedStep := func(event string) bool {
+		return slices.ContainsFunc(removed, func(step pair) bool {
+			return event == eventOfStep(step) || event == step.key.text+"_done"
+		})
+	}
+
+	for i, step := range steps.pairs {
+		removedOrLater := &node{pairs: slices.Concat(removed, steps.pairs[i+1:])}
+		if removedOrLater.hasKey(step.value.get("back_to").String()) {
+			step.value.put("back_to", nil)
 		}
-		p.value.putList("not_by", slices.DeleteFunc(p.value.get("not_by").texts(), func(event string) bool {
-			return slices.ContainsFunc(removed, func(r pair) bool {
-				return event == cmp.Or(r.value.get("event").String(), r.key.text) || event == r.key.text+"_done"
-			})
-		}), true)
+
+		notBy := slices.DeleteFunc(step.value.get("not_by").texts(), isOfRemovedStep)
+		step.value.putList("not_by", notBy, true)
 	}
 }
 
-// putItems writes the papers and fields, and whether each is needed.
+// putItems writes the documents and fields, and whether each is needed.
 func (t *Table) putItems(root *node) {
-	isTaken := func(names ...string) bool {
-		return root.get("documents").get(names[0]) != nil || root.get("data").get(names[0]) != nil
-	}
-	var all []string             // in the order of the file
-	needs := map[string]string{} // how each that is new or changed is now needed; "" if it was removed
-	for _, section := range []struct {
-		key, noun string
-		items     []TableItem
-	}{{"documents", "paper", t.Documents}, {"data", "field", t.Fields}} {
-		before := t.items(root, section.key)
-		m := cmp.Or(root.get(section.key), &node{kind: mapNode})
-		root.put(section.key, m)
-		var kept []string
-		for _, x := range section.items {
-			if tidy(x.Title) == "" {
-				continue
-			}
-			i := slices.IndexFunc(before, func(b TableItem) bool { return b.Name == x.Name })
-			if i < 0 {
-				x.Name = nameFor(x.Title, section.noun, isTaken)
-			}
-			if i < 0 || before[i].IsOptional != x.IsOptional {
-				needs[x.Name] = x.Name + strings.Repeat("?", int(oneIf(x.IsOptional)))
-			}
-			putItem(m, x, section.key == "data")
-			kept = append(kept, x.Name)
-		}
-		for _, b := range before {
-			if !slices.Contains(kept, b.Name) {
-				m.put(b.Name, nil)
-				needs[b.Name] = ""
-			}
-		}
-		root.putMap(section.key, m)
-		all = append(all, kept...)
-	}
-	putNeeds(root, all, needs)
+	changes := map[string]string{}
+	documents := t.putSection(root, "documents", "paper", t.Documents, changes)
+	fields := t.putSection(root, "data", "field", t.Fields, changes)
+	putNeeds(root, slices.Concat(documents, fields), changes)
 }
 
-func putItem(section *node, x TableItem, isField bool) {
-	if isField && section.get(x.Name) == nil {
-		section.put(x.Name, &node{kind: mapNode, flow: true})
+// putSection writes the documents or the fields under a key, and returns their names in order. noun names a new item
+// whose title has no usable word. changes receives, by name, how each new or changed item is now written in a list
+// of needs, and "" for a removed item.
+func (t *Table) putSection(root *node, key, noun string, items []TableItem, changes map[string]string) []string {
+	before := t.items(root, key)
+	section := cmp.Or(root.get(key), &node{kind: mapNode})
+	root.put(key, section) // so that isTaken sees the new items too
+	isTaken := func(name string) bool {
+		return root.get("documents").get(name) != nil || root.get("data").get(name) != nil
 	}
-	entry := section.get(x.Name)
+
+	var kept []string
+	for _, item := range items {
+		if tidy(item.Title) == "" {
+			continue
+		}
+
+		i := slices.IndexFunc(before, func(old TableItem) bool { return old.Name == item.Name })
+		isNew := i < 0
+		if isNew {
+			item.Name = nameFor(item.Title, noun, isTaken)
+		}
+		if isNew || before[i].IsOptional != item.IsOptional {
+			changes[item.Name] = item.asNeed()
+		}
+
+		putItem(section, item, key == "data")
+		kept = append(kept, item.Name)
+	}
+
+	for _, old := range before {
+		if !slices.Contains(kept, old.Name) {
+			section.put(old.Name, nil)
+			changes[old.Name] = ""
+		}
+	}
+
+	root.putMap(key, section)
+	return kept
+}
+
+// asNeed returns the item as a list of needs has it.
+func (item TableItem) asNeed() string {
+	if item.IsOptional {
+		return item.Name + "?"
+	}
+	return item.Name
+}
+
+// putItem writes one document or field into its section. A field is always a map, and a document may be just a title.
+func putItem(section *node, item TableItem, isField bool) {
+	if isField && section.get(item.Name) == nil {
+		section.put(item.Name, &node{kind: mapNode, flow: true})
+	}
+
+	entry := section.get(item.Name)
 	switch {
 	case entry == nil || entry.kind != mapNode:
-		putText(section, x.Name, x.Title)
-	case entry.get("title") != nil || x.Title != x.Name:
-		putText(entry, "title", x.Title)
+		putText(section, item.Name, item.Title)
+	case entry.get("title") != nil || item.Title != item.Name: // the table shows the name if there is no title
+		putText(entry, "title", item.Title)
 	}
+
 	if isField {
-		putText(entry, "type", x.Type)
-		entry.putFlag("personal", x.IsPersonal)
+		putText(entry, "type", item.Type)
+		entry.putFlag("personal", item.IsPersonal)
 	}
 }
 
-// putNeeds applies changes, by name, to every list of needs. What no list names is needed at the
-// opening, whose list is written only if its default will not do.
+// putNeeds applies the changes of [Table.putSection] to every list of needs. all names every document and field.
+// What no list names is needed at the opening, whose list is written only if its default will not do.
 func putNeeds(root *node, all []string, changes map[string]string) {
-	isListed, hasList := map[string]bool{}, root.hasKey("needs")
-	for _, n := range needers(root) {
+	hadOpeningList := root.hasKey("needs")
+	isListed := map[string]bool{}
+	for _, owner := range mapsWithNeeds(root) {
 		var list []string
-		for _, need := range n.get("needs").texts() {
+		for _, need := range owner.get("needs").texts() {
 			name := strings.TrimSuffix(need, "?")
+			isListed[name] = true
 			if changed, ok := changes[name]; ok {
 				need = changed
 			}
-			if isListed[name] = true; need != "" {
+			if need != "" {
 				list = append(list, need)
 			}
 		}
-		n.putList("needs", list, true)
+		owner.putList("needs", list, true)
 	}
+
+	// Without a list, the opening needs everything that no step needs. A list that replaces this default must
+	// therefore name the unchanged items too.
 	opening := root.get("needs").texts()
 	for _, name := range all {
-		if need, isChanged := changes[name]; !isListed[name] && (isChanged || !hasList) {
+		need, isChanged := changes[name]
+		if !isListed[name] && (isChanged || !hadOpeningList) {
 			opening = append(opening, cmp.Or(need, name))
 		}
 	}
-	if hasList || slices.ContainsFunc(opening, func(need string) bool { return strings.HasSuffix(need, "?") }) {
+
+	hasOptional := slices.ContainsFunc(opening, func(need string) bool { return strings.HasSuffix(need, "?") })
+	if hadOpeningList || hasOptional {
 		root.putList("needs", opening, true)
 	}
 }
 
 // nameFor makes a name of the first words of a title, or else of the noun. It has at least two parts,
 // which no reserved word has.
-func nameFor(title, noun string, isTaken func(...string) bool) string {
+func nameFor(title, noun string, isTaken func(name string) bool) string {
+	const maxWords, maxWordLength = 5, 9
 	var parts []string
-	vi, _, _ := strings.Cut(title, "|")
-	for word := range strings.FieldsSeq(vi) {
+	vietnamese, _, _ := strings.Cut(title, "|")
+	for word := range strings.FieldsSeq(vietnamese) {
 		word = i18n.Fold(word)
-		if len(parts) < 5 && len(word) < 10 && strings.Trim(word, "abcdefghijklmnopqrstuvwxyz") == "" && word != "" {
+		isLetters := word != "" && strings.Trim(word, "abcdefghijklmnopqrstuvwxyz") == ""
+		if isLetters && len(word) <= maxWordLength && len(parts) < maxWords {
 			parts = append(parts, word)
 		}
 	}
-	if name := strings.Join(parts, "_"); len(parts) > 1 && !isTaken(name) {
+
+	name := strings.Join(parts, "_")
+	if len(parts) > 1 && !isTaken(name) {
 		return name
 	}
-	return freeName(cmp.Or(strings.Join(parts, "_"), noun), 1, isTaken)
+	return freeName(cmp.Or(name, noun), 1, isTaken)
 }
 
 // freeName returns the stem with the first number from n on that is not taken.
-func freeName(stem string, n int, isTaken func(...string) bool) string {
+func freeName(stem string, n int, isTaken func(name string) bool) string {
 	for isTaken(fmt.Sprint(stem, "_", n)) {
 		n++
 	}

@@ -60,7 +60,8 @@ func (n *node) String() string {
 
 // put sets the value of a key, or removes the key if value is nil.
 func (n *node) put(key string, value *node) {
-	switch i := slices.IndexFunc(n.pairs, func(p pair) bool { return p.key.text == key }); {
+	i := n.indexOf(key)
+	switch {
 	case i >= 0 && value == nil:
 		n.pairs = slices.Delete(n.pairs, i, i+1)
 	case i >= 0:
@@ -70,6 +71,14 @@ func (n *node) put(key string, value *node) {
 	}
 }
 
+// indexOf returns the index of a key among the pairs of a map, or -1. n must not be nil.
+func (n *node) indexOf(key string) int {
+	return slices.IndexFunc(n.pairs, func(p pair) bool { return p.key.text == key })
+}
+
+// isTrue reports whether a key has the value true.
+func (n *node) isTrue(key string) bool { return n.get(key).String() == "true" }
+
 // textOf returns the node of a text, or nil for "".
 func textOf(s string) *node {
 	if s == "" {
@@ -78,27 +87,33 @@ func textOf(s string) *node {
 	return &node{text: s}
 }
 
-// putList sets a key to a list of texts, unless it has those. An empty list removes the key.
+// putList sets a key to a list of texts, unless it has those. An empty list removes the key. With flow, the
+// list is written on one line, in [ ].
 func (n *node) putList(key string, texts []string, flow bool) {
 	if slices.Equal(n.get(key).texts(), texts) {
 		return
 	}
+	if len(texts) == 0 {
+		n.put(key, nil)
+		return
+	}
+
 	list := &node{kind: listNode, flow: flow}
 	for _, s := range texts {
 		list.items = append(list.items, &node{text: s})
 	}
-	if n.put(key, list); len(texts) == 0 {
-		n.put(key, nil)
-	}
+	n.put(key, list)
 }
 
 // putFlag sets a key to true, or removes it, unless it already means that.
 func (n *node) putFlag(key string, on bool) {
-	switch {
-	case on == (n.get(key).String() == "true"):
-	case on:
+	if on == n.isTrue(key) {
+		return
+	}
+
+	if on {
 		n.put(key, &node{kind: boolNode, text: "true"})
-	default:
+	} else {
 		n.put(key, nil)
 	}
 }
@@ -138,59 +153,75 @@ func (n *node) isBlock() bool { return !n.flow && len(n.pairs)+len(n.items) > 0 
 // end of the file stand above nil.
 type comments struct{ above, after map[*node][]string }
 
+// commentsOf attaches each comment in the lines of a file to a key or an item of its tree, so that the comment
+// stays with that node when the tree is edited and written again.
 func commentsOf(root *node, lines []string) comments {
-	var starts []*node // whatever begins a line, in the order of the file
-	var visit func(*node)
-	visit = func(n *node) {
-		if !n.isBlock() {
-			return
-		}
-		starts = append(starts, n.items...)
-		for _, p := range n.pairs {
-			starts = append(starts, p.key)
-			visit(p.value)
-		}
-	}
-	visit(root)
-	c := comments{map[*node][]string{}, map[*node][]string{}}
-	for _, t := range lexer.Tokenize(strings.Join(lines, "\n")) {
-		if t.Type != token.CommentType {
+	starts := appendLineStarts(nil, root)
+	compareLine := func(n *node, line int) int { return n.pos.Line - line }
+
+	found := comments{above: map[*node][]string{}, after: map[*node][]string{}}
+	for _, tok := range lexer.Tokenize(strings.Join(lines, "\n")) {
+		if tok.Type != token.CommentType {
 			continue
 		}
-		line := min(t.Position.Line, len(lines))
-		text := "#" + strings.TrimRight(t.Value, " \t\n")
-		next, _ := slices.BinarySearchFunc(starts, line+1, func(n *node, line int) int { return n.pos.Line - line })
+
+		line := min(tok.Position.Line, len(lines))
+		text := "#" + strings.TrimRight(tok.Value, " \t\n")
+		next, _ := slices.BinarySearchFunc(starts, line+1, compareLine) // the first node below the comment
 		switch {
-		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"):
-			c.after[starts[next-1]] = append(c.after[starts[next-1]], text)
+		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"): // it follows a value
+			owner := starts[next-1]
+			found.after[owner] = append(found.after[owner], text)
 		case next < len(starts):
-			c.above[starts[next]] = append(c.above[starts[next]], text)
+			owner := starts[next]
+			found.above[owner] = append(found.above[owner], text)
 		default:
-			c.above[nil] = append(c.above[nil], text)
+			found.above[nil] = append(found.above[nil], text)
 		}
 	}
-	return c
+	return found
 }
 
-// write writes a collection on lines of its own.
-func (c comments) write(n *node) (f form) {
-	line := func(start *node, text string) {
-		f = append(append(f, c.above[start]...), strings.Join(append([]string{text}, c.after[start]...), " "))
+// appendLineStarts appends the keys and items below n that [comments.write] puts at the start of a line, in the
+// order of the file.
+func appendLineStarts(starts []*node, n *node) []*node {
+	if !n.isBlock() {
+		return starts
 	}
+
+	starts = append(starts, n.items...)
+	for _, p := range n.pairs {
+		starts = append(starts, p.key)
+		starts = appendLineStarts(starts, p.value)
+	}
+	return starts
+}
+
+// write writes a collection on lines of its own, with the comments of its keys and items.
+func (c comments) write(n *node) form {
+	var lines form
+	writeLine := func(start *node, text string) {
+		lines = append(lines, c.above[start]...)
+		parts := append([]string{text}, c.after[start]...)
+		lines = append(lines, strings.Join(parts, " "))
+	}
+
 	for _, item := range n.items {
-		line(item, "- "+item.inline())
+		writeLine(item, "- "+item.inline())
 	}
+
 	for _, p := range n.pairs {
 		if !p.value.isBlock() {
-			line(p.key, quoted(p.key.text)+": "+p.value.inline())
+			writeLine(p.key, quoted(p.key.text)+": "+p.value.inline())
 			continue
 		}
-		line(p.key, quoted(p.key.text)+":")
+
+		writeLine(p.key, quoted(p.key.text)+":")
 		for _, inner := range c.write(p.value) {
-			f = append(f, "  "+inner)
+			lines = append(lines, "  "+inner)
 		}
 	}
-	return f
+	return lines
 }
 
 // file writes a whole file.

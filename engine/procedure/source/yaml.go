@@ -43,46 +43,54 @@ type reader struct {
 // parseYAML checks and parses a file. The tree is nil if reading cannot continue; the reader's
 // faults say why.
 func parseYAML(file string, b []byte) (*reader, *node) {
-	r := &reader{file: file, positions: make(Positions, bytes.Count(b, []byte(":")))} // about one for each key
+	keyEstimate := bytes.Count(b, []byte(":"))
+	r := &reader{file: file, positions: make(Positions, keyEstimate)}
 	if len(b) > maxBytes {
-		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(b)>>10)+" KB", i18n.T("a file of at most 256 KB").String())
+		size := strconv.Itoa(len(b)>>10) + " KB"
+		r.faultAt(Position{1, 1}, "C04", "", size, i18n.T("a file of at most 256 KB").String())
 		return r, nil
 	}
+
 	text, ok := r.checkEncoding(b)
 	if !ok {
 		return r, nil
 	}
 	r.lines = strings.Split(text, "\n")
+
 	tokens := lexer.Tokenize(text)
 	if !r.checkBounds(tokens) {
 		return r, nil
 	}
-	f, err := parseTokens(tokens)
+
+	parsed, err := parseTokens(tokens)
 	if err != nil {
 		r.reportSyntax(err)
 		return r, nil
 	}
-	return r, r.buildDocument(f)
+	return r, r.buildDocument(parsed)
 }
 
 // decodeFile reads a file whose top level is keys. It reports false if the file could not be
 // parsed; the faults of the reader say why.
 func decodeFile(file string, b []byte, keys mapping) (*reader, bool) {
 	r, root := parseYAML(file, b)
-	if root != nil {
-		keys.decode(r, root, "")
+	if root == nil {
+		return r, false
 	}
-	return r, root != nil
+
+	keys.decode(r, root, "")
+	return r, true
 }
 
 // parseTokens runs the parser, and turns a panic in it into an error.
 func parseTokens(tokens token.Tokens) (f *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
-			f, err = nil, errUnreadable
+			f = nil
+			err = errUnreadable
 		}
 	}()
-	return parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
+	return parser.Parse(tokens, 0, parser.AllowDuplicateMapKey()) // buildPair reports a repeated key
 }
 
 var errUnreadable = errors.New("unreadable")
@@ -90,89 +98,119 @@ var errUnreadable = errors.New("unreadable")
 // checkEncoding rejects invalid UTF-8 and control characters, and returns the normalised text.
 func (r *reader) checkEncoding(b []byte) (string, bool) {
 	if !utf8.Valid(b) {
-		i := 0
-		for i < len(b) {
-			c, n := utf8.DecodeRune(b[i:])
-			if c == utf8.RuneError && n == 1 {
-				break
-			}
-			i += n
-		}
-		r.faultAt(positionAfter(string(b[:i])), "C38 encoding", "").Hint = hintEncoding
+		r.faultAt(positionAfter(validUTF8Prefix(b)), "C38 encoding", "").Hint = hintEncoding
 		return "", false
 	}
+
 	text := i18n.Normalise(string(b))
-	if i := strings.IndexFunc(text, func(c rune) bool { return c < ' ' && c != '\n' && c != '\t' || c == 0x7f }); i >= 0 {
+	if i := strings.IndexFunc(text, isForbiddenControl); i >= 0 {
 		r.faultAt(positionAfter(text[:i]), "C00", "", i18n.T("control character").String())
 		return "", false
 	}
 	return text, true
 }
 
+// validUTF8Prefix returns the text before the first byte that is not valid UTF-8.
+func validUTF8Prefix(b []byte) string {
+	end := 0
+	for end < len(b) {
+		c, size := utf8.DecodeRune(b[end:])
+		if c == utf8.RuneError && size == 1 {
+			break
+		}
+		end += size
+	}
+	return string(b[:end])
+}
+
+// isForbiddenControl reports whether c is an ASCII control character other than a line feed or a tab.
+func isForbiddenControl(c rune) bool {
+	isControl := c < ' ' || c == 0x7f
+	return isControl && c != '\n' && c != '\t'
+}
+
 // positionAfter returns the position that follows the text before.
 func positionAfter(before string) Position {
-	line := strings.LastIndexByte(before, '\n') + 1
-	return Position{Line: 1 + strings.Count(before, "\n"), Col: 1 + utf8.RuneCountInString(before[line:])}
+	lineStart := strings.LastIndexByte(before, '\n') + 1
+	return Position{Line: 1 + strings.Count(before, "\n"), Col: 1 + utf8.RuneCountInString(before[lineStart:])}
 }
 
 // checkBounds reports whether the number of tokens, the length of keys and the depth of
-// nesting are within bounds.
+// nesting are within bounds. It runs before the parser, so it derives the depth from the
+// indentation and the brackets.
 func (r *reader) checkBounds(tokens token.Tokens) bool {
 	if len(tokens) > maxTokens {
-		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), i18n.T("at most 65536 words and symbols").String())
+		count := strconv.Itoa(len(tokens))
+		r.faultAt(Position{1, 1}, "C04", "", count, i18n.T("at most 65536 words and symbols").String())
 		return false
 	}
-	var columns []int // of the open block collections
-	flow := 0
-	line := 0
-	nests := false
-	for _, t := range tokens {
-		if t.Type == token.CommentType {
+
+	var indents []int // the columns of the open block collections
+	openBrackets := 0
+	previousLine := 0
+	afterIndicator := false // the previous token is "-" or "?", after which a block may begin on the same line
+	for _, tok := range tokens {
+		if tok.Type == token.CommentType {
 			continue
 		}
-		if flow == 0 && (nests || t.Position.Line != line) {
-			for len(columns) > 0 && columns[len(columns)-1] > t.Position.Column {
-				columns = columns[:len(columns)-1]
-			}
-			if len(columns) == 0 || columns[len(columns)-1] < t.Position.Column {
-				columns = append(columns, t.Position.Column)
-			}
+
+		// Inside brackets, indentation has no meaning.
+		mayBeginBlock := afterIndicator || tok.Position.Line != previousLine
+		if openBrackets == 0 && mayBeginBlock {
+			indents = indentTo(indents, tok.Position.Column)
 		}
-		line = t.Position.Line
-		nests = t.Type == token.SequenceEntryType || t.Type == token.MappingKeyType
-		switch t.Type {
+		previousLine = tok.Position.Line
+		afterIndicator = tok.Type == token.SequenceEntryType || tok.Type == token.MappingKeyType
+
+		switch tok.Type {
 		case token.MappingStartType, token.SequenceStartType:
-			flow++
+			openBrackets++
 		case token.MappingEndType, token.SequenceEndType:
-			flow = max(flow-1, 0)
+			openBrackets = max(openBrackets-1, 0)
 		}
-		if t.Type == token.MappingValueType && t.Prev != nil && len(t.Prev.Value) > 4*maxName {
-			// The parser copies a key into the path of every node below it.
-			r.faultAt(position(t.Prev), "C04", "", excerpt(t.Prev.Value), wantName)
+
+		// The parser copies a key into the path of every node below it, so a long key is costly.
+		followsKey := tok.Type == token.MappingValueType && tok.Prev != nil
+		if followsKey && len(tok.Prev.Value) > utf8.UTFMax*maxName {
+			r.faultAt(position(tok.Prev), "C04", "", excerpt(tok.Prev.Value), wantName)
 			return false
 		}
-		if len(columns)+flow > maxDepth {
-			r.faultAt(position(t), "C04", "", t.Value, i18n.T("at most 16 levels of nesting").String())
+		if len(indents)+openBrackets > maxDepth {
+			r.faultAt(position(tok), "C04", "", tok.Value, i18n.T("at most 16 levels of nesting").String())
 			return false
 		}
 	}
 	return true
 }
 
-// buildDocument checks that the file has exactly one document and returns its tree.
+// indentTo updates the columns of the open blocks for a token at column. It closes the blocks that are
+// indented further, and opens one if none begins at that column.
+func indentTo(indents []int, column int) []int {
+	for len(indents) > 0 && indents[len(indents)-1] > column {
+		indents = indents[:len(indents)-1]
+	}
+	if len(indents) == 0 || indents[len(indents)-1] < column {
+		indents = append(indents, column)
+	}
+	return indents
+}
+
+// buildDocument checks that the file has exactly one document and returns its tree. It returns nil if the
+// file is empty or has a directive.
 func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
-	for _, d := range f.Docs {
+	for _, doc := range f.Docs {
 		switch {
-		case d.Body != nil && d.Body.Type() == ast.DirectiveType:
-			r.faultAt(position(d.Body.GetToken()), "C38 directive", "").Hint = hintDirective
+		case doc.Body != nil && doc.Body.Type() == ast.DirectiveType:
+			r.faultAt(position(doc.Body.GetToken()), "C38 directive", "").Hint = hintDirective
 			return nil
-		case body != nil && d.Start != nil:
-			r.faultAt(position(d.Start), "C38 document", "").Hint = hintDocument
-		case d.Body != nil:
-			body = d.Body
+		case body != nil && doc.Start != nil:
+			r.faultAt(position(doc.Start), "C38 document", "").Hint = hintDocument
+		case doc.Body != nil:
+			body = doc.Body
 		}
 	}
+
 	if body == nil {
 		r.faultAt(Position{1, 1}, "C00", "", i18n.T("the file is empty").String())
 		return nil
@@ -182,17 +220,20 @@ func (r *reader) buildDocument(f *ast.File) *node {
 
 // reportSyntax reports an error of the parser (C00).
 func (r *reader) reportSyntax(err error) {
-	pos, message := Position{1, 1}, "the YAML cannot be parsed"
-	var e interface {
+	pos := Position{1, 1}
+	message := "the YAML cannot be parsed"
+
+	var syntaxErr interface {
 		GetToken() *token.Token
 		GetMessage() string
 	}
-	if errors.As(err, &e) {
-		message = e.GetMessage()
-		if t := e.GetToken(); t != nil {
-			pos = position(t)
+	if errors.As(err, &syntaxErr) {
+		message = syntaxErr.GetMessage()
+		if tok := syntaxErr.GetToken(); tok != nil {
+			pos = position(tok)
 		}
 	}
+
 	r.faultAt(pos, "C00", "", translateSyntaxError(message)).Hint = r.syntaxHint(pos)
 }
 
@@ -253,126 +294,154 @@ type pair struct {
 
 // build converts a node of the parser. It records the position of every path, and reports
 // repeated keys (C02) and forbidden features of YAML (C38).
-func (r *reader) build(a ast.Node, path string) *node {
-	switch a := a.(type) {
+func (r *reader) build(parsed ast.Node, path string) *node {
+	switch parsed := parsed.(type) {
 	case *ast.MappingNode:
-		n := &node{kind: mapNode, pos: position(a.GetToken()), flow: a.IsFlowStyle}
-		for _, v := range capped(r, a.Values, path) {
-			r.buildPair(n, v, path)
+		n := &node{kind: mapNode, pos: position(parsed.GetToken()), flow: parsed.IsFlowStyle}
+		for _, entry := range capped(r, parsed.Values, path) {
+			r.buildPair(n, entry, path)
 		}
 		return n
 	case *ast.MappingValueNode:
-		n := &node{kind: mapNode, pos: position(a.GetToken())}
-		r.buildPair(n, a, path)
+		n := &node{kind: mapNode, pos: position(parsed.GetToken())}
+		r.buildPair(n, parsed, path)
 		return n
 	case *ast.SequenceNode:
-		n := &node{kind: listNode, pos: position(a.GetToken()), flow: a.IsFlowStyle}
-		for i, v := range capped(r, a.Values, path) {
-			at := indexPath(path, i)
-			if t := v.GetToken(); t != nil {
-				r.positions[at] = position(t)
-			}
-			item := r.build(v, at)
-			if item.kind == mapNode && len(item.pairs) > 0 && !item.flow {
-				item.pos = item.pairs[0].key.pos
-				r.positions[at] = item.pos
-			}
-			n.items = append(n.items, item)
-		}
-		return n
+		return r.buildList(parsed, path)
 	case *ast.AnchorNode:
-		r.faultAt(position(a.GetToken()), "C38 anchor", path).Hint = hintAnchor
-		return r.build(a.Value, path)
+		r.faultAt(position(parsed.GetToken()), "C38 anchor", path).Hint = hintAnchor
+		return r.build(parsed.Value, path)
 	case nil:
 		return &node{kind: emptyNode, pos: r.positions.At(path)}
 	}
-	return r.buildScalar(a, path)
+	return r.buildScalar(parsed, path)
 }
 
-// buildPair adds a key and its value to n.
-func (r *reader) buildPair(n *node, v *ast.MappingValueNode, path string) {
-	keyToken := v.Key.GetToken()
-	if k, complex := v.Key.(*ast.MappingKeyNode); complex {
-		r.faultAt(position(k.GetToken()), "C38 key", path).Hint = hintKey
+// buildList converts a list, and records the position of each item.
+func (r *reader) buildList(parsed *ast.SequenceNode, path string) *node {
+	list := &node{kind: listNode, pos: position(parsed.GetToken()), flow: parsed.IsFlowStyle}
+	for i, value := range capped(r, parsed.Values, path) {
+		at := indexPath(path, i)
+		if tok := value.GetToken(); tok != nil {
+			r.positions[at] = position(tok)
+		}
+
+		// A map without braces begins at its first key.
+		item := r.build(value, at)
+		if item.kind == mapNode && len(item.pairs) > 0 && !item.flow {
+			item.pos = item.pairs[0].key.pos
+			r.positions[at] = item.pos
+		}
+		list.items = append(list.items, item)
+	}
+	return list
+}
+
+// buildPair adds a key and its value to parent. It reports and skips a key that is forbidden or repeated.
+func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path string) {
+	keyToken := entry.Key.GetToken()
+	if complexKey, ok := entry.Key.(*ast.MappingKeyNode); ok { // written "? key"
+		r.faultAt(position(complexKey.GetToken()), "C38 key", path).Hint = hintKey
 		return
 	}
-	if v.Key.IsMergeKey() || keyToken.Type == token.MergeKeyType {
+	if entry.Key.IsMergeKey() || keyToken.Type == token.MergeKeyType {
 		r.faultAt(position(keyToken), "C38 anchor", path).Hint = hintAnchor
 		return
 	}
+
+	// The id of an officer has a bound of its own, and may be longer than other names.
 	name := keyToken.Value
-	isOfficer := strings.HasSuffix(path, ".officers") && len(name) <= organisation.MaxOfficerID
-	if utf8.RuneCountInString(name) > maxName && !isOfficer {
+	isOfficerID := strings.HasSuffix(path, ".officers") && len(name) <= organisation.MaxOfficerID
+	if utf8.RuneCountInString(name) > maxName && !isOfficerID {
 		name = excerpt(string([]rune(name)[:maxName]))
 		r.faultAt(position(keyToken), "C04", joinPath(path, name), name, wantName)
 	}
+
 	at := joinPath(path, name)
 	if _, known := r.positions[at]; !known {
 		r.positions[at] = position(keyToken)
 	}
-	key := r.buildScalar(v.Key, at)
+
+	key := r.buildScalar(entry.Key, at)
 	key.text = name
-	if slices.ContainsFunc(n.pairs, func(p pair) bool { return p.key.text == name }) {
+	if parent.hasKey(name) {
 		r.faultAt(key.pos, "C02", at, excerpt(name))
 		return
 	}
-	n.pairs = append(n.pairs, pair{key, r.build(v.Value, at)})
+	parent.pairs = append(parent.pairs, pair{key, r.build(entry.Value, at)})
 }
 
-// buildScalar converts a value that is not a collection.
-func (r *reader) buildScalar(a ast.Node, path string) *node {
-	t := a.GetToken()
-	n := &node{kind: textNode, pos: position(t), text: t.Value}
-	invalid := func() *Fault {
-		n.kind = invalidNode
-		return r.fault("C38", path)
-	}
-	switch a := a.(type) {
+// buildScalar converts a value that is not a collection. The parser's idea of its type is ignored, because
+// YAML readers disagree about types: [reader.classifyScalar] decides from the text.
+func (r *reader) buildScalar(parsed ast.Node, path string) *node {
+	tok := parsed.GetToken()
+	value := &node{kind: textNode, pos: position(tok), text: tok.Value}
+
+	switch parsed := parsed.(type) {
 	case *ast.StringNode:
-		n.text = a.Value
-		n.plain = t.Type == token.StringType
+		value.text = parsed.Value
+		value.plain = tok.Type == token.StringType
 	case *ast.LiteralNode:
-		n.text = strings.TrimRight(a.Value.Value, "\n")
+		value.text = strings.TrimRight(parsed.Value.Value, "\n")
 	case *ast.NullNode:
-		if t.Type == token.ImplicitNullType {
-			n.kind, n.text = emptyNode, ""
-			return n
+		if tok.Type == token.ImplicitNullType { // nothing is written, not even null or ~
+			value.kind = emptyNode
+			value.text = ""
+			return value
 		}
-		n.plain = true
+		value.plain = true
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-		n.plain = true
+		value.plain = true
 	case *ast.TagNode:
-		invalid().Hint = hintTag
-		return n
+		r.rejectScalar(value, path).Hint = hintTag
+		return value
 	case *ast.AliasNode:
-		invalid().Hint = hintAnchor
-		return n
+		r.rejectScalar(value, path).Hint = hintAnchor
+		return value
 	default:
-		invalid()
-		return n
+		r.rejectScalar(value, path)
+		return value
 	}
+
+	r.classifyScalar(value, tok, path)
+	return value
+}
+
+// classifyScalar turns a text node into a number or a boolean, if every YAML reader takes it for one. It rejects
+// a text that another reader could interpret differently, or of which a person cannot see every character.
+func (r *reader) classifyScalar(n *node, tok *token.Token, path string) {
+	const yamlIndicators = "!%&*@`|>{}[]#\"',"
+	firstByte := n.text[:min(1, len(n.text))]
+
 	switch {
 	case n.plain && isDecimal(n.text):
 		n.kind = intNode
 	case n.plain && (n.text == "true" || n.text == "false"):
 		n.kind = boolNode
 	case n.plain && isAmbiguous(n.text):
-		invalid().Hint = hintQuote(n.text)
-	case n.plain && strings.ContainsAny(n.text[:min(1, len(n.text))], "!%&*@`|>{}[]#\"',"):
-		invalid().Hint = hintQuote(n.text)
+		r.rejectScalar(n, path).Hint = hintQuote(n.text)
+	case n.plain && strings.ContainsAny(firstByte, yamlIndicators):
+		r.rejectScalar(n, path).Hint = hintQuote(n.text)
 	case n.plain && (strings.Contains(n.text, ": ") || strings.HasSuffix(n.text, ":")):
-		invalid().Hint = hintColon
-	case strings.IndexFunc(n.text, isInvisible) >= 0:
-		invalid().Hint = hintHidden
-	case t.Type == token.DoubleQuoteType: // escapes may have produced text that is not in NFC
+		r.rejectScalar(n, path).Hint = hintColon
+	case strings.ContainsFunc(n.text, isInvisible):
+		r.rejectScalar(n, path).Hint = hintHidden
+	case tok.Type == token.DoubleQuoteType: // escapes may have produced text that is not in NFC
 		n.text = norm.NFC.String(n.text)
 	}
-	return n
+}
+
+// rejectScalar marks a value as invalid, and reports it (C38).
+func (r *reader) rejectScalar(n *node, path string) *Fault {
+	n.kind = invalidNode
+	return r.fault("C38", path)
 }
 
 // isInvisible reports whether c is invisible or changes the order in which text is displayed.
 func isInvisible(c rune) bool {
-	return c != '\n' && unicode.IsControl(c) || unicode.Is(unicode.Cf, c) || c == '\u2028' || c == '\u2029'
+	isControl := c != '\n' && unicode.IsControl(c)
+	isLineOrParagraphSeparator := c == '\u2028' || c == '\u2029'
+	return isControl || isLineOrParagraphSeparator || unicode.Is(unicode.Cf, c)
 }
 
 // capped returns the first maxItems items, and reports any excess.
@@ -387,7 +456,13 @@ func capped[T any](r *reader, items []T, path string) []T {
 // isDecimal reports whether every YAML reader takes s for the same whole number: decimal
 // digits without a leading zero.
 func isDecimal(s string) bool {
-	return s == "0" || s != "" && len(s) <= 18 && s[0] != '0' && strings.Trim(s, "0123456789") == ""
+	const maxDigits = 18 // so that the number fits in an int64
+	if s == "" || len(s) > maxDigits {
+		return false
+	}
+
+	hasLeadingZero := s[0] == '0' && s != "0"
+	return !hasLeadingZero && strings.Trim(s, "0123456789") == ""
 }
 
 // ambiguousWords matches unquoted words that some version of YAML does not read as a string.
@@ -409,9 +484,11 @@ func isAmbiguous(s string) bool {
 	if s == "" {
 		return false
 	}
+
+	// The first byte and the length spare most texts both regular expressions.
 	switch c := s[0]; {
 	case c >= '0' && c <= '9', c == '-', c == '+', c == '.':
 		return ambiguousNumbers.MatchString(s)
 	}
-	return len(s) <= 5 && ambiguousWords.MatchString(s)
+	return len(s) <= len("false") && ambiguousWords.MatchString(s)
 }

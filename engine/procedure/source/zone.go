@@ -12,32 +12,40 @@ type zoneName struct{ *time.Location }
 
 // UnmarshalText looks the zone up. This is the only place where the engine reads a zone database.
 func (z *zoneName) UnmarshalText(b []byte) (err error) {
+	// These names mean UTC or whatever the machine is set to. Replace them by one that LoadLocation refuses.
 	name := string(b)
-	if name == "" || name == "Local" || name == "localtime" { // these mean whatever the machine is set to
+	if name == "" || name == "Local" || name == "localtime" {
 		name = "?"
 	}
+
 	z.Location, err = time.LoadLocation(name)
 	return err
 }
 
-// copyTo writes into d the zone's offsets during d's validity. It returns false if one of them
+// copyTo writes into data the zone's offsets during the calendar's validity. It returns false if one of them
 // is not in whole minutes, as in some places before 1972.
-func (z zoneName) copyTo(d *calendar.Data) bool {
+func (z zoneName) copyTo(data *calendar.Data) bool {
 	const margin = 2 // days; more than any offset
 	var utc calendar.Zone
-	at := utc.At(d.From-margin, 0).In(z.Location)
-	end := utc.At(d.To+1+margin, 0)
-	_, last := at.Zone()
-	d.Zone, d.Offset = z.String(), calendar.Offset(last/60)
-	for last%60 == 0 {
-		_, next := at.ZoneBounds()
-		if next.IsZero() || next.After(end) {
+	at := utc.At(data.From-margin, 0).In(z.Location)
+	end := utc.At(data.To+1+margin, 0)
+
+	_, offsetSeconds := at.Zone()
+	data.Zone = z.String()
+	data.Offset = calendar.Offset(offsetSeconds / 60)
+
+	for offsetSeconds%60 == 0 {
+		_, nextChange := at.ZoneBounds()
+		if nextChange.IsZero() || nextChange.After(end) {
 			return true
 		}
-		at = calendar.Later(next, at.Add(time.Hour)) // on the last day of a leap year the bound may not lie ahead
-		if _, seconds := at.Zone(); seconds != last {
-			d.Changes = append(d.Changes, calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)})
-			last = seconds
+
+		// On the last day of a leap year the bound may not lie ahead, so always advance by at least an hour.
+		at = calendar.Later(nextChange, at.Add(time.Hour))
+		if _, seconds := at.Zone(); seconds != offsetSeconds {
+			change := calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)}
+			data.Changes = append(data.Changes, change)
+			offsetSeconds = seconds
 		}
 	}
 	return false

@@ -1,0 +1,70 @@
+//i18n:keep stored: these texts become part of definitions, whose texts are hashed
+
+package source
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file is the part of [oneStop] that counts the total.
+
+// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplement has come.
+func (x *expansion) addClock() {
+	clock := procedure.ClockDef{
+		Name:   legalClock,
+		Title:  i18n.Text{VI: "Thời hạn giải quyết", EN: "Time limit to resolve"},
+		Basis:  x.def.Legal.Basis,
+		Within: x.within,
+		Stops:  slices.Concat(x.supplementWaits, x.existing(collectState, collectRefusalState)),
+		WarnAt: x.warnAt,
+	}
+	if clock.WarnAt == nil {
+		clock.WarnAt = defaultWarning(x.within.Limits)
+	}
+
+	for _, row := range x.steps {
+		name := row.state.Name
+		switch {
+		case row.pauses:
+			clock.PausedIn = append(clock.PausedIn, name)
+		case len(clock.Starts) == 0 || slices.Contains(x.askers, name):
+			clock.Starts = append(clock.Starts, name)
+		}
+	}
+
+	x.def.Clocks = []procedure.ClockDef{clock}
+}
+
+// defaultWarning warns a day before the due, when an apology must be sent at the latest. It
+// warns half way through a limit of a day or less in hours, and a month before a limit in
+// months. No warning suits limits of several kinds.
+func defaultWarning(limits []procedure.LimitDef) []procedure.Warning {
+	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
+	shortest := slices.MinFunc(limits, byAmount).Limit
+	for _, def := range limits {
+		if def.Limit.Unit != shortest.Unit || def.Limit.Until != "" {
+			return nil
+		}
+	}
+
+	lead := calendar.Limit{N: 1, Unit: shortest.Unit}
+	switch shortest.Unit {
+	case calendar.WorkingMinute:
+		lead.N = 8 * 60
+	case calendar.Minute:
+		lead.N = 24 * 60
+	}
+
+	switch {
+	case shortest.N > lead.N:
+		return []procedure.Warning{{Limit: lead}}
+	case lead.N > 1: // a day or less, in hours
+		return []procedure.Warning{{Percent: 50}}
+	}
+	return nil
+}

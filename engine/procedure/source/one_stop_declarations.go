@@ -1,0 +1,112 @@
+//i18n:keep stored: these texts become part of definitions, whose texts are hashed
+
+package source
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file is the part of [oneStop] that declares roles, documents and fields.
+
+// addDeclarations adds the standard roles that are in use and the field of the apology, and
+// decides what the opening needs. A file without documents or fields gets an optional one of each.
+func (s *shortForm) addDeclarations() {
+	s.addStandardRoles()
+	if s.needs == nil {
+		s.needs = s.defaultOpeningNeeds()
+	}
+
+	def := s.def
+	if len(def.Documents) == 0 {
+		def.Documents = []procedure.Document{{
+			Name:  "application",
+			Title: i18n.Text{VI: "Hồ sơ đề nghị", EN: "Application"},
+		}}
+		s.needs = withOptional(s.needs, "application")
+	}
+
+	if len(def.Data) == 0 {
+		def.Data = []procedure.Field{{
+			Name:     "applicant_name",
+			Type:     procedure.String,
+			Personal: true,
+			Title:    i18n.Text{VI: "Họ tên người nộp", EN: "Name of the applicant"},
+		}}
+		s.needs = withOptional(s.needs, "applicant_name")
+	}
+
+	def.Data = append(def.Data, procedure.Field{
+		Name:  "promised",
+		Type:  procedure.Date,
+		Title: i18n.Text{VI: "Ngày hẹn lại", EN: "New date"},
+	})
+}
+
+// addStandardRoles declares the desk and each standard role that owns a step, unless the file does.
+func (s *shortForm) addStandardRoles() {
+	for _, role := range standardRoles {
+		isUsed := role.Name == deskRole || s.ownsStep(role.Name)
+		if isUsed && indexOfNamed(s.def.Roles, role.Name) < 0 {
+			s.def.Roles = append(s.def.Roles, role)
+		}
+	}
+}
+
+// ownsStep reports whether a role is the owner of any step.
+func (s *shortForm) ownsStep(role string) bool {
+	return slices.ContainsFunc(s.steps, func(row step) bool { return row.state.Owner == role })
+}
+
+// indexOfNamed returns the index of a name in list, or -1.
+func indexOfNamed(list []procedure.Named, name string) int {
+	return slices.IndexFunc(list, func(n procedure.Named) bool { return n.Name == name })
+}
+
+// defaultOpeningNeeds returns what the opening needs if the file does not say: each document and field that no
+// step needs.
+func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
+	var needs []procedure.Need
+	addUnlessStepNeeds := func(name string) {
+		if !slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.move.Needs, name) }) {
+			needs = append(needs, procedure.Need{Name: name})
+		}
+	}
+
+	for _, document := range s.def.Documents {
+		addUnlessStepNeeds(document.Name)
+	}
+	for _, field := range s.def.Data {
+		addUnlessStepNeeds(field.Name)
+	}
+	return needs
+}
+
+// declareEnding declares the documents and fields of the ending that a move needs, unless the file does.
+func (x *expansion) declareEnding() {
+	for _, document := range endingDocuments {
+		if x.isNeeded(document.Name) && !x.isDeclared(document.Name) {
+			x.def.Documents = append(x.def.Documents, document)
+		}
+	}
+
+	for _, field := range endingFields {
+		if x.isNeeded(field.Name) && !x.isDeclared(field.Name) {
+			x.def.Data = append(x.def.Data, field)
+		}
+	}
+}
+
+// isNeeded reports whether the opening or a move of a state needs a document or a field.
+func (x *expansion) isNeeded(name string) bool {
+	return hasNeed(x.def.Open.Needs, name) ||
+		x.hasMove(func(m *procedure.MoveDef) bool { return hasNeed(m.Needs, name) })
+}
+
+// isDeclared reports whether the definition has a document or a field of that name.
+func (x *expansion) isDeclared(name string) bool {
+	return slices.ContainsFunc(x.def.Documents, func(d procedure.Document) bool { return d.Name == name }) ||
+		slices.ContainsFunc(x.def.Data, func(f procedure.Field) bool { return f.Name == name })
+}

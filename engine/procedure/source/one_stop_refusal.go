@@ -1,0 +1,107 @@
+//i18n:keep stored: these texts become part of definitions, whose texts are hashed
+
+package source
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file is the part of [oneStop] that refuses a case.
+
+// refuse returns the move with which step i proposes a refusal or, if the office has no other step that signs,
+// refuses. It notes a step that proposes among the proposers.
+func (x *expansion) refuse(i int) procedure.MoveDef {
+	if x.steps[i].decides {
+		return x.refuseAsDecided()
+	}
+	if signer := x.ownSigner(); signer < 0 || signer == i {
+		return refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
+	}
+
+	x.proposers = append(x.proposers, i)
+	return procedure.MoveDef{
+		Event: "propose_refusal",
+		Title: i18n.Text{VI: "Trình từ chối", EN: "Propose a refusal"},
+		Needs: withOptional(needsReason, procedure.Draft),
+		To:    signRefusalState,
+	}
+}
+
+// refusal returns a move that issues the refusal. vi and en are its title.
+func refusal(event, vi, en, to string) procedure.MoveDef {
+	move := procedure.MoveDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}
+	return decide(move, procedure.Refusal, "refused")
+}
+
+// addRefusal adds the copies of the office's own signing and sealing that a refusal goes through.
+func (x *expansion) addRefusal() {
+	isProposed := x.proposers != nil
+	if !isProposed && !x.leadsTo(sealRefusalState) {
+		return
+	}
+
+	signer := x.ownSigner()
+	clerk := x.sealAfter(signer)
+	hasClerk := clerk != signer
+
+	if isProposed {
+		sign := refusal(signRefusalState, "Ký văn bản từ chối", "Sign the refusal", collectRefusalState)
+		if hasClerk { // the clerk's move issues the refusal instead
+			sign = procedure.MoveDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
+		}
+
+		// If the file bars somebody from signing the result, nobody may sign a refusal that they proposed.
+		if len(x.steps[signer].move.NotBy) > 0 {
+			sign.NotBy = []string{"propose_refusal"}
+		}
+
+		duty := i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"}
+		x.addRefusalState(signer, signRefusalState, duty, sign, x.sendRefusalBack())
+	}
+
+	if hasClerk {
+		seal := refusal(sealRefusalState, "Đã đóng dấu văn bản từ chối", "Refusal sealed", collectRefusalState)
+		duty := i18n.Text{VI: "Cấp số, đóng dấu văn bản từ chối", EN: "Number and seal the refusal"}
+		x.addRefusalState(clerk, sealRefusalState, duty, seal)
+	}
+}
+
+// addRefusalState adds a state of a refusal that has the owner and the time of step i.
+func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, moves ...procedure.MoveDef) {
+	row := &x.steps[i]
+	within := row.state.Within
+	if row.waits() { // only a deciding step can, and signing a refusal is work
+		within = allowanceOfLimit(procedure.Limit{IsRest: true})
+	}
+
+	x.def.States = append(x.def.States, procedure.StateDef{
+		Name:           name,
+		NationalStatus: statusBeingHandled,
+		Owner:          row.state.Owner,
+		Duty:           duty,
+		Within:         within,
+		Moves:          moves,
+	})
+	x.origins["states."+name] = "steps." + row.state.Name
+}
+
+// sendRefusalBack returns the move with which the signer rejects a proposed refusal. It leads to the last of the
+// proposing steps that the case has reached, so that no row is skipped.
+func (x *expansion) sendRefusalBack() procedure.MoveDef {
+	first := x.steps[x.proposers[0]].state.Name
+	move := sendBackTo(first)
+	if len(x.proposers) == 1 {
+		return move
+	}
+
+	move.To = ""
+	for _, i := range slices.Backward(x.proposers[1:]) {
+		name := x.steps[i].state.Name
+		move.Choose = append(move.Choose, procedure.BranchDef{When: "visits." + name + " > 0", To: name})
+	}
+	move.Choose = append(move.Choose, procedure.BranchDef{To: first})
+	return move
+}
