@@ -24,7 +24,8 @@ type Table struct {
 	Documents, Fields    []TableItem
 	// Roles are the titles of the roles of the file and of the template. File ignores them.
 	Roles []string
-	// Decider says in words who acts in the deciding step, or is empty unless exactly one step decides. File ignores it.
+	// Decider says in words who acts in the deciding step, or is empty unless exactly one step decides.
+	// File ignores it.
 	Decider string
 
 	text []byte
