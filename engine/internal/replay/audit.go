@@ -95,7 +95,9 @@ type Task func() (finish func() error)
 
 // StoredCase is all that a store has of one case.
 type StoredCase struct {
-	Row     store.Row
+	// Row is the stored state of the case, which the audit recomputes from Journal.
+	Row store.Row
+	// Journal has the entries of the case, sorted by seq.
 	Journal []store.Record
 	store.Dependents
 	// HasMovedOn reports that the case has moved, or was opened, since the audit began. The journal then ends
@@ -127,11 +129,12 @@ type StoredCase struct {
 // nobody responsible for a delay, and those that remove evidence.
 //
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
-// Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with the logs.
+// Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with
+// the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
-func Audit(s Source, seals seal.Archive) (view.Audit, error) {
-	a := newAudit(s, store.District{})
+func Audit(source Source, seals seal.Archive) (view.Audit, error) {
+	a := newAudit(source, store.District{})
 	a.archive = seals
 	err := a.run()
 	return a.finish(err, a.fingerprint.Sum(nil))
@@ -140,10 +143,17 @@ func Audit(s Source, seals seal.Archive) (view.Audit, error) {
 // AuditCase audits one case of a district. Unlike [Audit], it does not check what involves
 // other cases: positions and times in the log, the sequence of case numbers, and names. The
 // fingerprint is the hash of the last entry, which covers all earlier ones.
-func AuditCase(s Source, d store.District, row *store.Row) (view.Audit, error) {
-	a := newAudit(s, d)
-	err := inOrder(a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursors,
-		func() error { return a.auditPage([]store.Row{*row})() }, a.auditMissingValues)
+func AuditCase(source Source, district store.District, row *store.Row) (view.Audit, error) {
+	a := newAudit(source, district)
+	auditTheCase := func() error {
+		finish := a.auditPage([]store.Row{*row})
+		return finish()
+	}
+
+	err := inOrder(
+		a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursors,
+		auditTheCase, a.auditMissingValues,
+	)
 	a.reportCases()
 	return a.finish(err, a.head[:])
 }
@@ -158,35 +168,46 @@ func inOrder(steps ...func() error) error {
 	return nil
 }
 
-// audit holds the state of one audit. Its methods return a *Discrepancy, or an error of the
-// source.
+// audit holds the state of one audit. Its methods return a *view.Discrepancy, or an error of the source.
+//
+// A method whose name begins with audit checks something, and fails the audit at a discrepancy. One that begins with
+// note collects data for later. One that begins with report adds findings: things that break no rule, but that the
+// district should explain.
 type audit struct {
 	Source
 	districtScope
-	verdict             view.Audit
-	machines            map[string]*procedure.Machine // by rules hash, with the latest texts
-	textsHashes         map[[2]string]bool            // that are stored, by rules hash and texts hash
-	versions            map[version]string            // their rules hashes
-	latest              time.Time                     // latest instant of all districts
-	now                 time.Time                     // of the store
-	isVirtual           bool                          // the clock on which the store's entries were made
+
+	// The stored procedures.
+	machines    map[string]*procedure.Machine // by rules hash, with the latest texts
+	textsHashes map[[2]string]bool            // that are stored, by rules hash and texts hash
+	versions    map[version]string            // their rules hashes
+
+	// What the store says of itself.
+	now                 time.Time
+	isVirtual           bool // the clock on which the store's entries were made
 	isCopy, isAuditCopy bool
-	archive             seal.Archive // nil without seals
-	cover               view.SealCover
-	zone                calendar.Zone // for messages: that of the last register read
-	done, total         int64         // steps of the progress
-	pool                register.Pool
-	seed                maphash.Seed                 // of every entrySet; no verdict depends on it
-	fingerprint         hash.Hash                    // of everything read so far
-	erased              map[casefile.Commitment]bool // values whose erasure an entry records
-	missing             []missingValue
-	head                [32]byte // of the journal audited last
+
+	archive seal.Archive   // the witness's seals, or nil
+	cover   view.SealCover // how much of the history those seals prove
+
+	// What has been read so far.
+	verdict     view.Audit
+	fingerprint hash.Hash
+	latest      time.Time                    // the latest instant of all districts
+	head        [32]byte                     // the last hash of the journal that was audited last
+	erased      map[casefile.Commitment]bool // values whose erasure an entry records
+	missing     []missingValue               // values whose erasure a later case must record
+
+	zone        calendar.Zone // for messages: that of the last register read
+	done, total int64         // steps of the progress
+	pool        register.Pool
+	seed        maphash.Seed // of every entrySet; no verdict depends on it
 }
 
-func newAudit(s Source, d store.District) *audit {
+func newAudit(source Source, district store.District) *audit {
 	return &audit{
-		Source:        s,
-		districtScope: newDistrictScope(d),
+		Source:        source,
+		districtScope: newDistrictScope(district),
 		machines:      map[string]*procedure.Machine{},
 		textsHashes:   map[[2]string]bool{},
 		versions:      map[version]string{},
@@ -202,19 +223,23 @@ func newAudit(s Source, d store.District) *audit {
 func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	a.verdict.OK = err == nil
 	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
-	if d, ok := errors.AsType[*view.Discrepancy](err); ok {
-		a.verdict.FirstDiscrepancy, err = d, nil
-	}
 	if a.verdict.OK && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
 	}
+
 	if err != nil {
-		return a.verdict, err
+		discrepancy, isDiscrepancy := errors.AsType[*view.Discrepancy](err)
+		if !isDiscrepancy {
+			return a.verdict, err
+		}
+		a.verdict.FirstDiscrepancy = discrepancy
 	}
+
 	a.verdict, _ = a.verdict.Accept() // no restore has been accepted yet
 	return a.verdict, nil
 }
 
+// run audits the whole store, up to the first discrepancy.
 func (a *audit) run() error {
 	if err := inOrder(a.readClock, a.auditDefinitions); err != nil {
 		return err
@@ -223,29 +248,51 @@ func (a *audit) run() error {
 	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	for _, d := range districts {
-		a.total += d.Log * (caseSteps + logSteps)
+
+	for _, district := range districts {
+		a.total += district.Log * (caseSteps + logSteps)
 	}
-	for _, d := range districts {
-		a.districtScope = newDistrictScope(d)
-		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors, a.auditCases, a.auditLog, a.auditLastInstant, a.auditCaseKeys,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditMetadata, a.auditLists, a.auditPlans, a.auditTotals)
-		if err != nil {
+	for _, district := range districts {
+		if err := a.auditDistrict(district); err != nil {
 			return err
 		}
-		a.advance(logSteps * (d.Log % pageEntries))
-		a.noteLosses()
-		a.reportMissing()
-		a.reportRegister()
-		a.reportCases()
 	}
+
+	// The remaining checks are of the store as a whole, so their discrepancies must not name the last district.
 	a.districtScope = districtScope{}
-	if err := inOrder(a.auditStore, a.auditBackupMark, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
+	if err := inOrder(a.auditStore, a.auditBackupMark, a.auditClock, a.auditMissingValues); err != nil {
 		return err
 	}
+	if err := a.auditSealedDistricts(districts); err != nil {
+		return err
+	}
+
 	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
 		return a.discrepancy("", 0, i18n.T("there are no cases, so nothing was audited"))
 	}
+	return nil
+}
+
+// auditDistrict audits one district. If it has no discrepancy, its findings are added to the verdict.
+func (a *audit) auditDistrict(district store.District) error {
+	a.districtScope = newDistrictScope(district)
+
+	// The order matters: a step uses what the earlier ones have left in the district's scope.
+	err := inOrder(
+		a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors,
+		a.auditCases, a.auditLog, a.auditLastInstant, a.auditCaseKeys,
+		a.auditSeals, a.auditTimes, a.auditKindOfClock,
+		a.auditNames, a.auditMetadata, a.auditLists, a.auditPlans, a.auditTotals,
+	)
+	if err != nil {
+		return err
+	}
+	a.advance(logSteps * (district.Log % pageEntries)) // auditLog has counted only the full pages
+
+	a.noteLosses()
+	a.reportMissing()
+	a.reportRegister()
+	a.reportCases()
 	return nil
 }
 
@@ -253,6 +300,7 @@ func (a *audit) run() error {
 // ratio of the time that each takes.
 const caseSteps, logSteps = 4, 1
 
+// advance adds steps to the progress, and tells the source.
 func (a *audit) advance(steps int64) {
 	a.done += steps
 	a.Progress(min(a.done, a.total), a.total)
@@ -270,58 +318,88 @@ func (a *audit) auditBackupMark() error {
 	if a.IsLive() {
 		return nil
 	}
-	value, err := a.Item(kv.Restore, kv.WholeStore, "")
-	if err != nil || value == nil {
+
+	mark, err := a.Item(kv.Restore, kv.WholeStore, "")
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	if json.Unmarshal(value, new(register.Epoch)) != nil {
+	if mark == nil {
+		return nil
+	}
+
+	if err := json.Unmarshal(mark, new(register.Epoch)); err != nil {
 		return a.discrepancy("", 0, i18n.T("the record that marks this database as a backup is damaged, so it cannot be opened; use another backup"))
 	}
 	return nil
 }
 
 // readClock reads what the store says of its clock and of itself.
-func (a *audit) readClock() (err error) {
-	if a.now, a.isVirtual, err = a.Clock(); err != nil {
+func (a *audit) readClock() error {
+	now, isVirtual, err := a.Clock()
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	info, err := a.Copy()
-	if a.isCopy, a.isAuditCopy = !info.At.IsZero(), info.ForAudit; a.isCopy {
-		a.isVirtual = info.Virtual
-	}
-	return err
-}
+	a.now = now
+	a.isVirtual = isVirtual
 
-// auditClock checks that nothing is dated after the store's time.
-func (a *audit) auditClock() error {
-	now, virtual, err := a.Clock()
-	switch {
-	case err != nil:
+	info, err := a.Copy()
+	if err != nil {
 		return err
-	case virtual && now.Before(a.latest):
-		return a.discrepancy("", 0, i18n.T("the virtual clock shows %s, which is before the latest recorded time, %s", a.zone.Local(now), a.zone.Local(a.latest)))
-	case !virtual && a.latest.Sub(now) > ClockTolerance:
-		return a.discrepancy("", 0, i18n.T("an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored", a.zone.Local(a.latest).Truncate(time.Second), a.zone.Local(now).Truncate(time.Second)))
+	}
+	a.isCopy = !info.At.IsZero()
+	a.isAuditCopy = info.ForAudit
+
+	// The clock of a copy is always virtual. What counts is the clock of its original.
+	if a.isCopy {
+		a.isVirtual = info.Virtual
 	}
 	return nil
 }
 
-// discrepancy returns a discrepancy in the current district.
-func (a *audit) discrepancy(id string, seq int64, message i18n.Text) *view.Discrepancy {
-	return &view.Discrepancy{Check: view.CheckRules, District: a.district.Name, Case: id, Seq: seq, Message: message, English: message.EN}
+// auditClock checks that nothing is dated after the store's time.
+func (a *audit) auditClock() error {
+	now, isVirtual, err := a.Clock()
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case isVirtual && now.Before(a.latest):
+		why := i18n.T("the virtual clock shows %s, which is before the latest recorded time, %s",
+			a.zone.Local(now), a.zone.Local(a.latest))
+		return a.discrepancy("", 0, why)
+	case !isVirtual && a.latest.Sub(now) > ClockTolerance:
+		why := i18n.T("an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored",
+			a.zone.Local(a.latest).Truncate(time.Second), a.zone.Local(now).Truncate(time.Second))
+		return a.discrepancy("", 0, why)
+	}
+	return nil
+}
+
+// discrepancy returns a discrepancy in the current district. seq is that of an entry of the case. If caseID is "", seq
+// is the position of a register record or of a definition, or 0.
+func (a *audit) discrepancy(caseID string, seq int64, message i18n.Text) *view.Discrepancy {
+	return &view.Discrepancy{
+		Check:    view.CheckRules,
+		District: a.district.Name,
+		Case:     caseID,
+		Seq:      seq,
+		Message:  message,
+		English:  message.EN,
+	}
 }
 
 // entryDiscrepancy returns a discrepancy at an entry of the log.
-func (a *audit) entryDiscrepancy(l *record.Leaf, message i18n.Text) *view.Discrepancy {
-	d := a.discrepancy(l.Case.String(), l.Seq, message)
-	d.Number = l.Number.String()
+func (a *audit) entryDiscrepancy(leaf *record.Leaf, message i18n.Text) *view.Discrepancy {
+	d := a.discrepancy(leaf.Case.String(), leaf.Seq, message)
+	d.Number = leaf.Number.String()
 	return d
 }
 
 // omitted is a check that audits leave out. Only the test that shows each check to be needed sets it.
 var omitted view.Check
 
-// failed returns d as the failure of a check.
+// failed returns d as the failure of a check, or nil if a test has omitted that check.
 func failed(check view.Check, d *view.Discrepancy) error {
 	if check == omitted {
 		return nil
@@ -330,52 +408,63 @@ func failed(check view.Check, d *view.Discrepancy) error {
 	return d
 }
 
-// attribute turns a *store.CorruptError into a discrepancy, located at id and seq unless the
-// error knows better. It returns other errors unchanged.
-func (a *audit) attribute(err error, id string, seq int64) error {
+// attribute turns a *store.CorruptError into a discrepancy. caseID and seq say what was being read; the error's own
+// case stands in for an empty caseID, and its own seq takes precedence. Other errors, and nil, are returned unchanged.
+func (a *audit) attribute(err error, caseID string, seq int64) error {
 	corrupt, ok := errors.AsType[*store.CorruptError](err)
 	if !ok {
 		return err
 	}
-	if id == "" && corrupt.Case != [16]byte{} {
-		id = corrupt.Case.String()
+
+	if caseID == "" && corrupt.Case != [16]byte{} {
+		caseID = corrupt.Case.String()
 	}
 	return &view.Discrepancy{
-		Check: view.CheckRules, District: cmp.Or(a.district.Name, corrupt.District), Case: id, Seq: cmp.Or(corrupt.Seq, seq),
-		Message: corrupt.Why, English: corrupt.Why.EN,
+		Check:    view.CheckRules,
+		District: cmp.Or(a.district.Name, corrupt.District),
+		Case:     caseID,
+		Seq:      cmp.Or(corrupt.Seq, seq),
+		Message:  corrupt.Why,
+		English:  corrupt.Why.EN,
 	}
 }
 
 // version is a published version of a procedure.
 type version struct{ name, number string }
 
-// auditDefinitions compiles every stored definition and compares the result with its row.
+// auditDefinitions compiles every stored definition and compares the result with its row. It keeps the compiled
+// procedures, with which the cases are replayed.
 func (a *audit) auditDefinitions() error {
 	all, err := a.Definitions()
 	if err != nil {
 		return a.attribute(err, "", 0)
 	}
+
 	for i := range all {
-		d := &all[i]
+		stored := &all[i]
 		fail := func(reason i18n.Text) error {
-			return a.discrepancy("", int64(i)+1,
-				i18n.T("definition of %q version %s: %v", d.Procedure, d.Version, reason))
+			why := i18n.T("definition of %q version %s: %v", stored.Procedure, stored.Version, reason)
+			return a.discrepancy("", int64(i)+1, why)
 		}
-		m, err := a.Compile(all, i)
-		switch {
-		case err != nil:
+
+		machine, err := a.Compile(all, i)
+		if err != nil {
 			return fail(journal.Unreadable(err))
-		case m.Name != d.Procedure:
-			return fail(journal.Differs("procedure", d.Procedure, m.Name))
-		case strconv.Itoa(m.Version) != d.Version:
-			return fail(journal.Differs("version", d.Version, m.Version))
-		case m.RulesHash != d.RulesHash:
-			return fail(journal.Differs("rules_hash", d.RulesHash, m.RulesHash))
-		case m.TextsHash != d.TextsHash:
-			return fail(journal.Differs("texts_hash", d.TextsHash, m.TextsHash))
 		}
-		a.versions[version{d.Procedure, d.Version}] = m.RulesHash
-		for _, known := range append([]*procedure.Machine{m}, m.Opinions...) {
+		switch {
+		case machine.Name != stored.Procedure:
+			return fail(journal.Differs("procedure", stored.Procedure, machine.Name))
+		case strconv.Itoa(machine.Version) != stored.Version:
+			return fail(journal.Differs("version", stored.Version, machine.Version))
+		case machine.RulesHash != stored.RulesHash:
+			return fail(journal.Differs("rules_hash", stored.RulesHash, machine.RulesHash))
+		case machine.TextsHash != stored.TextsHash:
+			return fail(journal.Differs("texts_hash", stored.TextsHash, machine.TextsHash))
+		}
+
+		// The procedures of opinions have no rows of their own: they are derived from the one that asks.
+		a.versions[version{stored.Procedure, stored.Version}] = machine.RulesHash
+		for _, known := range append([]*procedure.Machine{machine}, machine.Opinions...) {
 			a.machines[known.RulesHash] = known
 			a.textsHashes[[2]string{known.RulesHash, known.TextsHash}] = true
 		}

@@ -43,106 +43,111 @@ type actLine struct {
 	first time.Time
 }
 
-func recordAct(check view.Check, r *register.Record, what i18n.Text, undo func(*casefile.Premises)) act {
-	return act{actKey{check: check, record: r.Position, by: r.By, what: what}, r.At, undo}
+// recordAct returns the act of the author of a register record. For undo, see [act].
+func recordAct(check view.Check, rec *register.Record, what i18n.Text, undo func(*casefile.Premises)) act {
+	key := actKey{check: check, record: rec.Position, by: rec.By, what: what}
+	return act{actKey: key, at: rec.At, undo: undo}
 }
 
-func entryAct(check view.Check, e *casefile.Entry, by string, what i18n.Text, undo func(*casefile.Premises)) act {
-	return act{actKey{check: check, by: cmp.Or(by, register.CommandLine), what: what}, e.At, undo}
+// entryAct returns the act that a journal entry records. For undo, see [act].
+func entryAct(check view.Check, entry *casefile.Entry, by string, what i18n.Text, undo func(*casefile.Premises)) act {
+	key := actKey{check: check, by: cmp.Or(by, register.CommandLine), what: what}
+	return act{actKey: key, at: entry.At, undo: undo}
 }
 
 // evidenceAct returns an act that is listed whatever its effect.
-func evidenceAct(check view.Check, e *casefile.Entry, by string, what i18n.Text) act {
-	x := entryAct(check, e, by, what, nil)
-	x.isEvidence = true
-	return x
+func evidenceAct(check view.Check, entry *casefile.Entry, by string, what i18n.Text) act {
+	evidence := entryAct(check, entry, by, what, nil)
+	evidence.isEvidence = true
+	return evidence
 }
 
 // findActs sets ca.acts to the acts that the verdict must list. It changes nothing else.
-//
-// An act that gives time is listed if the case would have a worse result without it. If no act has that effect
-// alone, all are listed if they have it together.
 func (ca *caseAudit) findActs() error {
+	// These acts are listed without a recount.
 	bypassing, err := ca.bypassingActs()
 	if err != nil {
 		return err
 	}
 	ca.acts = slices.Concat(ca.evidenceActs(), ca.liftingActs(), ca.rebindingActs(), bypassing, ca.vacancyActs())
+
+	// These may have given the case more time. They are listed only if a recount shows that it mattered.
 	versions := append(ca.versionActs(), ca.copyActs()...)
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {
 		return nil
 	}
-	r := ca.newRecount()
-	named := slices.DeleteFunc(slices.Clone(others), func(x act) bool { return !r.isWorseWithout(x) })
-	// Without one version the case would have the one before, so only the latest that matters is named.
-	if i := slices.IndexFunc(versions, func(x act) bool { return r.isWorseWithout(x) }); i >= 0 {
-		named = append(named, versions[i])
-	}
-	if len(named) == 0 && len(others) > 1 && r.isWorseWithout(others...) {
-		named = others
-	}
-	for i := 0; len(named) == 0 && len(others) > 0 && i < len(versions); i++ {
-		if all := append(slices.Clip(others), versions[i]); r.isWorseWithout(all...) {
-			named = all
-		}
-	}
-	if ca.acts = append(ca.acts, named...); r.err != nil {
-		return ca.discrepancy(ca.c.Seq, redecideFailed(r.err))
+
+	counter := ca.newRecount()
+	ca.acts = append(ca.acts, counter.decisiveActs(versions, others)...)
+	if counter.err != nil {
+		return ca.discrepancy(ca.c.Seq, redecideFailed(counter.err))
 	}
 	return nil
 }
 
 // evidenceActs returns the acts that are listed whatever their effect.
-func (ca *caseAudit) evidenceActs() (acts []act) {
+func (ca *caseAudit) evidenceActs() []act {
+	var acts []act
 	for i := range ca.entries {
-		switch e := &ca.entries[i]; {
-		case e.Kind == casefile.Erased:
-			acts = append(acts, evidenceAct(view.CheckErasure, e, e.Actor, textErased))
-		case e.Migration != nil && len(e.Migration.Waived) > 0:
-			x := e.Migration
-			acts = append(acts, evidenceAct(view.CheckMigration, e, x.By, i18n.T("migrated «%s» from version %d to %d, and waived the step %s", ca.c.Procedure, x.From, x.Version, "«"+strings.Join(x.Waived, "», «")+"»")))
-		case e.Kind == casefile.Admitted && !slices.Contains(ca.readersBefore(e), e.Actor):
-			acts = append(acts, evidenceAct(view.CheckAdmission, e, e.Actor, i18n.T("admitted «%s» to a confidential case, as an auditor", e.Officer)))
+		entry := &ca.entries[i]
+		migration := entry.Migration
+
+		switch {
+		case entry.Kind == casefile.Erased:
+			acts = append(acts, evidenceAct(view.CheckErasure, entry, entry.Actor, textErased))
+		case migration != nil && len(migration.Waived) > 0:
+			steps := "«" + strings.Join(migration.Waived, "», «") + "»"
+			what := i18n.T("migrated «%s» from version %d to %d, and waived the step %s",
+				ca.c.Procedure, migration.From, migration.Version, steps)
+			acts = append(acts, evidenceAct(view.CheckMigration, entry, migration.By, what))
+		case entry.Kind == casefile.Admitted && !slices.Contains(ca.readersBefore(entry), entry.Actor):
+			// Only an auditor can admit a reader to a case without being one of its readers.
+			what := i18n.T("admitted «%s» to a confidential case, as an auditor", entry.Officer)
+			acts = append(acts, evidenceAct(view.CheckAdmission, entry, entry.Actor, what))
 		}
 	}
 	return acts
 }
 
 // readersBefore returns who could read a confidential case just before an entry.
-func (ca *caseAudit) readersBefore(e *casefile.Entry) []string {
-	var c casefile.Case
-	for i := range ca.entries[:e.Seq-1] {
-		_ = casefile.Apply(&c, &ca.entries[i]) // auditEntry has applied it
+func (ca *caseAudit) readersBefore(entry *casefile.Entry) []string {
+	var before casefile.Case
+	for i := range ca.entries[:entry.Seq-1] {
+		_ = casefile.Apply(&before, &ca.entries[i]) // auditEntry has applied it
 	}
-	return casefile.Readers(ca.m, ca.state.Timeline, &c, e.At)
+	return casefile.Readers(ca.m, ca.state.Timeline, &before, entry.At)
 }
 
-// liftingActs returns the calendars that lifted the lateness of finished work. The journal shows their effect, so they
-// need no recount. Steps have a line of their own, because a late step does not make a case late.
-func (ca *caseAudit) liftingActs() (acts []act) {
-	for _, r := range ca.history.Recounts {
-		if r.Lifted == nil {
+// liftingActs returns the changes of the calendar after which finished work was no longer late. The journal shows their
+// effect, so they need no recount. Steps have a line of their own, because a late step does not make a case late.
+func (ca *caseAudit) liftingActs() []act {
+	var acts []act
+	changes := ca.limitChanges.calendars
+	for _, run := range ca.history.Recounts {
+		if run.Lifted == nil {
 			continue
 		}
-		record := ca.calendarRecordOf(r.Entry)
+
+		rec := ca.calendarRecordOf(run.Entry)
 		what := i18n.T("corrected the calendar")
-		if i := slices.IndexFunc(ca.limitChanges.calendars, func(c calendarChange) bool { return c.record == record }); i >= 0 {
-			what = ca.limitChanges.calendars[i].text
+		if i := slices.IndexFunc(changes, func(change calendarChange) bool { return change.record == rec }); i >= 0 {
+			what = changes[i].text
 		}
-		x := recordAct(view.CheckClosure, record, what, nil)
-		if r.Timer == procedure.VisitClock {
-			x.what = i18n.T("%v, so that a finished step is no longer late", what)
-			x.isEvidence = true
+
+		lifting := recordAct(view.CheckClosure, rec, what, nil)
+		if isStep := run.Timer == procedure.VisitClock; isStep {
+			lifting.what = i18n.T("%v, so that a finished step is no longer late", what)
+			lifting.isEvidence = true
 		}
-		acts = append(acts, x)
+		acts = append(acts, lifting)
 	}
 	return acts
 }
 
-// calendarRecordOf returns the record of the calendar that a Recomputed entry brings.
-func (ca *caseAudit) calendarRecordOf(e *casefile.Entry) *register.Record {
-	i := e.Register - 1
+// calendarRecordOf returns the record of the calendar that a Recomputed entry brings: the last one that the entry knew.
+func (ca *caseAudit) calendarRecordOf(entry *casefile.Entry) *register.Record {
+	i := entry.Register - 1
 	for i > 0 && ca.records[i].Kind != register.CalendarKind {
 		i--
 	}
@@ -150,159 +155,264 @@ func (ca *caseAudit) calendarRecordOf(e *casefile.Entry) *register.Record {
 }
 
 // isRecountedBy reports whether a calendar record gave finished work of the case a later due date.
-func (ca *caseAudit) isRecountedBy(record *register.Record) bool {
-	return slices.ContainsFunc(ca.history.Recounts, func(r history.Recount) bool { return ca.calendarRecordOf(r.Entry) == record })
+func (ca *caseAudit) isRecountedBy(rec *register.Record) bool {
+	return slices.ContainsFunc(ca.history.Recounts, func(run history.Recount) bool {
+		return ca.calendarRecordOf(run.Entry) == rec
+	})
 }
 
 // calendarActs returns the calendars that changed a date on which the case was open, and that have reached it.
-func (ca *caseAudit) calendarActs() (acts []act) {
+func (ca *caseAudit) calendarActs() []act {
+	// A case that replaces a voided one counts from the receipt of that one.
 	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
 	to := calendar.Later(ca.now, ca.c.At)
 	if ca.c.Ended() {
 		to = ca.c.Visit.Stopped
 	}
+
 	var changes []*calendarChange
 	for i := range ca.limitChanges.calendars {
-		c := &ca.limitChanges.calendars[i]
-		if (c.record.At.Before(to) || ca.isRecountedBy(c.record)) && c.touches(from, to) {
-			changes = append(changes, c)
+		change := &ca.limitChanges.calendars[i]
+		hasReachedCase := change.record.At.Before(to) || ca.isRecountedBy(change.record)
+		if hasReachedCase && change.touches(from, to) {
+			changes = append(changes, change)
 		}
 	}
-	for i, c := range changes {
-		acts = append(acts, recordAct(view.CheckClosure, c.record, c.text, func(p *casefile.Premises) {
-			if p.Calendar == nil {
-				p.Calendar = calendarWithout(changes[i:])
-			} else { // an earlier one is undone too, and then all are
-				p.Calendar = changes[0].before
+
+	var acts []act
+	for i, change := range changes {
+		undo := func(premises *casefile.Premises) {
+			// Acts are undone either alone or all together. So if an earlier change is undone too, all are.
+			if premises.Calendar != nil {
+				premises.Calendar = changes[0].before
+				return
 			}
-		}))
+			premises.Calendar = calendarWithout(changes[i:])
+		}
+		acts = append(acts, recordAct(view.CheckClosure, change.record, change.text, undo))
 	}
 	return acts
 }
 
 // versionActs returns the acts that gave the case its version and the limits of that version, the latest first.
-func (ca *caseAudit) versionActs() (acts []act) {
+func (ca *caseAudit) versionActs() []act {
 	opening := &ca.entries[0]
-	pinned, chosen := ca.machines[opening.Pins()], opening // by the time of receipt, and the last entry about that time
-	var receipts []int64
-	for i := range ca.entries {
-		switch e := &ca.entries[i]; {
-		case e.Kind == casefile.ReceivedEarlier:
-			chosen, receipts = e, append(receipts, e.Seq)
-		case e.Kind == casefile.CorrectionDeclined && e.Correction.Event == casefile.EventReceivedEarlier:
-			chosen = e
-		case e.Migration != nil && e.Migration.ForReceipt:
-			pinned = ca.machines[e.Pins()]
-		}
-	}
-	// The adoptions up to the opening end with the version in force, and those up to the receipt with the pinned one.
+	choice := ca.versionByReceipt()
+
 	adoptions := ca.limitChanges.adoptions[ca.c.Procedure]
-	inForce := pinned
 	for len(adoptions) > 0 && !adoptions[len(adoptions)-1].record.At.Before(opening.At) {
 		adoptions = adoptions[:len(adoptions)-1]
 	}
-	if len(adoptions) > 0 && (chosen != opening || ca.c.Predecessor.Receipt.IsZero()) { // a replacement has the version of the first receipt
-		inForce = adoptions[len(adoptions)-1].machine
+	acts := ca.adoptionActs(adoptions, choice.pinned)
+
+	// The case may have an earlier version than the one in force at its opening. That is nobody's act if the case
+	// replaces a voided one, because it then has the version of the first receipt.
+	inheritsVersion := choice.entry == opening && !ca.c.Predecessor.Receipt.IsZero()
+	if len(adoptions) > 0 && !inheritsVersion {
+		inForce := adoptions[len(adoptions)-1].machine
+		if inForce.Version != choice.pinned.Version && ca.hasOtherLimits(inForce, choice.pinned) {
+			acts = append(acts, choice.actInPlaceOf(inForce))
+		}
 	}
+
+	acts = append(acts, ca.migrationActs()...)
+	slices.Reverse(acts)
+	return acts
+}
+
+// versionChoice is how the time of a case's receipt has selected its version.
+type versionChoice struct {
+	pinned   *procedure.Machine // the selected version
+	entry    *casefile.Entry    // the last entry about the time of receipt, or else the opening
+	receipts []int64            // the seqs of the entries that state an earlier receipt
+}
+
+// versionByReceipt returns the version that the case has by its time of receipt. It ignores other migrations.
+func (ca *caseAudit) versionByReceipt() versionChoice {
+	opening := &ca.entries[0]
+	choice := versionChoice{pinned: ca.machines[opening.Pins()], entry: opening}
+
+	for i := range ca.entries {
+		entry := &ca.entries[i]
+		switch {
+		case entry.Kind == casefile.ReceivedEarlier:
+			choice.entry = entry
+			choice.receipts = append(choice.receipts, entry.Seq)
+		case entry.Kind == casefile.CorrectionDeclined && entry.Correction.Event == casefile.EventReceivedEarlier:
+			choice.entry = entry
+		case entry.Migration != nil && entry.Migration.ForReceipt:
+			choice.pinned = ca.machines[entry.Pins()]
+		}
+	}
+	return choice
+}
+
+// actInPlaceOf returns the act by which the case got the selected version, and not the one in force at its opening.
+func (choice versionChoice) actInPlaceOf(inForce *procedure.Machine) act {
+	what := textVersionOfReceipt
+	switch choice.entry.Kind {
+	case casefile.Opened:
+		what = textVersionNotInForce
+	case casefile.CorrectionDeclined:
+		what = textVersionKept
+	}
+
+	undo := func(premises *casefile.Premises) {
+		underVersion(inForce, choice.pinned)(premises)
+		premises.Without = append(premises.Without, choice.receipts...)
+	}
+	return entryAct(view.CheckCorrection, choice.entry, choice.entry.Actor, what, undo)
+}
+
+// adoptionActs returns those adoptions, up to that of the pinned version, that changed the limits, in order.
+func (ca *caseAudit) adoptionActs(adoptions []adoption, pinned *procedure.Machine) []act {
 	for len(adoptions) > 0 && adoptions[len(adoptions)-1].machine.Version != pinned.Version {
 		adoptions = adoptions[:len(adoptions)-1]
 	}
+
+	var acts []act
 	for i := 1; i < len(adoptions); i++ {
-		if before, x := adoptions[i-1].machine, adoptions[i]; ca.hasOtherLimits(before, x.machine) {
-			acts = append(acts, recordAct(view.CheckAdoption, x.record, x.text, underVersion(before, pinned)))
+		before := adoptions[i-1].machine
+		adopted := adoptions[i]
+		if ca.hasOtherLimits(before, adopted.machine) {
+			acts = append(acts, recordAct(view.CheckAdoption, adopted.record, adopted.text, underVersion(before, pinned)))
 		}
 	}
-	if inForce.Version != pinned.Version && ca.hasOtherLimits(inForce, pinned) {
-		what := textVersionOfReceipt
-		switch chosen.Kind {
-		case casefile.Opened:
-			what = textVersionNotInForce
-		case casefile.CorrectionDeclined:
-			what = textVersionKept
-		}
-		acts = append(acts, entryAct(view.CheckCorrection, chosen, chosen.Actor, what, func(p *casefile.Premises) {
-			underVersion(inForce, pinned)(p)
-			p.Without = append(p.Without, receipts...)
-		}))
-	}
-	former := ca.former
+	return acts
+}
+
+// migrationActs returns the migrations of the case in order, except those that follow from its time of receipt.
+func (ca *caseAudit) migrationActs() []act {
+	var acts []act
+	former := ca.former // one for each migration
 	for i := range ca.entries {
-		e := &ca.entries[i]
-		if e.Migration == nil {
+		entry := &ca.entries[i]
+		migration := entry.Migration
+		if migration == nil {
 			continue
 		}
-		if x := e.Migration; !x.ForReceipt {
-			acts = append(acts, entryAct(view.CheckMigration, e, x.By, i18n.T("migrated «%s» from version %d to %d", ca.c.Procedure, x.From, x.Version), underVersion(former[0], former[0]))) // a migration keeps how the clocks run
-		}
+
+		before := former[0]
 		former = former[1:]
+		if migration.ForReceipt {
+			continue
+		}
+
+		// A migration keeps how the clocks run, so only the limits are put back.
+		undo := underVersion(before, before)
+		what := i18n.T("migrated «%s» from version %d to %d", ca.c.Procedure, migration.From, migration.Version)
+		acts = append(acts, entryAct(view.CheckMigration, entry, migration.By, what, undo))
 	}
-	slices.Reverse(acts)
 	return acts
 }
 
 // hasOtherLimits reports whether the choice between two versions can change the result of the case.
 func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
-	return len(before.Clocks) == 0 || !ca.c.Ended() || before.Confidential != after.Confidential || slices.ContainsFunc(before.Clocks, func(was *procedure.Clock) bool {
+	// The limits of steps are not compared. They count for an open case, and in a procedure without clocks.
+	stepsCount := len(before.Clocks) == 0 || !ca.c.Ended()
+	if stepsCount {
+		return true
+	}
+
+	// The figures leave out confidential cases.
+	if before.Confidential != after.Confidential {
+		return true
+	}
+
+	return slices.ContainsFunc(before.Clocks, func(was *procedure.Clock) bool {
 		is := after.Clock(was.Name)
 		return is == nil || !was.RunsLike(is) || !was.Within.Equal(is.Within)
 	})
 }
 
-// underVersion returns the premises under which a case that is pinned to one version has the clocks and limits of m.
-func underVersion(m, pinned *procedure.Machine) func(*casefile.Premises) {
-	return func(p *casefile.Premises) {
-		p.Machine = m
-		p.Clocks = slices.DeleteFunc(slices.Clone(m.Clocks), func(k *procedure.Clock) bool {
-			own := pinned.Clock(k.Name)
-			return own != nil && own.RunsLike(k)
-		})
+// underVersion returns an undo function. It gives a case that is pinned to one version the clocks and limits of
+// another.
+func underVersion(other, pinned *procedure.Machine) func(*casefile.Premises) {
+	// The journal has the runs of such a clock already. The recount must run the rest over the case's visits.
+	isRecorded := func(clock *procedure.Clock) bool {
+		own := pinned.Clock(clock.Name)
+		return own != nil && own.RunsLike(clock)
+	}
+
+	return func(premises *casefile.Premises) {
+		premises.Machine = other
+		premises.Clocks = slices.DeleteFunc(slices.Clone(other.Clocks), isRecorded)
 	}
 }
 
 // correctionActs returns the corrections that may have given the case more time, or taken it out of a count.
-func (ca *caseAudit) correctionActs() (acts []act) {
+func (ca *caseAudit) correctionActs() []act {
+	var acts []act
+	isReadByRules := func(datum casefile.Datum) bool { return ca.m.Reads(datum.Name) }
+
 	for i := range ca.entries {
-		e := &ca.entries[i]
-		switch {
-		case e.Kind == casefile.Corrected && slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return ca.m.Reads(d.Name) }):
-			acts = append(acts, entryAct(view.CheckCorrection, e, e.Correction.By, textCorrected, func(p *casefile.Premises) {
-				if p.Without = append(p.Without, e.Seq); p.Machine == nil && len(ca.former) == 0 {
-					p.Machine = ca.m // so that the old values also choose the limits that started later
-				}
-			}))
-		case e.Kind == casefile.Voided && e.Correction.DuplicateOf != "" && hasOverdueClock(ca.entries):
-			acts = append(acts, entryAct(view.CheckCorrection, e, e.Correction.By, textVoidedAsDuplicate, nil))
-		case e.Kind == casefile.Reopened && hasOverdueClock(ca.entries[e.TakesBack-1:i]) && !hasOverdueClock(ca.entries[i:]):
-			acts = append(acts, entryAct(view.CheckCorrection, e, e.Actor, textReopened, nil))
+		entry := &ca.entries[i]
+		switch entry.Kind {
+		case casefile.Corrected:
+			if slices.ContainsFunc(entry.Data, isReadByRules) {
+				undo := ca.withoutCorrection(entry)
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
+			}
+
+		case casefile.Voided:
+			// A case that is voided as a duplicate no longer counts as late.
+			if entry.Correction.DuplicateOf != "" && hasOverdueClock(ca.entries) {
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
+			}
+
+		case casefile.Reopened:
+			takenBack := ca.entries[entry.TakesBack-1 : i]
+			if hasOverdueClock(takenBack) && !hasOverdueClock(ca.entries[i:]) {
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Actor, textReopened, nil))
+			}
 		}
 	}
 	return acts
 }
 
-// hasOverdueClock reports whether entries record that a clock ran out, and do not lift that.
+// withoutCorrection returns the undo function of a Corrected entry.
+func (ca *caseAudit) withoutCorrection(entry *casefile.Entry) func(*casefile.Premises) {
+	return func(premises *casefile.Premises) {
+		premises.Without = append(premises.Without, entry.Seq)
+		if premises.Machine == nil && len(ca.former) == 0 {
+			premises.Machine = ca.m // so that the old values also choose the limits that started later
+		}
+	}
+}
+
+// hasOverdueClock reports whether entries record that a limit of the whole case ran out, and do not withdraw that.
 func hasOverdueClock(entries []casefile.Entry) bool {
-	return slices.ContainsFunc(entries, func(e casefile.Entry) bool {
-		return e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue && e.Deadline.Timer != procedure.VisitClock &&
-			!slices.ContainsFunc(entries, func(x casefile.Entry) bool { return x.Deadline.Lifts == e.Seq })
+	isLifted := func(seq int64) bool {
+		return slices.ContainsFunc(entries, func(entry casefile.Entry) bool { return entry.Deadline.Lifts == seq })
+	}
+
+	return slices.ContainsFunc(entries, func(entry casefile.Entry) bool {
+		isOverdue := entry.Kind == casefile.Expired && entry.Deadline.Class == casefile.Overdue
+		isStep := entry.Deadline.Timer == procedure.VisitClock
+		return isOverdue && !isStep && !isLifted(entry.Seq)
 	})
 }
 
 // refilingActs returns the ending of an earlier case, if this one has taken its place.
 func (ca *caseAudit) refilingActs() []act {
-	earlier, opening := &ca.predecessor, &ca.entries[0]
+	earlier := &ca.predecessor
+	opening := &ca.entries[0]
 	if earlier.Due.IsZero() || !earlier.IsRefiled(ca.state.Calendar(opening.Calendar), opening.At) {
 		return nil
 	}
+
 	what := textRefiled
-	if !earlier.Receipt.IsZero() {
+	if wasVoided := !earlier.Receipt.IsZero(); wasVoided {
 		what = textEnteredAgain
 	}
-	x := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, func(p *casefile.Premises) {
-		p.Predecessor = earlier
-		p.EarlierClock = ca.earlier.Clock(earlier.Clock)
-	})
-	x.at = earlier.Ended
-	return []act{x}
+	undo := func(premises *casefile.Premises) {
+		premises.Predecessor = earlier
+		premises.EarlierClock = ca.earlier.Clock(earlier.Clock)
+	}
+
+	ending := entryAct(view.CheckRefiling, opening, earlier.EndedBy, what, undo)
+	ending.at = earlier.Ended
+	return []act{ending}
 }
 
 // recount counts one case again without some of its acts.
@@ -315,12 +425,49 @@ type recount struct {
 
 func (ca *caseAudit) newRecount() *recount {
 	r := &recount{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
+
+	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
+	// due from a corrected calendar.
 	if !ca.c.Ended() || len(ca.history.Recounts) > 0 {
 		var due casefile.Decision
 		r.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, r.now, &due)
 		r.entries = slices.Concat(ca.entries, due.Entries)
 	}
 	return r
+}
+
+// decisiveActs returns the acts without which the case would have a worse result. If no act has that effect alone, it
+// returns several that have it together. versions are the acts that chose the case's version, the latest first.
+func (r *recount) decisiveActs(versions, others []act) []act {
+	var decisive []act
+	for _, other := range others {
+		if r.isWorseWithout(other) {
+			decisive = append(decisive, other)
+		}
+	}
+
+	// Without one version the case would have the one before, so only the latest that matters is named.
+	for _, versionAct := range versions {
+		if r.isWorseWithout(versionAct) {
+			decisive = append(decisive, versionAct)
+			break
+		}
+	}
+	if len(decisive) > 0 || len(others) == 0 {
+		return decisive
+	}
+
+	// No act matters alone. Try all the others together, and then those with one version at a time.
+	if len(others) > 1 && r.isWorseWithout(others...) {
+		return others
+	}
+	for _, versionAct := range versions {
+		together := append(slices.Clip(others), versionAct)
+		if r.isWorseWithout(together...) {
+			return together
+		}
+	}
+	return nil
 }
 
 // result is how a case counts in the figures, from the best to the worst.
@@ -332,31 +479,42 @@ const (
 	late
 )
 
-// isWorseWithout reports whether the case would have a worse result without some acts.
+// isWorseWithout reports whether the case would have a worse result without some acts. An act that has no undo always
+// counts. If the recount fails, the error is kept in r.err.
 func (r *recount) isWorseWithout(acts ...act) bool {
-	var p casefile.Premises
-	for _, x := range acts {
-		if x.undo == nil {
+	var premises casefile.Premises
+	for _, undone := range acts {
+		if undone.undo == nil {
 			return true
 		}
-		x.undo(&p)
+		undone.undo(&premises)
 	}
-	runs, err := casefile.Recount(p, r.state, r.entries, r.now)
+
+	runs, err := casefile.Recount(premises, r.state, r.entries, r.now)
 	r.err = cmp.Or(r.err, err)
-	var is, would, isStep, wouldStep result
+
+	// Any late run of a clock makes the case late, and so does a late step if the procedure has no clocks.
+	// Otherwise only the present step of an open case counts, which is the last one.
+	var actual, recounted, actualStep, recountedStep result
 	for _, run := range runs {
-		if run.Timer != procedure.VisitClock || len(r.m.Clocks) == 0 {
-			is = max(is, resultIf(run.WasLate, late))
-			would = max(would, resultIf(run.WouldBeLate, late))
-		} else if !r.c.Ended() {
-			isStep = resultIf(run.WasLate, stepOverdue)
-			wouldStep = resultIf(run.WouldBeLate, stepOverdue)
+		switch {
+		case run.Timer != procedure.VisitClock || len(r.m.Clocks) == 0:
+			actual = max(actual, resultIf(run.WasLate, late))
+			recounted = max(recounted, resultIf(run.WouldBeLate, late))
+		case !r.c.Ended():
+			actualStep = resultIf(run.WasLate, stepOverdue)
+			recountedStep = resultIf(run.WouldBeLate, stepOverdue)
 		}
 	}
-	if r.m.Confidential && p.Machine != nil && !p.Machine.Confidential { // no figure counts it as it is
-		is, isStep = onTime, onTime
+	actual = max(actual, actualStep)
+	recounted = max(recounted, recountedStep)
+
+	// No figure counts a confidential case, so an act that made the case confidential hides its lateness.
+	becameConfidential := r.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
+	if becameConfidential {
+		actual = onTime
 	}
-	return max(would, wouldStep) > max(is, isStep)
+	return recounted > actual
 }
 
 func resultIf(isLate bool, then result) result {
@@ -366,15 +524,21 @@ func resultIf(isLate bool, then result) result {
 	return onTime
 }
 
-// noteAct adds the case to the line of an act, once.
+// noteAct adds the case to the line of ca.acts[i], unless an earlier act of the case is on the same line.
 func (ca *caseAudit) noteAct(i int) {
-	x := &ca.acts[i]
-	if slices.ContainsFunc(ca.acts[:i], func(earlier act) bool { return earlier.actKey == x.actKey }) {
+	noted := &ca.acts[i]
+	if slices.ContainsFunc(ca.acts[:i], func(earlier act) bool { return earlier.actKey == noted.actKey }) {
 		return
 	}
-	line := cmp.Or(ca.actLines[x.actKey], &actLine{first: x.at})
-	if ca.actLines[x.actKey] = line; x.at.Before(line.first) {
-		line.first = x.at
+
+	line := ca.actLines[noted.actKey]
+	if line == nil {
+		line = &actLine{first: noted.at}
+		ca.actLines[noted.actKey] = line
+	}
+
+	if noted.at.Before(line.first) {
+		line.first = noted.at
 	}
 	line.add(ca, 1, math.MaxInt)
 }
@@ -384,19 +548,34 @@ const maxActCases = 20
 
 // reportActs adds one line for each act of the district, in the order of time.
 func (a *audit) reportActs() {
-	for _, k := range slices.SortedFunc(maps.Keys(a.actLines), func(x, y actKey) int {
-		return cmp.Or(a.actLines[x].first.Compare(a.actLines[y].first), cmp.Compare(x.record, y.record), cmp.Compare(x.by, y.by), cmp.Compare(x.what.EN, y.what.EN))
-	}) {
-		line := a.actLines[k]
+	keys := slices.SortedFunc(maps.Keys(a.actLines), func(x, y actKey) int {
+		return cmp.Or(
+			a.actLines[x].first.Compare(a.actLines[y].first),
+			cmp.Compare(x.record, y.record),
+			cmp.Compare(x.by, y.by),
+			cmp.Compare(x.what.EN, y.what.EN),
+		)
+	})
+
+	for _, key := range keys {
+		line := a.actLines[key]
 		slices.Sort(line.cases)
 		shown := tally{cases: line.cases[:min(len(line.cases), maxActCases)]}
+
+		origin := a.origin(line.first, key.by, key.record)
 		effect := i18n.T("cases that would be late without that")
-		if k.isEvidence {
+		if key.isEvidence {
 			effect = i18n.T("count::cases")
 		}
+
 		a.report(view.AuditFinding{
-			Check: k.check, By: k.by, At: &line.first, Record: k.record, Count: line.count, Cases: line.cases,
-			Message: i18n.T("%v: %v; %v: %d%s", a.origin(line.first, k.by, k.record), k.what, effect, line.count, shown.list(maxActCases)),
+			Check:   key.check,
+			By:      key.by,
+			At:      &line.first,
+			Record:  key.record,
+			Count:   line.count,
+			Cases:   line.cases,
+			Message: i18n.T("%v: %v; %v: %d%s", origin, key.what, effect, line.count, shown.list(maxActCases)),
 		})
 	}
 }

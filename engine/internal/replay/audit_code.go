@@ -19,39 +19,42 @@ type procedureCopy struct {
 // findCopies returns the copies among a district's adoptions, by procedure. Procedures that were first adopted together
 // are variants, and neither is a copy of the other.
 func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
-	names := map[string][]string{}    // of the procedures that have had a code
-	first := map[[2]string]adoption{} // by procedure and code
+	namesByCode := map[string][]string{}      // the procedures that have had a code
+	firstAdoption := map[[2]string]adoption{} // by procedure and code
 	for _, name := range slices.Sorted(maps.Keys(adoptions)) {
-		for _, x := range adoptions[name] {
-			for code := range strings.SplitSeq(x.machine.Code, ", ") {
-				if code != "" && !slices.Contains(names[code], name) {
-					names[code] = append(names[code], name)
-					first[[2]string{name, code}] = x
+		for _, adopted := range adoptions[name] {
+			for code := range strings.SplitSeq(adopted.machine.Code, ", ") {
+				if code != "" && !slices.Contains(namesByCode[code], name) {
+					namesByCode[code] = append(namesByCode[code], name)
+					firstAdoption[[2]string{name, code}] = adopted
 				}
 			}
 		}
 	}
+
+	// A procedure is a copy of each one that had the code in its latest version, when the procedure first got it.
 	copies := map[string][]procedureCopy{}
-	for _, code := range slices.Sorted(maps.Keys(names)) {
-		for _, name := range names[code] {
-			x := first[[2]string{name, code}]
-			for _, other := range names[code] {
-				original := adoptedBefore(adoptions[other], x)
+	for _, code := range slices.Sorted(maps.Keys(namesByCode)) {
+		for _, name := range namesByCode[code] {
+			adopted := firstAdoption[[2]string{name, code}]
+			for _, other := range namesByCode[code] {
+				original := adoptedBefore(adoptions[other], adopted)
 				if original == nil || !slices.Contains(strings.Split(original.Code, ", "), code) {
 					continue
 				}
-				x.text = i18n.T("put «%s» in force, which has the same code as «%s» (%s)", name, other, code)
-				copies[name] = append(copies[name], procedureCopy{x, original})
+
+				adopted.text = i18n.T("put «%s» in force, which has the same code as «%s» (%s)", name, other, code)
+				copies[name] = append(copies[name], procedureCopy{adoption: adopted, original: original})
 			}
 		}
 	}
 	return copies
 }
 
-// adoptedBefore returns the version of the last adoption that is earlier than x, or nil.
-func adoptedBefore(adoptions []adoption, x adoption) *procedure.Machine {
+// adoptedBefore returns the version of the last of the adoptions that is earlier than later, or nil.
+func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	for _, earlier := range slices.Backward(adoptions) {
-		if earlier.record.At.Before(x.record.At) {
+		if earlier.record.At.Before(later.record.At) {
 			return earlier.machine
 		}
 	}
@@ -59,11 +62,13 @@ func adoptedBefore(adoptions []adoption, x adoption) *procedure.Machine {
 }
 
 // copyActs returns the adoption of the case's procedure, if that is a copy with other limits than its original.
-func (ca *caseAudit) copyActs() (acts []act) {
+func (ca *caseAudit) copyActs() []act {
+	var acts []act
 	opening := &ca.entries[0]
-	for _, x := range ca.limitChanges.copies[ca.c.Procedure] {
-		if x.record.At.Before(opening.At) && ca.hasOtherLimits(x.original, x.machine) {
-			acts = append(acts, recordAct(view.CheckAdoption, x.record, x.text, underVersion(x.original, ca.machines[opening.Pins()])))
+	for _, copied := range ca.limitChanges.copies[ca.c.Procedure] {
+		if copied.record.At.Before(opening.At) && ca.hasOtherLimits(copied.original, copied.machine) {
+			undo := underVersion(copied.original, ca.machines[opening.Pins()])
+			acts = append(acts, recordAct(view.CheckAdoption, copied.record, copied.text, undo))
 		}
 	}
 	return acts

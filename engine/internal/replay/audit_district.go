@@ -19,48 +19,59 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // districtScope is the part of an audit that starts afresh with each district.
 type districtScope struct {
-	district   store.District
-	secret     []byte
-	records    []register.Record
-	state      *register.State
-	names      map[string]register.Name  // by officer; nil unless all have been checked
-	last       time.Time                 // latest instant seen so far
-	numbers    map[[16]byte]store.Number // of the cases audited so far, by id
-	openings   map[string]int64          // seen in the log so far, by series
-	inCases    entrySet                  // the entries of the cases audited so far
-	summarised Summarised
-	listed     int64 // cases that have a summary
-	hasKeys    bool  // a case calls for the item of kv.Keys
-	figures    view.AuditFigures
-	// The cases with a document whose file is gone, and those whose texts stayed in another database.
-	withoutFiles, reworded tally
-	uncounted              tally // cases whose lateness has long been missing from the summaries
-	// The earliest entry of those cases that the summaries lack, and the latest entry of any case that they have.
-	uncountedSince, countedUntil time.Time
-	// A case row without a journal, and an entry that is after the next one of its case in the log.
+	district store.District
+	secret   []byte
+	last     time.Time // the latest instant seen so far
+
+	// From the register.
+	records      []register.Record
+	state        *register.State
+	names        map[string]register.Name // by officer; nil unless all have been checked
+	limitChanges limitChanges
+
+	// From the cases audited so far.
+	numbers map[[16]byte]store.Number // by id
+	inCases entrySet                  // their entries
+	hasKeys bool                      // a case calls for the item of kv.Keys
+	// orphan is a case row without a journal, and misplaced an entry that is after the next one of its case in the log.
 	// They are reported unless the log explains them.
 	orphan, misplaced error
 
-	seals []heldSeal // in the order of their receipt
-	times timeline
+	// From the log.
+	openings map[string]int64 // seen so far, by series
+	seals    []heldSeal       // in the order of their receipt
+	times    timeline
 
-	limitChanges limitChanges
+	// From the summaries.
+	summarised     Summarised
+	figures        view.AuditFigures
+	listed         int64     // cases that have a summary
+	uncounted      tally     // cases whose lateness has long been missing from the summaries
+	uncountedSince time.Time // the earliest entry of those cases that the summaries lack
+	countedUntil   time.Time // the latest entry of any case that the summaries have
+
+	// For the findings.
 	actLines     map[actKey]*actLine
-	commandLine  tally             // entries that were made there
+	withoutFiles tally             // documents whose file is gone
+	reworded     tally             // cases whose texts stayed in another database
+	commandLine  tally             // entries that were made from the command line
 	services     map[string]*tally // entries under officers' names, by the service that sent them
 }
 
-func newDistrictScope(d store.District) districtScope {
+func newDistrictScope(district store.District) districtScope {
 	return districtScope{
-		district: d, numbers: map[[16]byte]store.Number{},
-		figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, actLines: map[actKey]*actLine{},
+		district: district,
+		numbers:  map[[16]byte]store.Number{},
+		openings: map[string]int64{},
+		figures:  view.AuditFigures{District: district.Name},
+		actLines: map[actKey]*actLine{},
+		services: map[string]*tally{},
 	}
 }
 
@@ -69,71 +80,95 @@ func (a *audit) noteInstant(at time.Time) {
 	a.last = calendar.Later(a.last, at)
 }
 
-// auditSecret reads the district's secret, which is needed to check handles. If the district's
-// row was altered, the secret is not found; another check reports that.
-func (a *audit) auditSecret() (err error) {
-	a.secret, err = a.Secret(a.district.Name)
-	if err == nil && len(a.secret) != sha256.Size {
-		return a.discrepancy("", 0, journal.Differs("secret", len(a.secret), sha256.Size))
-	}
+// auditSecret reads the district's secret, which is the key of the handles by which applicants are searched.
+func (a *audit) auditSecret() error {
+	secret, err := a.Secret(a.district.Name)
+	a.secret = secret
 	if errors.Is(err, store.ErrNotFound) {
-		return nil
+		return nil // the district's row was altered, which another check reports
 	}
-	return err
+	if err != nil {
+		return err
+	}
+
+	if len(secret) != sha256.Size {
+		return a.discrepancy("", 0, journal.Differs("secret", len(secret), sha256.Size))
+	}
+	return nil
 }
 
 // auditRegister checks the district's register and folds it into a.state.
 func (a *audit) auditRegister() error {
-	var records []register.Record
-	for row, err := range a.Register(a.district.Name) {
-		seq := int64(len(records)) + 1
-		if err != nil {
-			return a.attribute(err, "", seq)
-		}
-		r, err := register.Decode(row.Bytes)
-		switch {
-		case err != nil:
-			return a.discrepancy("", seq, journal.Unreadable(err))
-		case row.Position != seq:
-			return a.discrepancy("", seq, journal.Missing)
-		case r.Position != row.Position:
-			return a.discrepancy("", seq, journal.Differs("position", row.Position, r.Position))
-		case r.Hash != row.Hash:
-			return a.discrepancy("", seq, journal.Differs("hash", row.Hash, r.Hash))
-		case !r.At.Equal(row.At):
-			return a.discrepancy("", seq, journal.Differs("at", row.At, r.At))
-		case r.Kind != row.Kind:
-			return a.discrepancy("", seq, journal.Differs("kind", row.Kind, r.Kind))
-		}
-		a.noteInstant(r.At)
-		records = append(records, r)
+	records, err := a.readRegister()
+	if err != nil {
+		return err
 	}
-	if n := int64(len(records)); n != a.district.Register {
-		return a.discrepancy("", n+1, journal.Differs("register_size", a.district.Register, n))
+	size := int64(len(records))
+	if size != a.district.Register {
+		return a.discrepancy("", size+1, journal.Differs("register_size", a.district.Register, size))
 	}
-	state, err := (&register.State{District: a.district.Name, Parser: &a.pool}).With(records)
-	var broken *journal.ChainError
-	switch {
-	case errors.As(err, &broken):
+
+	// Folding the records checks their hash chain.
+	empty := &register.State{District: a.district.Name, Parser: &a.pool}
+	state, err := empty.With(records)
+	if broken, ok := errors.AsType[*journal.ChainError](err); ok {
 		return a.discrepancy("", broken.Seq, broken.Reason)
-	case err != nil:
-		return a.discrepancy("", int64(len(records)), journal.Unreadable(err))
 	}
-	for _, r := range records { // every version that was put in force must have its definition
-		if r.Kind != string(organisation.ProcedureFact) || r.Body == "" {
+	if err != nil {
+		return a.discrepancy("", size, journal.Unreadable(err))
+	}
+
+	// Every version that was put in force must have its definition.
+	for _, rec := range records {
+		if !isAdoption(&rec) {
 			continue
 		}
-		rulesHash := a.versions[version{r.Key, r.Body}]
+		rulesHash := a.versions[version{rec.Key, rec.Body}]
 		if rulesHash == "" {
-			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
+			return a.discrepancy("", rec.Position, missingDefinition(rec.Key, rec.Body))
 		}
 		fmt.Fprintf(a.fingerprint, "definition %s\n", rulesHash)
 	}
+
 	a.records = records
 	a.state = state
 	a.zone = state.Zone()
 	a.limitChanges = a.newLimitChanges()
 	return nil
+}
+
+// readRegister returns the records of the district's register. It checks that none is skipped, and that the columns of
+// each row agree with its bytes.
+func (a *audit) readRegister() ([]register.Record, error) {
+	var records []register.Record
+	for row, err := range a.Register(a.district.Name) {
+		position := int64(len(records)) + 1
+		if err != nil {
+			return nil, a.attribute(err, "", position)
+		}
+		rec, err := register.Decode(row.Bytes)
+		if err != nil {
+			return nil, a.discrepancy("", position, journal.Unreadable(err))
+		}
+
+		// Only the bytes are hashed, so a column could be altered without breaking the chain.
+		switch {
+		case row.Position != position:
+			return nil, a.discrepancy("", position, journal.Missing)
+		case rec.Position != row.Position:
+			return nil, a.discrepancy("", position, journal.Differs("position", row.Position, rec.Position))
+		case rec.Hash != row.Hash:
+			return nil, a.discrepancy("", position, journal.Differs("hash", row.Hash, rec.Hash))
+		case !rec.At.Equal(row.At):
+			return nil, a.discrepancy("", position, journal.Differs("at", row.At, rec.At))
+		case rec.Kind != row.Kind:
+			return nil, a.discrepancy("", position, journal.Differs("kind", row.Kind, rec.Kind))
+		}
+
+		a.noteInstant(rec.At)
+		records = append(records, rec)
+	}
+	return records, nil
 }
 
 // A page is the cases that are read and audited together. It ends with that many cases or entries, whichever comes
@@ -142,34 +177,50 @@ var pageCases, pageEntries = 64, int64(512)
 
 // auditCases checks every case of the district.
 func (a *audit) auditCases() error {
-	return a.Run(func(yield func(Task) bool) {
-		var page []store.Row
-		var entries int64
-		flush := func() bool {
-			rows := page
-			page, entries = nil, 0
-			return len(rows) == 0 || yield(func() func() error { return a.auditPage(rows) })
-		}
-		for row, err := range a.Cases(a.district.Name) {
-			if err != nil {
-				_ = flush() && yield(func() func() error { return failWith(a.attribute(err, "", 0)) })
-				return
-			}
-			page, entries = append(page, row), entries+row.Seq
-			if (len(page) == pageCases || entries >= pageEntries) && !flush() {
-				return
-			}
-		}
-		flush()
-	})
+	return a.Run(a.pageTasks)
 }
 
+// pageTasks yields one task for each page of the district's cases.
+func (a *audit) pageTasks(yield func(Task) bool) {
+	var page []store.Row
+	var entries int64
+	flush := func() (goOn bool) {
+		if len(page) == 0 {
+			return true
+		}
+		rows := page
+		page = nil
+		entries = 0
+		return yield(func() func() error { return a.auditPage(rows) })
+	}
+
+	for row, err := range a.Cases(a.district.Name) {
+		if err != nil {
+			// The error becomes the last task, so that a discrepancy in an earlier case is reported first.
+			if flush() {
+				yield(func() func() error { return failWith(a.attribute(err, "", 0)) })
+			}
+			return
+		}
+
+		page = append(page, row)
+		entries += row.Seq
+		isFull := len(page) == pageCases || entries >= pageEntries
+		if isFull && !flush() {
+			return
+		}
+	}
+	flush()
+}
+
+// failWith returns the result of a [Task] that has failed.
 func failWith(err error) func() error { return func() error { return err } }
 
 // auditPage is the [Task] of auditing some cases, up to the first discrepancy.
 func (a *audit) auditPage(rows []store.Row) (finish func() error) {
 	stored, err := a.Read(rows)
-	if errors.Is(err, store.ErrCorrupt) && len(rows) > 1 { // smaller pages show which case it is
+	if errors.Is(err, store.ErrCorrupt) && len(rows) > 1 {
+		// Halve the page until it shows which case is damaged.
 		first := a.auditPage(rows[:len(rows)/2])
 		second := a.auditPage(rows[len(rows)/2:])
 		return func() error { return inOrder(first, second) }
@@ -177,32 +228,40 @@ func (a *audit) auditPage(rows []store.Row) (finish func() error) {
 	if err != nil {
 		return failWith(a.attribute(err, rows[0].Case.String(), rows[0].Seq))
 	}
+
 	var audited []*caseAudit
 	var buf scratch
-	for i := 0; err == nil && i < len(stored); i++ {
-		audited = append(audited, a.newCaseAudit(&stored[i], &buf))
-		err = audited[i].run()
+	var failure error
+	for i := range stored {
+		ca := a.newCaseAudit(&stored[i], &buf)
+		audited = append(audited, ca)
+		failure = ca.run()
+		if failure != nil {
+			break
+		}
 	}
+
 	return func() error {
 		for _, ca := range audited {
 			ca.note()
 		}
-		return err
+		return failure
 	}
 }
 
 // maxNumbers is how many case numbers are remembered for the log. Those of further cases are read again.
 const maxNumbers = 100_000
 
-// numberedRows is Rows with only Number and a Seq that is not 0.
+// numberedRows stands in for Source.Rows where only the case numbers are needed. If it remembers them all, it returns
+// rows that have nothing but Number, and a Seq of 1 to show that the case exists.
 func (a *audit) numberedRows(keys []store.Key) ([]store.Row, error) {
 	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		number, isKnown := a.numbers[k.Case]
+	for i, key := range keys {
+		number, isKnown := a.numbers[key.Case]
 		if !isKnown {
 			return a.Rows(keys)
 		}
-		rows[i].Number, rows[i].Seq = number, 1
+		rows[i] = store.Row{Number: number, Seq: 1}
 	}
 	return rows, nil
 }
@@ -227,41 +286,13 @@ func (s *entrySet) add(seed maphash.Seed, rec *store.Record) {
 	s.sum += maphash.Comparable(seed, columns{rec.Case, rec.Seq, rec.Position, rec.Hash, maphash.Bytes(seed, rec.Bytes)})
 }
 
-// readLog calls visit for each entry of the district's log in turn, until it fails. Pages are read in parallel as far as
-// the cases have shown the log to reach. Whatever follows may be of any length, so it is not kept in memory.
+// readLog calls visit for each entry of the district's log in turn, until it fails.
 func (a *audit) readLog(visit func(*record.Leaf) error) error {
-	read := func(log iter.Seq2[store.Record, error], visit func(*record.Leaf) error) error {
-		var l record.Leaf
-		var err error
-		for l, err = range record.Leaves(a.district.Name, log, a.numberedRows) {
-			if err != nil {
-				return a.attribute(err, l.Case.String(), l.Seq)
-			}
-			if err := visit(&l); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	readPage := func(after int64) func() error {
-		page := make([]record.Leaf, 0, pageEntries)
-		err := read(upTo(after+pageEntries, a.Log(a.district.Name, after)), func(l *record.Leaf) error {
-			page = append(page, *l)
-			return nil
-		})
-		return func() error {
-			for i := range page {
-				if err := visit(&page[i]); err != nil {
-					return err
-				}
-			}
-			return err
-		}
-	}
+	// Pages are read in parallel as far as the cases have shown the log to reach.
 	pages := a.inCases.count / pageEntries
 	err := a.Run(func(yield func(Task) bool) {
 		for i := range pages {
-			if !yield(func() func() error { return readPage(i * pageEntries) }) {
+			if !yield(func() func() error { return a.readLogPage(i*pageEntries, visit) }) {
 				return
 			}
 		}
@@ -269,14 +300,64 @@ func (a *audit) readLog(visit func(*record.Leaf) error) error {
 	if err != nil {
 		return err
 	}
-	return read(a.Log(a.district.Name, pages*pageEntries), visit)
+
+	// Whatever follows may be of any length, so it is not kept in memory.
+	return a.visitLeaves(a.Log(a.district.Name, pages*pageEntries), visit)
 }
 
-// upTo ends a log at a position. It does not ask for the next entry, which would read another page from the store.
+// readLogPage is the [Task] of reading the page of the log after a position. Its result visits the entries that were
+// read, and then returns the error that stopped the reading, if any.
+func (a *audit) readLogPage(after int64, visit func(*record.Leaf) error) (finish func() error) {
+	page := make([]record.Leaf, 0, pageEntries)
+	log := upTo(after+pageEntries, a.Log(a.district.Name, after))
+	readErr := a.visitLeaves(log, func(leaf *record.Leaf) error {
+		page = append(page, *leaf)
+		return nil
+	})
+
+	return func() error {
+		for i := range page {
+			if err := visit(&page[i]); err != nil {
+				return err
+			}
+		}
+		return readErr
+	}
+}
+
+// visitLeaves calls visit for each entry of log, with the number of its case. visit must not keep its argument.
+func (a *audit) visitLeaves(log iter.Seq2[store.Record, error], visit func(*record.Leaf) error) error {
+	// leaf escapes, so declaring it in the loop would allocate one for each entry.
+	var leaf record.Leaf
+	var err error
+	for leaf, err = range record.Leaves(a.district.Name, log, a.numberedRows) {
+		if err != nil {
+			return a.attribute(err, leaf.Case.String(), leaf.Seq)
+		}
+		if err := visit(&leaf); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// upTo ends a log at a position, or at its first error.
 func upTo(end int64, log iter.Seq2[store.Record, error]) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for rec, err := range log {
-			if err == nil && rec.Position > end || !yield(rec, err) || rec.Position == end {
+			if err != nil {
+				yield(rec, err)
+				return
+			}
+			if rec.Position > end { // the log has a gap at end
+				return
+			}
+			if !yield(rec, nil) {
+				return
+			}
+
+			// Asking for the next entry would read another page from the store.
+			if rec.Position == end {
 				return
 			}
 		}
@@ -284,63 +365,80 @@ func upTo(end int64, log iter.Seq2[store.Record, error]) iter.Seq2[store.Record,
 }
 
 // auditLog checks that the positions in the district's log are consecutive, and that its entries are those that were
-// audited with the cases. Seals cover the former and people read the latter, and a forged database can tell the
-// two reads apart. It also adds the district to the fingerprint, and records what auditSeals and auditTimes need.
-//
-// An entry beyond the end of the log was moved there, so it is reported instead of the gap it
-// left.
+// audited with the cases. Seals cover the log while people read the cases, and a forged database could answer the two
+// reads differently. It also adds the district to the fingerprint, and records what auditSeals and auditTimes need.
 func (a *audit) auditLog() error {
 	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
 	head := a.state.HeadBeforeEpochs() // so that a restore or a move keeps the fingerprint
 	a.fingerprint.Write(head[:])
-	roots := newRootTaker(a.seals)
+
+	roots := newRootChecker(a.seals)
 	a.times = a.newTimeline()
-	want := int64(1)
-	var first error
+	var lastPosition int64
+	var firstDiscrepancy error
 	var inLog entrySet
-	err := a.readLog(func(l *record.Leaf) error {
-		switch {
-		case l.Position > a.district.Log:
-			return a.entryDiscrepancy(l, journal.Differs("position", l.Position, a.district.Log))
-		case first != nil:
-		case !l.HasRow:
-			first = a.entryDiscrepancy(l, i18n.T("its case row is missing"))
-		case l.Seq < 1: // no journal has it
-			first = a.entryDiscrepancy(l, wrongPosition)
-		case l.Position != want:
-			first = a.entryDiscrepancy(l, i18n.T("entries missing immediately before it in the district's log: %d", l.Position-want))
-		default:
-			first = cmp.Or(a.auditCount(l), a.noteTime(l))
+
+	err := a.readLog(func(leaf *record.Leaf) error {
+		// An entry beyond the end of the log was moved there, so it is reported instead of the gap that it left.
+		// That is why reading goes on after any other discrepancy.
+		if leaf.Position > a.district.Log {
+			return a.entryDiscrepancy(leaf, journal.Differs("position", leaf.Position, a.district.Log))
 		}
-		a.fingerprint.Write(l.Hash[:])
-		roots.add(l)
-		inLog.add(a.seed, &l.Record)
-		want = l.Position + 1
-		if l.Position%pageEntries == 0 {
+		if firstDiscrepancy == nil {
+			firstDiscrepancy = a.auditLogEntry(leaf, lastPosition+1)
+		}
+
+		a.fingerprint.Write(leaf.Hash[:])
+		roots.add(leaf)
+		inLog.add(a.seed, &leaf.Record)
+		lastPosition = leaf.Position
+		if leaf.Position%pageEntries == 0 {
 			a.advance(logSteps * pageEntries)
 		}
 		return nil
 	})
-	switch err = cmp.Or(err, first, a.misplaced, a.orphan); {
-	case err != nil:
+	if err := cmp.Or(err, firstDiscrepancy, a.misplaced, a.orphan); err != nil {
 		return err
-	case want-1 != a.district.Log:
-		return a.discrepancy("", 0, i18n.T("entries missing at the end of the district's log: %d", a.district.Log-want+1))
-	case inLog != a.inCases:
+	}
+
+	if lastPosition != a.district.Log {
+		return a.discrepancy("", 0, i18n.T("entries missing at the end of the district's log: %d", a.district.Log-lastPosition))
+	}
+	if inLog != a.inCases {
 		return a.discrepancy("", 0, i18n.T("the entries that the cases show are not those of the district's log"))
 	}
 	return nil
 }
 
+// auditLogEntry checks the next entry of the log, which must be at wantPosition.
+func (a *audit) auditLogEntry(leaf *record.Leaf, wantPosition int64) error {
+	switch {
+	case !leaf.HasRow:
+		return a.entryDiscrepancy(leaf, i18n.T("its case row is missing"))
+	case leaf.Seq < 1: // no journal has it
+		return a.entryDiscrepancy(leaf, wrongPosition)
+	case leaf.Position != wantPosition:
+		missing := leaf.Position - wantPosition
+		return a.entryDiscrepancy(leaf, i18n.T("entries missing immediately before it in the district's log: %d", missing))
+	}
+
+	a.noteTime(leaf)
+	return a.auditCount(leaf)
+}
+
 // auditCount checks that an opening has the next number of its series. It is called for each
 // entry, in log order.
-func (a *audit) auditCount(l *record.Leaf) error {
-	if _, _, isChild := l.Number.Parent(); isChild || l.Seq != 1 {
+func (a *audit) auditCount(leaf *record.Leaf) error {
+	// A child's number derives from its parent's; see auditChildNumbers.
+	if _, _, isChild := leaf.Number.Parent(); isChild || leaf.Seq != 1 {
 		return nil
 	}
-	a.openings[l.Number.Series]++
-	if want := (store.Number{Series: l.Number.Series, Count: a.openings[l.Number.Series]}); l.Number != want {
-		return a.entryDiscrepancy(l, journal.Differs("number", l.Number, want))
+
+	series := leaf.Number.Series
+	a.openings[series]++
+	want := store.Number{Series: series, Count: a.openings[series]}
+	if leaf.Number != want {
+		return a.entryDiscrepancy(leaf, journal.Differs("number", leaf.Number, want))
 	}
 	return nil
 }
@@ -361,44 +459,80 @@ func (a *audit) auditNames() error {
 	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	if hasGrown, err := a.HasRegisterGrown(a.district.Name); err != nil || hasGrown {
+
+	// In a live store, the names may be newer than the register that was audited.
+	hasGrown, err := a.HasRegisterGrown(a.district.Name)
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	missing := maps.Clone(a.state.Names())
-	names := map[string]register.Name{}
-	for _, item := range items {
-		var name register.Name
-		if json.Unmarshal(item.Value, &name) != nil || name.Commitment() != missing[item.Name] {
-			return failed(view.CheckNames, a.discrepancy("", 0, i18n.T("the name that is stored for «%s» is not the one that the register has recorded", item.Name)))
-		}
-		delete(missing, item.Name)
-		names[item.Name] = name
-	}
-	if len(missing) == 0 {
-		a.names = names
-	}
-	if len(missing) == 0 || a.isAuditCopy {
+	if hasGrown {
 		return nil
 	}
-	return failed(view.CheckNames, a.discrepancy("", 0, i18n.T("the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
+
+	unmatched := maps.Clone(a.state.Names()) // the register's commitments, by officer
+	names := map[string]register.Name{}
+	for _, item := range items {
+		officer := item.Name
+		var name register.Name
+		if err := json.Unmarshal(item.Value, &name); err != nil {
+			return a.wrongName(officer)
+		}
+		if name.Commitment() != unmatched[officer] {
+			return a.wrongName(officer)
+		}
+		delete(unmatched, officer)
+		names[officer] = name
+	}
+
+	if len(unmatched) == 0 {
+		a.names = names
+		return nil
+	}
+	if a.isAuditCopy {
+		return nil
+	}
+
+	officer := slices.Sorted(maps.Keys(unmatched))[0]
+	why := i18n.T("the name of «%s» is missing, and the register records no erasure", officer)
+	return failed(view.CheckNames, a.discrepancy("", 0, why))
 }
 
-// auditMetadata compares the stored metadata with the register, unless queries ignore it because it is
-// unreadable or of another position.
+// wrongName is the failure for a stored name to which the register does not commit.
+func (a *audit) wrongName(officer string) error {
+	why := i18n.T("the name that is stored for «%s» is not the one that the register has recorded", officer)
+	return failed(view.CheckNames, a.discrepancy("", 0, why))
+}
+
+// auditMetadata compares the stored [register.Metadata], a short description of the register, with the register itself.
 func (a *audit) auditMetadata() error {
-	value, err := a.Item(kv.Metadata, a.district.Name, "")
-	var got register.Metadata
-	if err != nil || json.Unmarshal(value, &got) != nil || got.Position != a.state.Position {
+	stored, err := a.Item(kv.Metadata, a.district.Name, "")
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
+
+	// Queries ignore metadata that is unreadable or of another position, so that can mislead nobody.
+	var got register.Metadata
+	if err := json.Unmarshal(stored, &got); err != nil {
+		return nil
+	}
+	if got.Position != a.state.Position {
+		return nil
+	}
+
+	// The logins derive from the officers' names, so they can be checked only if all of those were.
 	want := a.state.Metadata()
 	if got.Logins != nil && a.names != nil {
 		want.SetLogins(a.state, a.names)
 	} else {
 		want.Logins = got.Logins
 	}
-	if wanted, err := json.Marshal(want); err != nil || bytes.Equal(value, wanted) {
+
+	rebuilt, err := json.Marshal(want)
+	if err != nil {
 		return err
 	}
-	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored metadata of the register does not match the register")))
+	if !bytes.Equal(stored, rebuilt) {
+		return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored metadata of the register does not match the register")))
+	}
+	return nil
 }

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -24,7 +23,8 @@ const maxCases = 5
 
 // add counts n more in a case. It keeps the numbers of up to limit cases that are not confidential.
 func (t *tally) add(ca *caseAudit, n int64, limit int) {
-	if t.count += n; n > 0 && len(t.cases) < limit && !ca.m.Confidential {
+	t.count += n
+	if n > 0 && len(t.cases) < limit && !ca.m.Confidential {
 		t.cases = append(t.cases, ca.row.Number.String())
 	}
 }
@@ -40,39 +40,51 @@ func (t *tally) list(limit int) string {
 	return " (" + strings.Join(t.cases, ", ") + ")"
 }
 
-// noteFindings adds the case's acts to those of the district, and counts its entries from the command line and from services.
+// noteFindings adds the case's acts to those of the district, and counts its entries from the command line and from
+// services. In both, the caller can name any officer.
 func (ca *caseAudit) noteFindings() {
 	for i := range ca.acts {
 		ca.noteAct(i)
 	}
-	var typed int64
-	var sent map[string]int64 // by service
+
+	var fromCommandLine int64
+	var byService map[string]int64
 	for i := range ca.entries {
-		e := &ca.entries[i]
+		entry := &ca.entries[i]
 		switch {
-		case e.Channel == casefile.ChannelCommandLine:
-			typed++
-		case e.Service != "" && e.ByOfficer():
-			if sent == nil {
-				sent = map[string]int64{}
+		case entry.Channel == casefile.ChannelCommandLine:
+			fromCommandLine++
+		case entry.Service != "" && entry.ByOfficer():
+			if byService == nil {
+				byService = map[string]int64{}
 			}
-			sent[e.Service]++
+			byService[entry.Service]++
 		}
 	}
-	ca.commandLine.add(ca, typed, maxCases)
-	for _, name := range slices.Sorted(maps.Keys(sent)) {
-		ca.services[name] = cmp.Or(ca.services[name], &tally{})
-		ca.services[name].add(ca, sent[name], maxCases)
+
+	ca.commandLine.add(ca, fromCommandLine, maxCases)
+	for _, service := range slices.Sorted(maps.Keys(byService)) {
+		if ca.services[service] == nil {
+			ca.services[service] = &tally{}
+		}
+		ca.services[service].add(ca, byService[service], maxCases)
 	}
 }
 
 // report adds a finding about the current district to the verdict.
-func (a *audit) report(f view.AuditFinding) {
-	if f.Check != omitted {
-		f.District = a.district.Name
-		f.Cases = append([]string{}, f.Cases...)
-		a.verdict.Findings = append(a.verdict.Findings, f)
+func (a *audit) report(found view.AuditFinding) {
+	if found.Check == omitted {
+		return
 	}
+
+	found.District = a.district.Name
+	found.Cases = append([]string{}, found.Cases...) // never null in JSON
+	a.verdict.Findings = append(a.verdict.Findings, found)
+}
+
+// reportTally adds a finding about some cases.
+func (a *audit) reportTally(check view.Check, found *tally, message i18n.Text) {
+	a.report(view.AuditFinding{Check: check, Count: found.count, Cases: found.cases, Message: message})
 }
 
 // author names the author of a record or of an act.
@@ -98,77 +110,109 @@ func (a *audit) origin(at time.Time, by string, record int64) i18n.Text {
 }
 
 // reportRecord adds a finding about the author of a record.
-func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, what i18n.Text) {
+func (a *audit) reportRecord(check view.Check, rec *register.Record, affected *tally, what i18n.Text) {
 	a.report(view.AuditFinding{
-		Check: check, By: r.By, At: &r.At, Record: r.Position, Count: t.count, Cases: t.cases,
-		Message: i18n.T("%v: %v", a.origin(r.At, r.By, r.Position), what),
+		Check:   check,
+		By:      rec.By,
+		At:      &rec.At,
+		Record:  rec.Position,
+		Count:   affected.count,
+		Cases:   affected.cases,
+		Message: i18n.T("%v: %v", a.origin(rec.At, rec.By, rec.Position), what),
 	})
 }
 
 // reportCases adds what was found in the district's cases.
 func (a *audit) reportCases() {
 	a.reportActs()
-	if t := &a.uncounted; t.count > 0 && a.countedUntil.After(a.uncountedSince) { // otherwise no node has run since
-		a.report(view.AuditFinding{Check: view.CheckSummary, Count: t.count, Cases: t.cases, Message: i18n.T("late cases that the stored totals have not counted for more than a day: %d%s", t.count, t.list(maxCases))})
+
+	// If the summaries have no later work either, then no node has run since, and no case was singled out.
+	countsLaterWork := a.countedUntil.After(a.uncountedSince)
+	if cases := &a.uncounted; cases.count > 0 && countsLaterWork {
+		message := i18n.T("late cases that the stored totals have not counted for more than a day: %d%s",
+			cases.count, cases.list(maxCases))
+		a.reportTally(view.CheckSummary, cases, message)
 	}
-	if t := &a.commandLine; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.T("entries made from the command line, where anybody can act under any officer's name: %d%s", t.count, t.list(maxCases))})
+
+	if entries := &a.commandLine; entries.count > 0 {
+		message := i18n.T("entries made from the command line, where anybody can act under any officer's name: %d%s",
+			entries.count, entries.list(maxCases))
+		a.reportTally(view.CheckCommandLine, entries, message)
 	}
-	for _, name := range slices.Sorted(maps.Keys(a.services)) {
-		t := a.services[name]
-		a.report(view.AuditFinding{Check: view.CheckService, Count: t.count, Cases: t.cases, Message: i18n.T("entries that the service «%s» made under officers' names, without their signing in: %d%s", name, t.count, t.list(maxCases))})
+
+	for _, service := range slices.Sorted(maps.Keys(a.services)) {
+		entries := a.services[service]
+		message := i18n.T("entries that the service «%s» made under officers' names, without their signing in: %d%s",
+			service, entries.count, entries.list(maxCases))
+		a.reportTally(view.CheckService, entries, message)
 	}
+
 	if n := a.times.outOfOrder; n > 0 {
-		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: i18n.T("commands that are dated before an earlier entry, which the virtual clock allows: %d", n)})
+		message := i18n.T("commands that are dated before an earlier entry, which the virtual clock allows: %d", n)
+		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: message})
 	}
 }
 
 // reportRegister adds the records that can move blame or remove evidence: erasures, changed names, restores, and
 // indicators that motcua has not shipped for such a district.
 func (a *audit) reportRegister() {
-	names := register.NameChanges(a.records)
-	epochs := a.state.Epochs()
-	needsStandard := a.zone.IsVietnam()
+	nameChanges := register.NameChanges(a.records)
+	epochs := a.state.Epochs()          // one for each epoch record that is still to come
+	needsStandard := a.zone.IsVietnam() // elsewhere, the general indicators will do
+
 	for i := range a.records {
-		switch r := &a.records[i]; r.Kind {
+		rec := &a.records[i]
+		switch rec.Kind {
 		case register.ListErasureKind:
-			a.reportRecord(view.CheckErasure, r, &tally{count: 1}, i18n.T("erased the applicant of the external case %s", r.Key))
+			what := i18n.T("erased the applicant of the external case %s", rec.Key)
+			a.reportRecord(view.CheckErasure, rec, &tally{count: 1}, what)
+
 		case register.FrameworkKind:
-			f := a.state.Framework(r.Position)
-			if register.IsEditionOf(f, a.ShippedFramework("standard")) {
-				needsStandard = true // a district cannot shed a part of it by moving its calendar abroad
-			} else if needsStandard || !register.IsEditionOf(f, a.ShippedFramework("general")) {
-				a.reportRecord(view.CheckIndicators, r, &tally{}, i18n.T("put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", f.Data().Name))
+			indicators := a.state.Framework(rec.Position)
+			if register.IsEditionOf(indicators, a.ShippedFramework("standard")) {
+				needsStandard = true // a district cannot shed a part of them by moving its calendar abroad
+			} else if needsStandard || !register.IsEditionOf(indicators, a.ShippedFramework("general")) {
+				what := i18n.T("put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", indicators.Data().Name)
+				a.reportRecord(view.CheckIndicators, rec, &tally{}, what)
 			}
+
 		case register.NamesKind:
-			if ch := names[r.Position]; len(ch.Replaced)+len(ch.Erased) > 0 {
-				ch.Added = nil
-				a.reportRecord(view.CheckNames, r, &tally{}, ch.Text())
+			change := nameChanges[rec.Position]
+			if len(change.Replaced)+len(change.Erased) > 0 {
+				change.Added = nil // a new name moves no blame
+				a.reportRecord(view.CheckNames, rec, &tally{}, change.Text())
 			}
+
 		case register.EpochKind:
 			if epochs[0].Cause.IsLoss() {
-				a.reportRestore(r, epochs[0])
+				a.reportRestore(rec, epochs[0])
 			}
 			epochs = epochs[1:]
 		}
 	}
 }
 
-func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
-	what := i18n.T("restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Format(e.Since, "{date} 15:04:05"))
-	if e.Cause == register.Promoted || e.Cause == register.FailedOver {
+// reportRestore reports an epoch in which work may have been lost. It also counts in a.cover the entries that the seals
+// no longer prove because of it.
+func (a *audit) reportRestore(rec *register.Record, epoch register.Epoch) {
+	since := a.zone.Format(epoch.Since, "{date} 15:04:05")
+	what := i18n.T("restored to position %d of the log; what was done since %s may be lost", epoch.Position, since)
+	if epoch.Cause == register.Promoted || epoch.Cause == register.FailedOver {
 		what = i18n.T("a standby took over: %v", what)
 	}
-	if e.LastNumber != "" {
-		what = i18n.T("%v; the last case number that survived is %s", what, e.LastNumber)
+	if epoch.LastNumber != "" {
+		what = i18n.T("%v; the last case number that survived is %s", what, epoch.LastNumber)
 	}
-	gone := a.sealedAndLost(e)
-	if a.cover.Gone += gone; len(a.seals) > 0 {
+
+	gone := a.sealedAndLost(epoch)
+	a.cover.Gone += gone
+	if len(a.seals) > 0 {
 		what = i18n.T("%v; sealed entries gone: %d", what, gone)
 	}
-	if n := a.unchecked(e); n > 0 {
-		a.cover.Unchecked += n
-		what = i18n.T("%v; entries before that which their seal can no longer check: %d", what, n)
+	if unchecked := a.unchecked(epoch); unchecked > 0 {
+		a.cover.Unchecked += unchecked
+		what = i18n.T("%v; entries before that which their seal can no longer check: %d", what, unchecked)
 	}
-	a.reportRecord(view.CheckRestore, r, &tally{count: gone}, what)
+
+	a.reportRecord(view.CheckRestore, rec, &tally{count: gone}, what)
 }

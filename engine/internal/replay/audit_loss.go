@@ -13,25 +13,32 @@ import (
 // The code by which an auditor accepts a restore derives from the hashes of its records in all districts. The id of
 // the epoch would not do, because the operator can give it to a later restore as well.
 func (a *audit) noteLosses() {
-	for _, e := range a.state.Epochs() {
-		entries, records := a.sealedAndLost(e), int64(0)
-		for _, s := range a.seals {
-			if s.lostRegister == e.Record {
-				records = max(records, s.Register.N-e.Record+1)
+	for _, epoch := range a.state.Epochs() {
+		lostEntries := a.sealedAndLost(epoch)
+		var lostRecords int64
+		for _, held := range a.seals {
+			// The restore's own record has taken the position of the first one that was lost.
+			if held.lostRegister == epoch.Record {
+				lostRecords = max(lostRecords, held.Register.N-epoch.Record+1)
 			}
 		}
-		if entries+records == 0 {
+		if lostEntries+lostRecords == 0 {
 			continue
 		}
-		i := slices.IndexFunc(a.verdict.Losses, func(l view.Loss) bool { return l.Epoch == e.ID })
+
+		// A restore of several districts is one loss.
+		i := slices.IndexFunc(a.verdict.Losses, func(loss view.Loss) bool { return loss.Epoch == epoch.ID })
 		if i < 0 {
 			i = len(a.verdict.Losses)
-			a.verdict.Losses = append(a.verdict.Losses, view.Loss{Epoch: e.ID, At: e.At, Zone: a.zone})
+			a.verdict.Losses = append(a.verdict.Losses, view.Loss{Epoch: epoch.ID, At: epoch.At, Zone: a.zone})
 		}
-		l := &a.verdict.Losses[i]
-		sum := sha256.Sum256(append([]byte(l.Code), a.records[e.Record-1].Hash[:]...))
-		l.Code = hex.EncodeToString(sum[:10])
-		l.Districts = append(l.Districts, a.district.Name)
-		l.Entries, l.Records = l.Entries+entries, l.Records+records
+		loss := &a.verdict.Losses[i]
+
+		recordHash := a.records[epoch.Record-1].Hash
+		sum := sha256.Sum256(append([]byte(loss.Code), recordHash[:]...))
+		loss.Code = hex.EncodeToString(sum[:10])
+		loss.Districts = append(loss.Districts, a.district.Name)
+		loss.Entries += lostEntries
+		loss.Records += lostRecords
 	}
 }

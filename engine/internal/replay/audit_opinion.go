@@ -11,31 +11,36 @@ import (
 )
 
 // auditRequest checks the opening of an opinion against what must have preceded it: the request in its parent's journal
-// or, if another district asked, the consent of this one. No other case has askers.
-func (ca *caseAudit) auditRequest(e *casefile.Entry) error {
-	o := e.Opening
-	switch {
-	case !ca.m.IsOpinion() && len(o.Askers) > 0:
-		return ca.discrepancy(e.Seq, askersDiffer(o.Askers, nil))
-	case !ca.m.IsOpinion():
+// or, if another district asked, the consent of this one. An opinion is a child case in which an office is asked to
+// agree or object. No other case has askers.
+func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
+	opening := entry.Opening
+	if !ca.m.IsOpinion() {
+		if len(opening.Askers) > 0 {
+			return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
+		}
 		return nil
-	case o.Parent.District != o.District:
-		return ca.auditConsent(e)
 	}
-	req, err := ca.readRequest(o)
+	if opening.Parent.District != opening.District {
+		return ca.auditConsent(entry)
+	}
+
+	request, err := ca.readRequest(opening)
 	if err != nil {
 		return err
 	}
-	if req == nil {
-		return ca.discrepancy(e.Seq, i18n.T("the parent case has not asked for this opinion"))
+	if request == nil {
+		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
 	}
-	org := ca.state.Timeline.At(e.At)
+
 	// Only other registers tell whether a desk that asked from another district had merged with this one.
+	org := ca.state.Timeline.At(entry.At)
 	isOfOtherDistrict := func(asker string) bool { return strings.Contains(asker, ":") }
-	isMerged := org.ContinuedBy() != "" && slices.ContainsFunc(req.Askers, isOfOtherDistrict)
-	want := req.AskersIn(append(org.Continues(), o.District), o.District)
-	if !slices.Equal(o.Askers, want) && !isMerged {
-		return ca.discrepancy(e.Seq, askersDiffer(o.Askers, want))
+	mayHaveMerged := org.ContinuedBy() != "" && slices.ContainsFunc(request.Askers, isOfOtherDistrict)
+
+	want := request.AskersIn(append(org.Continues(), opening.District), opening.District)
+	if !slices.Equal(opening.Askers, want) && !mayHaveMerged {
+		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, want))
 	}
 	return nil
 }
@@ -57,22 +62,25 @@ func (ca *caseAudit) auditConsent(e *casefile.Entry) error {
 }
 
 // readRequest returns the request for a child from its parent's journal, or nil.
-func (ca *caseAudit) readRequest(o *casefile.Opening) (*casefile.ChildRequest, error) {
-	row, err := record.EncodeCase(&casefile.Case{ID: o.Parent.Case, District: o.Parent.District}, [32]byte{})
+func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildRequest, error) {
+	parent := child.Parent
+	row, err := record.EncodeCase(&casefile.Case{ID: parent.Case, District: parent.District}, [32]byte{})
 	if err != nil {
 		return nil, ca.discrepancy(1, journal.Unreadable(err))
 	}
+
 	for rec, err := range ca.Journal(&row) {
 		if err != nil {
-			return nil, ca.attribute(err, o.Parent.Case, rec.Seq)
+			return nil, ca.attribute(err, parent.Case, rec.Seq)
 		}
-		e, err := record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			return nil, ca.audit.discrepancy(o.Parent.Case, rec.Seq, journal.Unreadable(err))
+			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, journal.Unreadable(err))
 		}
-		for i := range e.ChildRequests {
-			if e.ChildRequests[i].ID == o.Case {
-				return &e.ChildRequests[i], nil
+
+		for i := range entry.ChildRequests {
+			if entry.ChildRequests[i].ID == child.Case {
+				return &entry.ChildRequests[i], nil
 			}
 		}
 	}

@@ -12,19 +12,32 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditPlans checks that the scheduled changes are those to which the register commits. An audit copy has none.
+// auditPlans checks that the plans, which are the scheduled changes of a district, are those to which the register
+// commits. An audit copy has none.
 func (a *audit) auditPlans() error {
 	if a.isAuditCopy {
 		return nil
 	}
+
 	damaged, err := a.damagedPlans()
-	if err != nil || len(damaged) == 0 {
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	if hasGrown, err := a.HasRegisterGrown(a.district.Name); err != nil || hasGrown {
+	if len(damaged) == 0 {
+		return nil
+	}
+
+	// In a live store, the plans may be newer than the register that was audited.
+	hasGrown, err := a.HasRegisterGrown(a.district.Name)
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or is not the one that the register has recorded", a.zone.FormatDate(register.PlanDate(damaged[0]))))
+	if hasGrown {
+		return nil
+	}
+
+	date := a.zone.FormatDate(register.PlanDate(damaged[0]))
+	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or is not the one that the register has recorded", date))
 }
 
 // damagedPlans returns the ids of the district's damaged plans, and of the altered plans that its register has
@@ -35,20 +48,26 @@ func (a *audit) damagedPlans() ([]string, error) {
 		return nil, err
 	}
 	damaged := a.state.DamagedPlans(kv.Values(items))
+
 	schedule := a.state.Schedule()
 	for _, key := range slices.Sorted(maps.Keys(schedule)) {
 		district, id, _ := strings.Cut(key, "/")
-		if district == a.district.Name || schedule[key].Digest == "" {
+		digest := schedule[key].Digest
+		isScheduled := digest != ""
+		if district == a.district.Name || !isScheduled {
 			continue
 		}
-		value, err := a.Item(kv.Plan, district, id)
+
+		plan, err := a.Item(kv.Plan, district, id)
 		if err != nil {
 			return nil, err
 		}
-		if value == nil || register.PlanDigest(value) == schedule[key].Digest {
+		if plan == nil || register.PlanDigest(plan) == digest {
 			continue
 		}
-		_, err = a.Secret(district) // once the district exists, its own register commits to its plans
+
+		// A district has a secret once it exists. From then on, its own register commits to its plans.
+		_, err = a.Secret(district)
 		switch {
 		case errors.Is(err, store.ErrNotFound):
 			damaged = append(damaged, id)

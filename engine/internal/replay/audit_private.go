@@ -13,49 +13,72 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditPrivate checks each private value against the commitment of the same name in the
-// journal. It collects the absent values, because their erasure may be recorded in a related case.
+// auditPrivate checks each private value against the commitment of the same name in the journal. A commitment is a
+// salted hash, which lets the value be stored outside the hash chain, and be erased.
+//
+// It collects the absent values, because their erasure may be recorded in a related case.
 func (ca *caseAudit) auditPrivate() error {
+	// The mark of an audit copy excuses any missing value, so a store that has values must not bear it.
 	values := ca.stored.Private
-	if ca.isAuditCopy && len(values) > 0 { // otherwise the mark of an audit copy would excuse any missing value
+	if ca.isAuditCopy && len(values) > 0 {
 		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy has no personal values, but this one has some"))
 	}
+
 	present := map[casefile.Commitment]bool{}
-	for _, p := range values {
-		if isForSearch(p) {
+	for _, value := range values {
+		if isForSearch(value) {
 			continue
 		}
-		commitment, ok := ca.commitments[p.Seq][p.Name]
-		erased := len(p.Salt) == 0 || len(p.Value) == 0
-		if !ok || !erased && (record.Commitment(p.Salt, p.Value) != commitment || len(p.Salt) != len(record.Salt(nil))) {
-			return ca.discrepancy(p.Seq, i18n.T("the private value %q does not match what the entry recorded", p.Name))
-		}
-		if erased {
+
+		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
+		isErased := len(value.Salt) == 0 || len(value.Value) == 0
+		if isRecorded && isErased {
 			continue
 		}
+		if !isRecorded || !matchesCommitment(commitment, value.Salt, value.Value) {
+			return ca.discrepancy(value.Seq, i18n.T("the private value %q does not match what the entry recorded", value.Name))
+		}
+
 		present[commitment] = true
-		if err := ca.auditAttachment(p, commitment); err != nil {
+		if err := ca.auditAttachment(value, commitment); err != nil {
 			return err
 		}
 	}
-	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
-		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
-			ofParent := name == record.ApplicantName && ca.c.Parent.Case != "" // stored with the parent
-			if commitment := ca.commitments[seq][name]; !present[commitment] && !ofParent {
-				ca.absent = append(ca.absent, absentValue{seq, name, commitment})
-			}
-		}
-	}
-	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, func(v absentValue) bool { return !ca.recordsErasure(v.commitment) }) {
-		return nil // the missing value is the discrepancy, not the search values that it has left behind
+	ca.collectAbsent(present)
+
+	// If a value is missing, that is the discrepancy, and not the search values that it has left behind.
+	isUnexplained := func(absent absentValue) bool { return !ca.recordsErasure(absent.commitment) }
+	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, isUnexplained) {
+		return nil
 	}
 	return ca.auditSearchValues(values)
 }
 
+// matchesCommitment reports whether a salt and a value are those from which a commitment was made.
+func matchesCommitment(commitment casefile.Commitment, salt, value []byte) bool {
+	// record.Commitment pads or truncates the salt, so one of another length could give the same hash.
+	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
+}
+
+// collectAbsent adds to ca.absent the values that the entries commit to, and that are not present.
+func (ca *caseAudit) collectAbsent(present map[casefile.Commitment]bool) {
+	isChild := ca.c.Parent.Case != ""
+	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
+		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
+			commitment := ca.commitments[seq][name]
+			isStoredWithParent := isChild && name == record.ApplicantName
+			if !present[commitment] && !isStoredWithParent {
+				ca.absent = append(ca.absent, absentValue{seq: seq, name: name, commitment: commitment})
+			}
+		}
+	}
+}
+
 // recordsErasure reports whether the case's own journal records the erasure of a value.
 func (ca *caseAudit) recordsErasure(value casefile.Commitment) bool {
-	return slices.ContainsFunc(ca.entries, func(e casefile.Entry) bool {
-		return e.Kind == casefile.Erased && slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == value })
+	namesValue := func(document casefile.Document) bool { return document.Commitment == value }
+	return slices.ContainsFunc(ca.entries, func(entry casefile.Entry) bool {
+		return entry.Kind == casefile.Erased && slices.ContainsFunc(entry.Documents, namesValue)
 	})
 }
 
@@ -70,48 +93,62 @@ type absentValue struct {
 // auditMissingValues those that no case so far has erased.
 func (ca *caseAudit) notePrivate() {
 	for i := range ca.entries {
-		if e := &ca.entries[i]; e.Kind == casefile.Erased {
-			for _, d := range e.Documents {
-				ca.erased[d.Commitment] = true
+		if entry := &ca.entries[i]; entry.Kind == casefile.Erased {
+			for _, document := range entry.Documents {
+				ca.erased[document.Commitment] = true
 			}
 		}
 	}
-	for _, v := range ca.absent {
+
+	for _, absent := range ca.absent {
+		isErased := ca.erased[absent.commitment]
 		switch {
-		case !ca.erased[v.commitment] && !ca.isAuditCopy:
-			ca.missing = append(ca.missing, missingValue{v.commitment, ca.discrepancy(v.seq,
-				i18n.T("the private value %q is missing, and no entry records its erasure", v.name)), ca.isHidden()})
+		case !isErased && !ca.isAuditCopy:
+			why := i18n.T("the private value %q is missing, and no entry records its erasure", absent.name)
+			ca.missing = append(ca.missing, missingValue{
+				commitment:  absent.commitment,
+				discrepancy: ca.discrepancy(absent.seq, why),
+				isHidden:    ca.isHidden(),
+			})
 		case ca.isHidden():
-		case ca.erased[v.commitment]:
+			// The verdict must not count it.
+		case isErased:
 			ca.verdict.Erased++
-		default:
+		default: // an audit copy leaves all values out
 			ca.verdict.Withheld++
 		}
 	}
 }
 
-// auditAttachment compares the files of a document, if available, with the digests that were handed
-// in. A document that a child got from its parent is checked again.
-func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitment) error {
-	listed, isAttachment := ca.attachments[to]
-	if !isAttachment {
+// auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
+// if the value is not a document's list of files. A document that a child got from its parent is checked again.
+func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefile.Commitment) error {
+	inEntry, isDocument := ca.attachments[commitment]
+	if !isDocument {
 		return nil
 	}
-	files, public, isList := record.DecodeFiles(p.Value)
-	matches, isMissing := isList && public == listed, false
+
+	files, public, isList := record.DecodeFiles(value.Value)
+	matches := isList && public == inEntry
+	lacksFile := false
 	for _, file := range files {
 		digest, err := ca.AttachmentDigest(file.Commitment())
 		if err != nil {
 			return err
 		}
-		isMissing = isMissing || digest == nil
-		matches = matches && (digest == nil || bytes.Equal(digest, file.Digest))
+		switch {
+		case digest == nil: // erased, lost, or not given to the auditor; noteMissing tells which
+			lacksFile = true
+		case !bytes.Equal(digest, file.Digest):
+			matches = false
+		}
 	}
+
 	switch {
 	case !matches:
-		return ca.discrepancy(p.Seq, i18n.T("the file of the document %q is not the one that was submitted", p.Name))
-	case isMissing:
-		ca.goneFiles = append(ca.goneFiles, absentValue{p.Seq, p.Name, to})
+		return ca.discrepancy(value.Seq, i18n.T("the file of the document %q is not the one that was submitted", value.Name))
+	case lacksFile:
+		ca.goneFiles = append(ca.goneFiles, absentValue{seq: value.Seq, name: value.Name, commitment: commitment})
 	case len(files) > 0:
 		ca.intactFiles++
 	}
@@ -123,49 +160,65 @@ func isForSearch(p store.PrivateValue) bool {
 	return p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix)
 }
 
-// auditSearchValues derives the handle and the search values from the entries and the other private values, and
-// compares them with the stored ones. A missing one would hide the case from a search, and from the check for a
-// repeated application.
+// auditSearchValues compares the stored values by which a search finds the case with those that it should have. A
+// missing one would hide the case from a search, and from the check for a repeated application.
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
-	var want []store.PrivateValue
-	if !ca.isAuditCopy {
-		want = ca.fieldValues
-	}
-	m := ca.m
-	rest := slices.DeleteFunc(slices.Clone(values), isForSearch) // sorted by seq, and each has its entry
-	for i := range ca.entries {
-		e := &ca.entries[i]
-		if e.Pins() != "" {
-			m = ca.machines[e.Pins()]
-		}
-		n := 0
-		for n < len(rest) && rest[n].Seq == e.Seq {
-			n++
-		}
-		want = append(want, record.SearchValuesOf(m, e, rest[:n])...)
-		rest = rest[n:]
-	}
-	for _, p := range values {
-		if p.Name == record.ApplicantName && len(p.Value) > 0 && ca.c.Parent.Case == "" {
-			want = append(want, store.PrivateValue{Seq: p.Seq, Name: store.HandleName, Value: record.Handle(ca.secret, m.Name, string(p.Value))})
-		}
-	}
-	for _, p := range values {
-		if !isForSearch(p) || len(p.Value) == 0 {
+	unmatched := ca.deriveSearchValues(values)
+	for _, stored := range values {
+		isErased := len(stored.Value) == 0
+		if !isForSearch(stored) || isErased {
 			continue
 		}
-		i := slices.IndexFunc(want, func(w store.PrivateValue) bool {
-			return w.Seq == p.Seq && w.Name == p.Name && bytes.Equal(w.Value, p.Value)
+
+		i := slices.IndexFunc(unmatched, func(want store.PrivateValue) bool {
+			return want.Seq == stored.Seq && want.Name == stored.Name && bytes.Equal(want.Value, stored.Value)
 		})
-		if i < 0 || len(p.Salt) > 0 {
-			return ca.wrongSearchValue(p)
+		if i < 0 || len(stored.Salt) > 0 { // a search value has no salt
+			return ca.wrongSearchValue(stored)
 		}
-		want = slices.Delete(want, i, i+1)
+		unmatched = slices.Delete(unmatched, i, i+1)
 	}
-	if len(want) > 0 {
-		return ca.discrepancy(want[0].Seq, i18n.T("the search key %q is missing, so the case cannot be found by it", want[0].Name))
+
+	if len(unmatched) > 0 {
+		first := unmatched[0]
+		return ca.discrepancy(first.Seq, i18n.T("the search key %q is missing, so the case cannot be found by it", first.Name))
 	}
 	return nil
+}
+
+// deriveSearchValues returns the search values that follow from the entries and from the other private values. They
+// include the handle, a keyed hash of the applicant.
+func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.PrivateValue {
+	var derived []store.PrivateValue
+	if !ca.isAuditCopy {
+		derived = ca.fieldValues
+	}
+
+	// The values are sorted by seq, and auditPrivate has found the entry of each.
+	rest := slices.DeleteFunc(slices.Clone(values), isForSearch)
+	machine := ca.m
+	for i := range ca.entries {
+		entry := &ca.entries[i]
+		if entry.Pins() != "" {
+			machine = ca.machines[entry.Pins()]
+		}
+
+		n := 0
+		for n < len(rest) && rest[n].Seq == entry.Seq {
+			n++
+		}
+		derived = append(derived, record.SearchValuesOf(machine, entry, rest[:n])...)
+		rest = rest[n:]
+	}
+
+	isChild := ca.c.Parent.Case != ""
+	for _, value := range values {
+		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {
+			handle := record.Handle(ca.secret, machine.Name, string(value.Value))
+			derived = append(derived, store.PrivateValue{Seq: value.Seq, Name: store.HandleName, Value: handle})
+		}
+	}
+	return derived
 }
 
 // wrongSearchValue reports a value that would make a search find the wrong case.
@@ -176,16 +229,21 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 // noteMissing counts the files of the case, and the case if it has lost a file or its texts.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Attachments += ca.intactFiles
+
 	var lost int64
-	for _, v := range ca.goneFiles {
-		if ca.HasAttachments() && !ca.erased[v.commitment] {
-			lost++
+	for _, gone := range ca.goneFiles {
+		ca.verdict.MissingAttachments++
+		if ca.verdict.FirstMissingAttachment == nil {
+			ca.verdict.FirstMissingAttachment = ca.discrepancy(gone.seq, i18n.Verbatim(gone.name))
 		}
-		if ca.verdict.MissingAttachments++; ca.verdict.FirstMissingAttachment == nil {
-			ca.verdict.FirstMissingAttachment = ca.discrepancy(v.seq, i18n.Verbatim(v.name))
+
+		// An auditor who was not given the attachments cannot tell that one is lost.
+		if ca.HasAttachments() && !ca.erased[gone.commitment] {
+			lost++
 		}
 	}
 	ca.withoutFiles.add(ca, lost, maxCases)
+
 	if ca.lacksTexts {
 		ca.reworded.add(ca, 1, maxCases)
 	}
@@ -194,11 +252,16 @@ func (ca *caseAudit) noteMissing() {
 // reportMissing reports the files and texts that are gone. They remove evidence, but a move or a restore can
 // lose them too.
 func (a *audit) reportMissing() {
-	if t := &a.withoutFiles; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckAttachments, Count: t.count, Cases: t.cases, Message: i18n.T("documents whose file is gone, although no entry records an erasure: %d%s", t.count, t.list(maxCases))})
+	if documents := &a.withoutFiles; documents.count > 0 {
+		message := i18n.T("documents whose file is gone, although no entry records an erasure: %d%s",
+			documents.count, documents.list(maxCases))
+		a.reportTally(view.CheckAttachments, documents, message)
 	}
-	if t := &a.reworded; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckTexts, Count: t.count, Cases: t.cases, Message: i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s", t.count, t.list(maxCases))})
+
+	if cases := &a.reworded; cases.count > 0 {
+		message := i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s",
+			cases.count, cases.list(maxCases))
+		a.reportTally(view.CheckTexts, cases, message)
 	}
 }
 

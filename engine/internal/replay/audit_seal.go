@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// heldSeal is a seal that is held against a district.
+// heldSeal is a seal that a witness holds, with what the audit has found out about it.
 type heldSeal struct {
 	seal.Kept
 	// lostLog and lostRegister are the position of the record of a restore that has lost the end of
@@ -23,65 +23,84 @@ type heldSeal struct {
 	lostLog, lostRegister int64
 	// survived is how many entries of the seal's log are said to have survived all restores since.
 	survived int64
-	// logHolds is set once the log has been read, if it begins with what the seal covers.
-	logHolds bool
+	// logMatches is set once the log has been read, if it begins with what the seal covers.
+	logMatches bool
 }
 
-// readSeals reads the district's seals, and finds those that a recorded restore explains. A restore
-// explains a seal only if it came after it, and only beyond the positions that it says survived.
+// readSeals reads the district's seals from the witness's archive, if there is one.
 func (a *audit) readSeals() error {
 	if a.archive == nil {
 		return nil
 	}
-	kept, err := a.archive.Seals(a.district.Name)
-	epochs := a.state.Epochs()
-	for _, k := range kept {
-		s := heldSeal{Kept: k, survived: k.Log.N}
-		known := slices.IndexFunc(epochs, func(e register.Epoch) bool { return e.ID == k.Epoch })
-		for _, e := range slices.Backward(epochs[known+1:]) {
-			if !e.Cause.IsLoss() || !a.state.Virtual && k.Received.Sub(e.At) > ClockTolerance {
-				continue
-			}
-			if k.Log.N > e.Position {
-				s.lostLog = e.Record
-				s.survived = min(s.survived, e.Position)
-			}
-			if k.Register.N >= e.Record {
-				s.lostRegister = e.Record
-			}
-		}
-		a.seals = append(a.seals, s)
+
+	all, err := a.archive.Seals(a.district.Name)
+	if err != nil {
+		return err
 	}
-	return err
+	for _, kept := range all {
+		a.seals = append(a.seals, a.newHeldSeal(kept))
+	}
+	return nil
 }
 
-// rootTaker compares seals with the root of a log as the log is read.
-type rootTaker struct {
+// newHeldSeal finds the recorded restores that have lost a part of what a seal covers. A restore explains a seal
+// only if it came after it, and only beyond the positions that it says survived.
+func (a *audit) newHeldSeal(kept seal.Kept) heldSeal {
+	held := heldSeal{Kept: kept, survived: kept.Log.N}
+
+	// If the register lacks the seal's epoch, any of its epochs may be later than the seal.
+	epochs := a.state.Epochs()
+	own := slices.IndexFunc(epochs, func(epoch register.Epoch) bool { return epoch.ID == kept.Epoch })
+
+	// Going backward leaves the earliest restore that lost something in lostLog and lostRegister.
+	for _, epoch := range slices.Backward(epochs[own+1:]) {
+		isBeforeSeal := !a.state.Virtual && kept.Received.Sub(epoch.At) > ClockTolerance
+		if !epoch.Cause.IsLoss() || isBeforeSeal {
+			continue
+		}
+
+		if kept.Log.N > epoch.Position {
+			held.lostLog = epoch.Record
+			held.survived = min(held.survived, epoch.Position)
+		}
+		if kept.Register.N >= epoch.Record {
+			held.lostRegister = epoch.Record
+		}
+	}
+	return held
+}
+
+// rootChecker compares seals with the root of a log as the log is read.
+type rootChecker struct {
 	tree    merkle.Stream
 	pending []*heldSeal // by size
 }
 
-func newRootTaker(seals []heldSeal) *rootTaker {
-	r := new(rootTaker)
+func newRootChecker(seals []heldSeal) *rootChecker {
+	r := new(rootChecker)
 	for i := range seals {
 		r.pending = append(r.pending, &seals[i])
 	}
 	slices.SortFunc(r.pending, func(a, b *heldSeal) int { return cmp.Compare(a.Log.N, b.Log.N) })
-	r.compare()
+
+	r.compare() // a seal may be of the empty log
 	return r
 }
 
 // add adds the next entry of the log.
-func (r *rootTaker) add(l *record.Leaf) {
+func (r *rootChecker) add(leaf *record.Leaf) {
 	if len(r.pending) > 0 {
-		r.tree.Append(l.TreeHash())
+		r.tree.Append(leaf.TreeHash())
 		r.compare()
 	}
 }
 
-func (r *rootTaker) compare() {
-	for ; len(r.pending) > 0 && r.pending[0].Log.N == r.tree.Size(); r.pending = r.pending[1:] {
-		r.pending[0].logHolds = r.pending[0].Log.Hash == r.tree.Root()
+// compare sets logMatches in the seals that cover exactly the entries added so far.
+func (r *rootChecker) compare() {
+	for len(r.pending) > 0 && r.pending[0].Log.N == r.tree.Size() {
+		reached := r.pending[0]
+		reached.logMatches = reached.Log.Hash == r.tree.Root()
+		r.pending = r.pending[1:]
 	}
 }
 
@@ -92,31 +111,53 @@ type sealedTree struct {
 	size  int64
 	// read returns how much of the tree a seal covers, whether that is unchanged, and whether a
 	// restore explains its loss.
-	read func(*heldSeal) (size int64, holds, isLost bool)
+	read func(*heldSeal) (size int64, matches, isLost bool)
 }
 
 // auditSeals checks the district against its seals, and adds them to the verdict.
 func (a *audit) auditSeals() error {
-	var tree merkle.Tree
-	epochs := []string{""} // the latest epoch, by the size of the register
-	for _, r := range a.records {
-		tree.Append(merkle.RecordLeaf(r.Hash))
-		if epochs = append(epochs, epochs[len(epochs)-1]); r.Kind == register.EpochKind {
-			epochs[r.Position] = r.Key
-		}
-	}
-	log := sealedTree{view.CheckSealLog, i18n.T("the log"), a.district.Log, func(s *heldSeal) (int64, bool, bool) {
-		return s.Log.N, s.logHolds, s.lostLog > 0
-	}}
-	reg := sealedTree{view.CheckSealRegister, i18n.T("the register"), tree.Size(), func(s *heldSeal) (int64, bool, bool) {
-		n := s.Register.N
-		return n, n <= tree.Size() && tree.Root(n) == s.Register.Hash && epochs[n] == s.Epoch, s.lostRegister > 0
-	}}
-	if err := cmp.Or(a.auditKeys(), a.auditTree(&log), a.auditTree(&reg)); err != nil {
+	if err := a.auditKeys(); err != nil {
 		return err
 	}
+	if err := a.auditTree(a.sealedLog()); err != nil {
+		return err
+	}
+	if err := a.auditTree(a.sealedRegister()); err != nil {
+		return err
+	}
+
 	a.addCover()
 	return nil
+}
+
+// sealedLog returns the district's log as seals cover it. auditLog has compared the roots already.
+func (a *audit) sealedLog() *sealedTree {
+	read := func(held *heldSeal) (size int64, matches, isLost bool) {
+		return held.Log.N, held.logMatches, held.lostLog > 0
+	}
+	return &sealedTree{check: view.CheckSealLog, name: i18n.T("the log"), size: a.district.Log, read: read}
+}
+
+// sealedRegister returns the district's register as seals cover it. A seal must also name the epoch that was the latest
+// at its size.
+func (a *audit) sealedRegister() *sealedTree {
+	var tree merkle.Tree
+	epoch := ""
+	epochAtSize := []string{epoch}
+	for _, rec := range a.records {
+		tree.Append(merkle.RecordLeaf(rec.Hash))
+		if rec.Kind == register.EpochKind {
+			epoch = rec.Key
+		}
+		epochAtSize = append(epochAtSize, epoch)
+	}
+
+	read := func(held *heldSeal) (size int64, matches, isLost bool) {
+		size = held.Register.N
+		matches = size <= tree.Size() && tree.Root(size) == held.Register.Hash && epochAtSize[size] == held.Epoch
+		return size, matches, held.lostRegister > 0
+	}
+	return &sealedTree{check: view.CheckSealRegister, name: i18n.T("the register"), size: tree.Size(), read: read}
 }
 
 // auditKeys checks that all seals of the district are signed with the key of the first.
@@ -137,58 +178,71 @@ func (a *audit) hasOtherKey() bool {
 	if a.isAuditCopy || len(a.seals) == 0 {
 		return false
 	}
+
 	again, err := a.seals[0].Sign(a.secret)
-	return err == nil && again.Key != a.seals[0].Key
+	if err != nil {
+		return false
+	}
+	return again.Key != a.seals[0].Key
 }
 
 // auditTree reports the first seal that a tree contradicts: which entries it is about, and between
 // which two seals they changed.
-func (a *audit) auditTree(t *sealedTree) error {
-	var first, last, next *heldSeal // the first and the last that disagree, and the one after that
-	intact := int64(0)
+func (a *audit) auditTree(tree *sealedTree) error {
+	// The change happened after the last seal that disagrees, and before the next one, which agrees again.
+	var firstBad, lastBad, nextGood *heldSeal
+	var intact int64 // how much the last seal before firstBad covers
 	for i := range a.seals {
-		s := &a.seals[i]
-		switch size, holds, isLost := t.read(s); {
+		held := &a.seals[i]
+		size, matches, isLost := tree.read(held)
+		switch {
 		case isLost:
-		case !holds:
-			first = cmp.Or(first, s)
-			last = s
-			next = nil
-		case first == nil:
+			// noteLosses reports it.
+		case !matches:
+			firstBad = cmp.Or(firstBad, held)
+			lastBad = held
+			nextGood = nil
+		case firstBad == nil:
 			intact = size
-		case next == nil:
-			next = s
+		case nextGood == nil:
+			nextGood = held
 		}
 	}
-	if first == nil {
+	if firstBad == nil {
 		return nil
 	}
-	size, _, _ := t.read(first)
-	what := i18n.T("%v was changed somewhere from position %d to %d", t.name, min(intact+1, size), size)
-	if size > t.size {
-		what = i18n.T("%v had %d entries, and now has %d", t.name, size, t.size)
+
+	sealed, _, _ := tree.read(firstBad)
+	hasShrunk := sealed > tree.size
+	what := i18n.T("%v was changed somewhere from position %d to %d", tree.name, min(intact+1, sealed), sealed)
+	if hasShrunk {
+		what = i18n.T("%v had %d entries, and now has %d", tree.name, sealed, tree.size)
 	}
-	d := a.sealDiscrepancy(a.discrepancy("", 0, what), first, last, next)
+	d := a.sealDiscrepancy(a.discrepancy("", 0, what), firstBad, lastBad, nextGood)
+
+	// The auditor may simply have used the wrong seals, so the message names those possibilities.
 	if a.hasOtherKey() {
 		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
-		d.English = d.Message.EN
 	}
-	if size > t.size && a.isCopy && (a.isVirtual || a.now.Before(first.Received)) {
+	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.now.Before(firstBad.Received))
+	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
-		d.English = d.Message.EN
 	}
-	return failed(t.check, d)
+	d.English = d.Message.EN
+	return failed(tree.check, d)
 }
 
 // sealDiscrepancy adds to d the seal that disagrees, and the two between which the change happened.
 // before is nil if no later seal shows the change.
 func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *heldSeal) *view.Discrepancy {
-	d.Seal, d.After = &disagrees.Received, &after.Received
+	d.Seal = &disagrees.Received
+	d.After = &after.Received
 	when := i18n.T("after %s", a.minute(after.Received))
 	if before != nil {
 		d.Before = &before.Received
 		when = i18n.T("between %s and %s", a.minute(after.Received), a.minute(before.Received))
 	}
+
 	d.Message = i18n.T("%v, by the seal received at %s; this happened %v", d.Message, a.minute(disagrees.Received), when)
 	d.English = d.Message.EN
 	return d
@@ -197,78 +251,90 @@ func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *h
 // minute formats an instant for a message.
 func (a *audit) minute(t time.Time) string { return view.FormatTime(t, a.zone) }
 
-// addCover adds the district's seals, none of which disagrees, to the verdict.
+// addCover adds to a.cover how much of the district's history its seals prove. None of them disagrees with the store.
 func (a *audit) addCover() {
-	var last *heldSeal
-	sealed := int64(0)
+	var previous *heldSeal
+	var sealedEntries int64
 	for i := range a.seals {
-		s := &a.seals[i]
-		switch {
-		case s.lostLog > 0 || s.lostRegister > 0:
+		held := &a.seals[i]
+		if held.lostLog > 0 || held.lostRegister > 0 {
 			continue
-		case last == nil:
-			a.cover.Since = calendar.Later(a.cover.Since, s.Received)
+		}
+
+		if previous == nil {
+			// The store as a whole is proved only since the last district got its first seal.
+			a.cover.Since = calendar.Later(a.cover.Since, held.Received)
 			a.cover.Zone = a.zone
-		default:
-			a.cover.LongestGap = max(a.cover.LongestGap, int64(s.Received.Sub(last.Received)/time.Second))
+		} else {
+			gap := held.Received.Sub(previous.Received)
+			a.cover.LongestGap = max(a.cover.LongestGap, int64(gap/time.Second))
 		}
 		a.cover.Count++
-		last, sealed = s, max(sealed, s.Log.N)
+		sealedEntries = max(sealedEntries, held.Log.N)
+		previous = held
 	}
-	if last == nil {
+
+	if previous == nil {
 		a.cover.Unsealed = append(a.cover.Unsealed, a.district.Name)
 		return
 	}
-	a.cover.Newer += a.district.Log - sealed
+	a.cover.Newer += a.district.Log - sealedEntries
 	a.cover.Undated = a.cover.Undated || a.state.Virtual
 }
 
 // sealedAndLost returns how many sealed entries a restore has lost.
-func (a *audit) sealedAndLost(e register.Epoch) (n int64) {
-	for _, s := range a.seals {
-		if s.lostLog == e.Record {
-			n = max(n, s.Log.N-e.Position)
+func (a *audit) sealedAndLost(restore register.Epoch) int64 {
+	var lost int64
+	for _, held := range a.seals {
+		if held.lostLog == restore.Record {
+			lost = max(lost, held.Log.N-restore.Position)
 		}
 	}
-	return n
+	return lost
 }
 
 // unchecked returns how many of the entries that survived a restore were sealed only by seals that it
 // has broken. The operator chooses what survives, so these may be others than were sealed.
-func (a *audit) unchecked(e register.Epoch) int64 {
-	if a.sealedAndLost(e) == 0 {
+func (a *audit) unchecked(restore register.Epoch) int64 {
+	if a.sealedAndLost(restore) == 0 {
 		return 0
 	}
-	checked := int64(0)
-	for _, s := range a.seals {
-		if s.lostLog == e.Record {
+
+	var checked int64
+	for _, held := range a.seals {
+		if held.lostLog == restore.Record {
 			break // later seals may be of the new history
 		}
-		if s.logHolds {
-			checked = max(checked, s.Log.N)
+		if held.logMatches {
+			checked = max(checked, held.Log.N)
 		}
 	}
-	return max(0, e.Position-checked)
+	return max(0, restore.Position-checked)
 }
 
-// auditSealedDistricts checks that every district that has a seal is in the store. An audit copy may
-// be of one lineage only.
+// auditSealedDistricts checks that every district that has a seal is in the store. An audit copy may be of only one
+// district and its predecessors, so there a missing district is just a finding.
 func (a *audit) auditSealedDistricts(audited []store.District) error {
 	if a.archive == nil {
 		return nil
 	}
-	sealed, err := a.archive.Districts()
+
+	// The districts that the archive does list are checked even if it fails to list them all.
+	sealed, listErr := a.archive.Districts()
 	why := i18n.T("it has seals, but is not in this database")
 	for _, name := range sealed {
-		switch a.district.Name = name; {
-		case slices.ContainsFunc(audited, func(d store.District) bool { return d.Name == name }):
-		case a.isAuditCopy:
-			a.cover.Absent = append(a.cover.Absent, name)
-			a.report(view.AuditFinding{Check: view.CheckSealOrigin, Message: why})
-		default:
+		if slices.ContainsFunc(audited, func(district store.District) bool { return district.Name == name }) {
+			continue
+		}
+
+		a.district.Name = name // for the discrepancy or the finding
+		if !a.isAuditCopy {
 			return failed(view.CheckSealOrigin, a.discrepancy("", 0, why))
 		}
+		a.cover.Absent = append(a.cover.Absent, name)
+		a.report(view.AuditFinding{Check: view.CheckSealOrigin, Message: why})
 	}
+
 	a.district.Name = ""
-	return err
+	return listErr
 }

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"errors"
 	"reflect"
 	"slices"
 	"strings"
@@ -18,8 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Summarised is what a district's cursors claim about its summaries and cases. Queries rely on these claims, so the audit
-// checks them.
+// Summarised is what a district's cursors claim about its summaries and cases. Queries rely on these claims, so
+// the audit checks them.
 type Summarised struct {
 	// Log is the position up to which every entry has been summarised.
 	Log int64
@@ -41,66 +42,97 @@ func (a *audit) readSummaryCursors() (err error) {
 	return a.attribute(err, "", 0)
 }
 
-// rebuildSummary computes the summary that the case has now.
-func (ca *caseAudit) rebuildSummary() (err error) {
+// rebuildSummary computes the summary that the case has now. A summary is the row from which lists and reports are
+// answered without reading the journal.
+func (ca *caseAudit) rebuildSummary() error {
 	if ca.c.Voided {
-		if ca.replacement, err = ca.ReplacementOf(ca.state, ca.c); err != nil {
+		replacement, err := ca.ReplacementOf(ca.state, ca.c)
+		if err != nil {
 			return ca.attribute(err, ca.id, ca.c.Seq)
 		}
+		ca.replacement = replacement
 	}
-	ca.summary, err = ca.summaryAt(ca.c.Seq, ca.now, ca.replacement)
-	return err
+
+	summary, err := ca.summaryAt(ca.c.Seq, ca.now, ca.replacement)
+	if err != nil {
+		return err
+	}
+	ca.summary = summary
+	return nil
 }
 
-// summaryAt returns the summary that a node would write at an instant for the first seq entries.
-func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Replacement) (row store.Summary, err error) {
-	c := ca.c
-	m := ca.m
+// summaryAt returns the summary that a node would write at an instant for the first seq entries. For all entries and
+// the present instant, it also sets ca.history.
+func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Replacement) (store.Summary, error) {
+	fail := func(err error) (store.Summary, error) {
+		return store.Summary{}, ca.discrepancy(seq, journal.Unreadable(err))
+	}
+
+	folded := ca.c
+	machine := ca.m
 	former := ca.former
-	if seq < c.Seq {
-		c = &casefile.Case{ID: c.ID, District: c.District}
+	if seq < ca.c.Seq {
+		folded = &casefile.Case{ID: ca.c.ID, District: ca.c.District}
 		for i := range seq {
-			err = cmp.Or(err, casefile.Apply(c, &ca.entries[i]))
+			if err := casefile.Apply(folded, &ca.entries[i]); err != nil {
+				return fail(err)
+			}
 		}
-		m, former = ca.machines[c.RulesHash], former[:len(c.Former)]
+		machine = ca.machines[folded.RulesHash]
+		former = former[:len(folded.Former)]
 	}
-	h, historyErr := history.Of(ca.state, m, ca.entries[:seq], calendar.Later(at, c.At), former...)
-	if err = cmp.Or(err, historyErr); err == nil {
-		if seq == ca.c.Seq && at.Equal(ca.now) {
-			ca.history = h
-		}
-		if !c.Voided {
-			replacement = finding.NotReplaced
-		}
-		row, err = record.FullSummary(ca.state, m, c, h, finding.Find(ca.state, h, false), replacement)
-	}
+
+	past, err := history.Of(ca.state, machine, ca.entries[:seq], calendar.Later(at, folded.At), former...)
 	if err != nil {
-		return row, ca.discrepancy(seq, journal.Unreadable(err))
+		return fail(err)
 	}
-	return row, nil
+	if seq == ca.c.Seq && at.Equal(ca.now) {
+		ca.history = past
+	}
+
+	if !folded.Voided {
+		replacement = finding.NotReplaced
+	}
+	findings := finding.Find(ca.state, past, false)
+	summary, err := record.FullSummary(ca.state, machine, folded, past, findings, replacement)
+	if err != nil {
+		return fail(err)
+	}
+	return summary, nil
 }
 
 // auditSummary compares the case's stored summary with the rebuilt one.
 func (ca *caseAudit) auditSummary() error {
-	got := ca.stored.Summary
-	isObsolete := got.Edition < record.LowestSummaryEdition
-	ca.isListed = got.Case == ca.row.Case && got.Opened.Equal(ca.c.Opened)
-	passed := ca.c.Seq // the entries that the cursor has passed, which the summary must reflect
+	// Summaries are written in the background. They must reflect only the entries that their cursor has passed.
+	passed := ca.c.Seq
 	for passed > 0 && ca.stored.Journal[passed-1].Position > ca.summarised.Log {
 		passed--
 	}
-	switch {
-	case got.Case != ca.row.Case && passed == 0:
+
+	got := ca.stored.Summary
+	hasSummary := got.Case == ca.row.Case
+	ca.isListed = hasSummary && got.Opened.Equal(ca.c.Opened)
+	if !hasSummary && passed == 0 {
 		return nil
-	case !ca.isListed:
+	}
+	if !ca.isListed {
 		return ca.wrongSummary(i18n.T("the case is missing, or has another date of receipt"))
-	case isObsolete && ca.summarised.Register == 0:
-		return nil
-	case isObsolete:
+	}
+
+	// The summaries of an older release may remain until the cursors say that all were computed again.
+	if got.Edition < record.LowestSummaryEdition {
+		if ca.summarised.Register == 0 {
+			return nil
+		}
 		return ca.wrongSummary(i18n.T("the case is marked as computed by an older release, although all cases have been computed again"))
-	case got.Seq < max(1, passed), got.Seq > ca.c.Seq: // the journal was read after the summary
+	}
+
+	// The journal was read after the summary, so the summary cannot be ahead of it.
+	if got.Seq < max(1, passed) || got.Seq > ca.c.Seq {
 		return ca.wrongSummary(journal.Differs("seq", got.Seq, ca.c.Seq))
-	case difference(got, ca.summary).IsZero():
+	}
+
+	if difference(got, ca.summary).IsZero() {
 		return nil
 	}
 	return ca.auditEarlierSummary(got)
@@ -109,66 +141,113 @@ func (ca *caseAudit) auditSummary() error {
 // auditEarlierSummary checks a summary that is not the present one. It must have been right when it was last
 // renewed, and be marked for renewal since: by the cursor of the log, by its RefreshAt, or by a record of the register.
 func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
-	until, isVirtual, err := ca.Clock()                   // a node may have renewed it since the audit began
-	if err != nil || isVirtual && until.Before(ca.c.At) { // auditClock reports a clock that was set back
+	// The clock is read again, because a node may have renewed the summary since the audit began.
+	now, isVirtual, err := ca.Clock()
+	if err != nil {
 		return err
 	}
+	if isVirtual && now.Before(ca.c.At) {
+		return nil // auditClock reports a clock that was set back
+	}
+
+	// No node renews a summary of a later edition than its own, so the RefreshAt of such a summary excuses nothing.
 	if got.Edition > record.SummaryEdition(ca.state) {
-		got.RefreshAt = time.Time{} // no node renews such a summary
+		got.RefreshAt = time.Time{}
 	}
-	isRenewedSoon := !got.RefreshAt.IsZero() && got.RefreshAt.Sub(until) <= maxSummaryLag
-	if !got.RefreshAt.IsZero() && !got.RefreshAt.After(until) {
-		until = got.RefreshAt.Add(-calendar.Tick)
+	hasRefresh := !got.RefreshAt.IsZero()
+	validUntil := now
+	if hasRefresh && !got.RefreshAt.After(now) {
+		validUntil = got.RefreshAt.Add(-calendar.Tick)
 	}
-	instants := []time.Time{until}
-	for _, r := range ca.records {
-		isPending := r.Position > ca.summarised.Register || got.Seq < ca.c.Seq
-		if isPending && r.At.Before(until) && !r.At.Before(ca.entries[got.Seq-1].At) {
-			instants = append(instants, r.At)
-		}
-	}
+
+	// The case that replaces a voided one may have been opened, dropped or reopened since the summary was written.
 	replacements := []finding.Replacement{ca.replacement}
-	if ca.replacement != finding.NotReplaced && isRenewedSoon { // the other case may have been opened, dropped or reopened since
+	isRenewedSoon := hasRefresh && got.RefreshAt.Sub(now) <= maxSummaryLag
+	if ca.replacement != finding.NotReplaced && isRenewedSoon {
 		replacements = append(replacements, finding.NotReplaced, finding.ReplacementDropped, finding.ReplacementCounts)
 	}
-	var why i18n.Text
-	for _, at := range slices.CompactFunc(instants, time.Time.Equal) {
+
+	var firstDifference i18n.Text
+	for _, at := range ca.summaryInstants(got.Seq, validUntil) {
 		for _, replacement := range replacements {
 			want, err := ca.summaryAt(got.Seq, at, replacement)
-			if err != nil || difference(got, want).IsZero() {
+			if err != nil {
 				return err
 			}
-			why = cmp.Or(why, difference(got, want))
+			differs := difference(got, want)
+			if differs.IsZero() {
+				return nil
+			}
+			firstDifference = cmp.Or(firstDifference, differs)
 		}
 	}
-	if hasGrown, err := ca.HasRegisterGrown(ca.row.District); err != nil || hasGrown {
+
+	// In a live store, the summary may reflect a newer register than the one that was audited.
+	hasGrown, err := ca.HasRegisterGrown(ca.row.District)
+	if err != nil {
 		return err
 	}
-	return ca.wrongSummary(why)
+	if hasGrown {
+		return nil
+	}
+	return ca.wrongSummary(firstDifference)
 }
 
-// difference describes the first field in which a stored summary differs from a rebuilt one, or returns the zero
-// text. Edition and RefreshAt only say when to rebuild a summary.
+// summaryInstants returns the instants as of which a summary of the first seq entries may be right: validUntil, and the
+// last instant without each register record that the summary need not reflect yet.
+func (ca *caseAudit) summaryInstants(seq int64, validUntil time.Time) []time.Time {
+	instants := []time.Time{validUntil}
+	lastEntry := &ca.entries[seq-1]
+	lacksEntries := seq < ca.c.Seq
+
+	for _, rec := range ca.records {
+		isPending := rec.Position > ca.summarised.Register || lacksEntries
+		if isPending && rec.At.Before(validUntil) && !rec.At.Before(lastEntry.At) {
+			instants = append(instants, rec.At)
+		}
+	}
+	return slices.CompactFunc(instants, time.Time.Equal)
+}
+
+// difference describes the first field in which a stored summary differs from a rebuilt one, or returns the zero text.
 func difference(got, want store.Summary) i18n.Text {
-	want.Edition, want.RefreshAt = got.Edition, got.RefreshAt
+	// These two only say when to rebuild a summary.
+	want.Edition = got.Edition
+	want.RefreshAt = got.RefreshAt
+
 	stored := reflect.ValueOf(&got).Elem()
 	rebuilt := reflect.ValueOf(&want).Elem()
 	for i := range stored.NumField() {
-		g, w := stored.Field(i), rebuilt.Field(i)
-		if at, isTime := g.Addr().Interface().(*time.Time); isTime && at.Equal(*w.Addr().Interface().(*time.Time)) || g.Equal(w) {
+		if isSameField(stored.Field(i), rebuilt.Field(i)) {
 			continue
 		}
+
 		name := stored.Type().Field(i).Name
-		return journal.Differs(cmp.Or(summaryColumns[name], strings.ToLower(name)), g.Interface(), w.Interface())
+		column := cmp.Or(summaryColumns[name], strings.ToLower(name))
+		return journal.Differs(column, stored.Field(i).Interface(), rebuilt.Field(i).Interface())
 	}
 	return i18n.Text{}
 }
 
-// summaryColumns has, for messages, the columns of those fields of a summary that have another name.
-var summaryColumns = map[string]string{
-	"Changed": "last_at", "Due": "due_at", "Late": "late_at", "Settled": "settled_at", "SettledLate": "late", "AwaitsAnswerFrom": "asked",
+// isSameField compares two addressable values of one type. Times are equal if they are the same instant, in any zone.
+func isSameField(a, b reflect.Value) bool {
+	if at, isTime := a.Addr().Interface().(*time.Time); isTime {
+		return at.Equal(*b.Addr().Interface().(*time.Time))
+	}
+	return a.Equal(b)
 }
 
+// summaryColumns has, for messages, the columns of those fields of a summary that have another name.
+var summaryColumns = map[string]string{
+	"Changed":          "last_at",
+	"Due":              "due_at",
+	"Late":             "late_at",
+	"Settled":          "settled_at",
+	"SettledLate":      "late",
+	"AwaitsAnswerFrom": "asked",
+}
+
+// wrongSummary is the failure for a stored summary that the case's journal does not give.
 func (ca *caseAudit) wrongSummary(why i18n.Text) error {
 	return failed(view.CheckSummary, ca.discrepancy(ca.c.Seq, inLists(why)))
 }
@@ -179,25 +258,33 @@ func (ca *caseAudit) noteFigures() {
 	if ca.isListed {
 		ca.listed++
 	}
-	s, f := &ca.summary, &ca.figures
-	if !s.Group().IsShared() {
+	summary := &ca.summary
+	if !summary.Group().IsShared() {
 		return
 	}
-	count := func(n *int64, is bool) {
-		if is {
-			*n++
+
+	countIf := func(figure *int64, applies bool) {
+		if applies {
+			*figure++
 		}
 	}
-	isApplication := !s.Group().IsChild()
-	count(&f.Cases, isApplication)
-	count(&f.Open, isApplication && s.Outcome == "")
-	count(&f.Overdue, !s.Late.IsZero() && s.Late.Before(ca.now))
-	count(&f.InLoop, s.Outcome == "" && slices.ContainsFunc(strings.Fields(s.Found), finding.IsLoop))
-	count(&f.Settled, !s.Settled.IsZero())
-	count(&f.OnTime, !s.Settled.IsZero() && !s.SettledLate)
-	got := &ca.stored.Summary
-	if ca.countedUntil = calendar.Later(ca.countedUntil, got.Changed); ca.isLatenessUncounted() {
-		ca.uncountedSince = calendar.Sooner(ca.uncountedSince, ca.entries[got.Seq].At)
+	isApplication := !summary.Group().IsChild()
+	isOpen := summary.Outcome == ""
+	isSettled := !summary.Settled.IsZero()
+
+	figures := &ca.figures
+	countIf(&figures.Cases, isApplication)
+	countIf(&figures.Open, isApplication && isOpen)
+	countIf(&figures.Overdue, !summary.Late.IsZero() && summary.Late.Before(ca.now))
+	countIf(&figures.InLoop, isOpen && slices.ContainsFunc(strings.Fields(summary.Found), finding.IsLoop))
+	countIf(&figures.Settled, isSettled)
+	countIf(&figures.OnTime, isSettled && !summary.SettledLate)
+
+	stored := &ca.stored.Summary
+	ca.countedUntil = calendar.Later(ca.countedUntil, stored.Changed)
+	if ca.isLatenessUncounted() {
+		firstUncounted := &ca.entries[stored.Seq]
+		ca.uncountedSince = calendar.Sooner(ca.uncountedSince, firstUncounted.At)
 		ca.uncounted.add(ca, 1, maxCases)
 	}
 }
@@ -209,37 +296,57 @@ const maxSummaryLag = 24 * time.Hour
 // isLatenessUncounted reports whether the case is late, but its summary has lagged for too long to say so. Otherwise a
 // cursor that was set back would excuse the removal of any summary.
 func (ca *caseAudit) isLatenessUncounted() bool {
-	got, want := &ca.stored.Summary, &ca.summary
-	if ca.stored.HasMovedOn || got.Seq >= ca.c.Seq || ca.isListed && got.Edition < record.LowestSummaryEdition {
+	stored := &ca.stored.Summary
+	hasAllEntries := stored.Seq >= ca.c.Seq
+	isOfOlderRelease := ca.isListed && stored.Edition < record.LowestSummaryEdition
+	if ca.stored.HasMovedOn || hasAllEntries || isOfOlderRelease {
 		return false
 	}
-	limit := ca.district.Last.Add(-maxSummaryLag)
-	wasLate := func(s *store.Summary) bool {
-		return s.SettledLate && s.Settled.Before(limit) || !s.Late.IsZero() && s.Late.Before(limit)
+
+	cutoff := ca.district.Last.Add(-maxSummaryLag)
+	wasLate := func(summary *store.Summary) bool {
+		wasSettledLate := summary.SettledLate && summary.Settled.Before(cutoff)
+		wasOverdue := !summary.Late.IsZero() && summary.Late.Before(cutoff)
+		return wasSettledLate || wasOverdue
 	}
-	return ca.entries[got.Seq].At.Before(limit) && wasLate(want) && !wasLate(got)
+
+	firstUncounted := &ca.entries[stored.Seq]
+	return firstUncounted.At.Before(cutoff) && wasLate(&ca.summary) && !wasLate(stored)
 }
 
 // auditTotals has the store check what it derives itself, such as the totals of the summaries. Unless the store is
 // live, it also checks that those totals count no summary beyond the ones that were compared with their cases.
 func (a *audit) auditTotals() error {
 	err := a.attribute(a.CheckDistrict(a.district.Name), "", 0)
-	if d, ok := err.(*view.Discrepancy); ok {
+	if damage, ok := errors.AsType[*view.Discrepancy](err); ok {
+		// The case that the store names may be a confidential one.
 		if a.HidesConfidential() {
-			d.Case, d.Seq = "", 0
+			damage.Case = ""
+			damage.Seq = 0
 		}
-		return failed(view.CheckSummary, d)
+		return failed(view.CheckSummary, damage)
 	}
+
 	a.verdict.Figures = append(a.verdict.Figures, a.figures)
-	if err != nil || a.IsLive() {
+	if err != nil {
 		return err
 	}
-	if a.summarised.Log > a.district.Log {
-		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(journal.Differs("position", a.summarised.Log, a.district.Log))))
+	if a.IsLive() {
+		return nil
 	}
+
+	if a.summarised.Log > a.district.Log {
+		why := journal.Differs("position", a.summarised.Log, a.district.Log)
+		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(why)))
+	}
+
 	stored, err := a.CountSummaries(a.district.Name)
-	if err != nil || stored == a.listed {
+	if err != nil {
 		return a.attribute(err, "", 0)
 	}
-	return failed(view.CheckSummary, a.discrepancy("", 0, inLists(i18n.T("cases that match no journal: %d", stored-a.listed))))
+	if stored != a.listed {
+		why := i18n.T("cases that match no journal: %d", stored-a.listed)
+		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(why)))
+	}
+	return nil
 }

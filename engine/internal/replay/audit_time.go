@@ -33,64 +33,100 @@ type fence struct {
 	at       time.Time
 }
 
-func (a *audit) newTimeline() (t timeline) {
-	if a.state.Virtual { // its dates are whatever the caller said
-		return t
+// newTimeline returns the timeline of the district's log, before its first entry.
+func (a *audit) newTimeline() timeline {
+	// On a virtual clock, dates are whatever the caller said, so they cannot be compared with a seal or a restore.
+	var times timeline
+	if a.state.Virtual {
+		return times
 	}
+
 	for i := range a.seals {
-		if s := &a.seals[i]; s.lostLog == 0 {
-			t.fences = append(t.fences, fence{s.Log.N, s, s.Received})
+		held := &a.seals[i]
+		if held.lostLog == 0 {
+			times.fences = append(times.fences, fence{position: held.Log.N, seal: held, at: held.Received})
 		} else {
-			t.broken = append(t.broken, s)
+			times.broken = append(times.broken, held)
 		}
 	}
-	for _, e := range a.state.Epochs() {
-		t.fences = append(t.fences, fence{e.Position, nil, e.At})
+	for _, epoch := range a.state.Epochs() {
+		times.fences = append(times.fences, fence{position: epoch.Position, at: epoch.At})
 	}
-	slices.SortFunc(t.fences, func(a, b fence) int { return cmp.Compare(a.position, b.position) })
-	return t
+
+	slices.SortFunc(times.fences, func(a, b fence) int { return cmp.Compare(a.position, b.position) })
+	return times
 }
 
-// passFences passes the fences before a position.
+// passFences removes the fences before a position, and keeps the latest seal and the latest restore among them.
 func (t *timeline) passFences(position int64) {
-	for ; len(t.fences) > 0 && t.fences[0].position < position; t.fences = t.fences[1:] {
-		switch f := t.fences[0]; {
-		case f.seal == nil:
-			t.epoch = calendar.Later(t.epoch, f.at)
-		case t.seal == nil || f.at.After(t.seal.Received):
-			t.seal = f.seal
+	for len(t.fences) > 0 && t.fences[0].position < position {
+		passed := t.fences[0]
+		t.fences = t.fences[1:]
+
+		switch {
+		case passed.seal == nil:
+			t.epoch = calendar.Later(t.epoch, passed.at)
+		case t.seal == nil || passed.at.After(t.seal.Received):
+			t.seal = passed.seal
 		}
 	}
 }
 
-// noteTime checks the date of the next entry of the log.
-func (a *audit) noteTime(l *record.Leaf) error {
-	e := casefile.DecodeHead(l.Bytes) // its case has been audited
-	t := &a.times
-	t.passFences(l.Position)
-	t.latest = calendar.Later(t.latest, e.At)
-	isBefore := func(at time.Time) bool { return at.Sub(e.At) > ClockTolerance }
-	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant && e.Actor != casefile.Program {
-		return nil
+// noteTime checks the date of the next entry of the log. It keeps the first discrepancy for auditTimes.
+func (a *audit) noteTime(leaf *record.Leaf) {
+	entry := casefile.DecodeHead(leaf.Bytes) // its case has been audited
+	times := &a.times
+	times.passFences(leaf.Position)
+	times.latest = calendar.Later(times.latest, entry.At)
+	if times.first != nil {
+		return
 	}
-	if t.seal != nil && isBefore(t.seal.Received) {
-		t.first = a.backdated(a.entryDiscrepancy(l, i18n.Text{}), e.At, t.seal, func(s *heldSeal) bool { return s.lostLog == 0 && s.Log.N >= l.Position })
+
+	isByCaller := entry.ByOfficer() || entry.Actor == casefile.Applicant || entry.Actor == casefile.Program
+	isCommand := entry.Command != "" || isByCaller
+	if isCommand {
+		times.first = a.auditCommandTime(leaf, entry.At)
 	}
-	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > ClockTolerance {
-		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(e.At))), s, s, nil))
+}
+
+// auditCommandTime compares the date of a command with the seals, the restores and the entries before it in the log.
+func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
+	times := &a.times
+	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
+
+	// The last seal does not cover the command, so the command cannot be older than that seal.
+	if times.seal != nil && isDatedBefore(times.seal.Received) {
+		covers := func(held *heldSeal) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
+		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.seal, covers); err != nil {
+			return err
+		}
 	}
-	if t.first == nil && isBefore(t.epoch) {
-		t.first = failed(view.CheckRestore, a.entryDiscrepancy(l, i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(e.At), a.minute(t.epoch))))
+
+	// A command that a seal covered, and that is said to have survived a restore, cannot be newer than that seal.
+	if broken := a.brokenSealOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
+		why := i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(dated))
+		d := a.sealDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
+		if err := failed(view.CheckSealLog, d); err != nil {
+			return err
+		}
 	}
-	if t.first != nil || !isBefore(t.latest) {
+
+	if isDatedBefore(times.epoch) {
+		why := i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(dated), a.minute(times.epoch))
+		if err := failed(view.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
+			return err
+		}
+	}
+
+	if !isDatedBefore(times.latest) {
 		return nil
 	}
 	if a.state.Virtual {
-		t.outOfOrder++
+		times.outOfOrder++
 		return nil
 	}
-	t.first = failed(view.CheckOrder, a.entryDiscrepancy(l, i18n.T("it is dated %s, but was entered after an entry of %s", a.minute(e.At), a.minute(t.latest))))
-	return nil
+	why := i18n.T("it is dated %s, but was entered after an entry of %s", a.minute(dated), a.minute(times.latest))
+	return failed(view.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
 // brokenSealOver returns the earliest seal that a restore has broken, if the restore says that an entry
@@ -104,30 +140,43 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 	return nil
 }
 
-// backdated completes d for an entry or record that s does not cover, although it is dated before s
-// was received. covers selects the seals that have it.
-func (a *audit) backdated(d *view.Discrepancy, dated time.Time, s *heldSeal, covers func(*heldSeal) bool) error {
-	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
+// backdated completes d for an entry or record that the seal without does not cover, although it is dated before that
+// seal was received. covers selects the seals that have it. The first of those shows by when it had been entered.
+func (a *audit) backdated(d *view.Discrepancy, dated time.Time, without *heldSeal, covers func(*heldSeal) bool) error {
+	var with *heldSeal
 	for i := range a.seals {
-		if next := &a.seals[i]; next.Received.After(s.Received) && covers(next) {
-			return failed(view.CheckSealTime, a.sealDiscrepancy(d, s, s, next))
+		later := &a.seals[i]
+		if later.Received.After(without.Received) && covers(later) {
+			with = later
+			break
 		}
 	}
-	return failed(view.CheckSealTime, a.sealDiscrepancy(d, s, s, nil))
+
+	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
+	return failed(view.CheckSealTime, a.sealDiscrepancy(d, without, without, with))
 }
 
 // auditTimes reports the first back-dated command, or else the first back-dated register record.
 func (a *audit) auditTimes() error {
-	if a.times.first != nil || a.state.Virtual {
+	if a.times.first != nil {
 		return a.times.first
 	}
+	if a.state.Virtual {
+		return nil
+	}
+
 	for i := range slices.Backward(a.seals) {
-		s := &a.seals[i]
-		if s.lostRegister > 0 || s.Register.N >= int64(len(a.records)) {
+		held := &a.seals[i]
+		coversAll := held.Register.N >= int64(len(a.records))
+		if held.lostRegister > 0 || coversAll {
 			continue
 		}
-		if r := &a.records[s.Register.N]; s.Received.Sub(r.At) > ClockTolerance { // later records are no older
-			return a.backdated(a.discrepancy("", r.Position, i18n.Text{}), r.At, s, func(s *heldSeal) bool { return s.Register.N >= r.Position })
+
+		// It is enough to check the first record that the seal does not cover, because later records are no older.
+		next := &a.records[held.Register.N]
+		if held.Received.Sub(next.At) > ClockTolerance {
+			covers := func(later *heldSeal) bool { return later.Register.N >= next.Position }
+			return a.backdated(a.discrepancy("", next.Position, i18n.Text{}), next.At, held, covers)
 		}
 	}
 	return nil
@@ -135,11 +184,13 @@ func (a *audit) auditTimes() error {
 
 // auditKindOfClock checks that the store's clock is of the kind that the register began with.
 func (a *audit) auditKindOfClock() error {
-	switch {
-	case a.isVirtual == a.state.Virtual || len(a.records) == 0:
+	if a.isVirtual == a.state.Virtual || len(a.records) == 0 {
 		return nil
-	case a.isVirtual:
-		return failed(view.CheckClock, a.discrepancy("", 1, i18n.T("the district began on the real clock, but the database has a virtual one, on which anybody can choose a date")))
 	}
-	return failed(view.CheckClock, a.discrepancy("", 1, i18n.T("the district began on a virtual clock, on which anybody can choose a date, but the database now has the real one")))
+
+	why := i18n.T("the district began on a virtual clock, on which anybody can choose a date, but the database now has the real one")
+	if a.isVirtual {
+		why = i18n.T("the district began on the real clock, but the database has a virtual one, on which anybody can choose a date")
+	}
+	return failed(view.CheckClock, a.discrepancy("", 1, why))
 }

@@ -24,11 +24,15 @@ import (
 // Verified is the result of checking a proof and, if it holds, what it proves.
 type Verified struct {
 	view.ProofCheck
-	Proof   view.CaseProof
+	// Proof is the file that was checked.
+	Proof view.CaseProof
+	// Journal has the decoded entries of the proof.
 	Journal []casefile.Entry
 	// Register has only the calendars and units of the proof.
 	Register *register.State
 }
+
+var errMalformedProof = i18n.NewError("the file has a field that is unknown, missing or malformed")
 
 var errNoProof = i18n.NewError("it is not a motcua proof")
 
@@ -36,38 +40,46 @@ var errNoProof = i18n.NewError("it is not a motcua proof")
 // program could misread their entries, so it must neither accept nor reject them.
 const incompatibleFormat = "motcua-proof-1"
 
-// Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is
-// not nil, the proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that
-// the file is not a proof in this format, or that seals cannot be read.
+// Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
+// proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that the file
+// is not a proof in this format, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	if err := checkFormat(file); err != nil {
 		return Verified{}, err
 	}
+
 	v := verifier{file: file}
-	err := inOrder(v.parse, v.checkEntries, v.checkTexts, v.checkRecords, v.checkValues)
-	if err != nil {
-		return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(err)}}, nil
+	if err := inOrder(v.parse, v.checkEntries, v.checkTexts, v.checkRecords, v.checkValues); err != nil {
+		return rejectedProof(err), nil
 	}
+
 	if seals != nil {
-		kept, unreadable := seals.Seals(v.seal.District)
-		if unreadable != nil {
-			return Verified{}, unreadable
+		kept, err := seals.Seals(v.seal.District)
+		if err != nil {
+			return Verified{}, err
 		}
-		err = v.checkWitness(kept)
+		if err := v.checkWitness(kept); err != nil {
+			return rejectedProof(err), nil
+		}
 	}
-	if err != nil {
-		return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(err)}}, nil
-	}
+
 	v.doc.OK = true
-	return Verified{v.doc, v.proof, v.entries, v.register}, nil
+	return Verified{ProofCheck: v.doc, Proof: v.proof, Journal: v.entries, Register: v.register}, nil
 }
 
+// rejectedProof returns the result for a proof that fails. It has the reason, and nothing that the proof claims.
+func rejectedProof(why error) Verified {
+	return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(why)}}
+}
+
+// checkFormat returns an error unless file says that it is a proof in the format of this release.
 func checkFormat(file []byte) error {
 	var head struct{ Format string }
 	if err := json.Unmarshal(file, &head); err != nil {
 		return errNoProof
 	}
+
 	switch head.Format {
 	case view.ProofFormat:
 		return nil
@@ -83,12 +95,16 @@ func (v *verifier) checkWitness(kept []seal.Kept) error {
 	if i < 0 {
 		return i18n.NewError("the witness does not have this seal")
 	}
+
+	// The district's key is that of the first seal that the witness received.
 	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
 		return i18n.NewError("this seal contradicts one that the witness had received before")
 	}
 	v.doc.Received = &kept[i].Received
-	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(k seal.Kept) bool {
-		return k.Epoch != v.seal.Epoch && k.Log.N >= v.proof.Entries[0].Position
+
+	// If a seal of another epoch had reached the case's first position, a restore may have replaced what it covered.
+	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(earlier seal.Kept) bool {
+		return earlier.Epoch != v.seal.Epoch && earlier.Log.N >= v.proof.Entries[0].Position
 	})
 	return nil
 }
@@ -106,16 +122,32 @@ type verifier struct {
 // parse accepts only a file that says exactly what was read from it, so that no other program can
 // find an unchecked field in it, or a second value of one.
 func (v *verifier) parse() error {
-	err := json.Unmarshal(v.file, &v.proof)
-	again, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
-	want, _ := jcs.Transform(again)
-	if got, notJSON := jcs.Transform(v.file); err != nil || notJSON != nil || !bytes.Equal(got, want) {
-		return i18n.NewError("the file has a field that is unknown, missing or malformed")
+	if err := json.Unmarshal(v.file, &v.proof); err != nil {
+		return errMalformedProof
 	}
-	if v.seal, err = seal.Parse(v.proof.Seal); err != nil {
+
+	// Write the proof again, and compare the canonical forms (RFC 8785) of both texts.
+	got, err := jcs.Transform(v.file)
+	if err != nil {
+		return errMalformedProof
+	}
+	rewritten, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
+	want, _ := jcs.Transform(rewritten)
+	if !bytes.Equal(got, want) {
+		return errMalformedProof
+	}
+
+	v.seal, err = seal.Parse(v.proof.Seal)
+	if err != nil {
 		return i18n.NewError("the seal: %v", err)
 	}
-	v.doc = view.ProofCheck{District: v.seal.District, Number: v.proof.Number, Size: v.seal.Log.N, Root: v.seal.Log.Hash.String(), Key: v.seal.Key}
+	v.doc = view.ProofCheck{
+		District: v.seal.District,
+		Number:   v.proof.Number,
+		Size:     v.seal.Log.N,
+		Root:     v.seal.Log.Hash.String(),
+		Key:      v.seal.Key,
+	}
 	return nil
 }
 
@@ -123,98 +155,156 @@ func (v *verifier) parse() error {
 // the seal covers each, and that the definitions are those of the case.
 func (v *verifier) checkEntries() error {
 	chain := journal.Chain{Header: entryHeader}
-	var c casefile.Case
-	var rulesHashes []string // that the entries migrate to
+	var folded casefile.Case
+	var migratedTo []string // rules hashes
+
 	for i, leaf := range v.proof.Entries {
-		seq, hash := int64(i)+1, journal.Hash(leaf.Bytes)
-		fail := func(why any) error { return i18n.NewError("entry %d: %v", seq, why) }
+		seq := int64(i) + 1
+		hash := journal.Hash(leaf.Bytes)
 		if !seal.Hashes(leaf.Proof).Includes(v.seal.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
-			return fail(i18n.T("the seal does not cover it under this case number"))
+			return entryFailure(seq, i18n.T("the seal does not cover it under this case number"))
 		}
-		if broken, ok := errors.AsType[*journal.ChainError](chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})); ok {
-			return fail(broken.Reason)
+		err := chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
+		if broken, ok := errors.AsType[*journal.ChainError](err); ok {
+			return entryFailure(seq, broken.Reason)
 		}
-		_, e, _ := casefile.DecodeEntry(leaf.Bytes) // the chain has read it
-		if o := e.Opening; seq == 1 {
-			switch {
-			case o == nil || o.District != v.seal.District:
-				return fail(i18n.T("it does not open a case of the seal's district"))
-			case o.RulesHash != procedure.RulesHashOf([]byte(v.proof.Definition)):
-				return i18n.NewError("the definition is not that of the case's procedure")
+
+		_, entry, _ := casefile.DecodeEntry(leaf.Bytes) // the chain has read it
+		if seq == 1 {
+			if err := v.checkOpening(entry.Opening); err != nil {
+				return err
 			}
-			c.ID, c.District = o.Case, o.District
-			v.doc.Procedure, v.doc.Version = o.Procedure, o.Version
+			folded.ID = entry.Opening.Case
+			folded.District = entry.Opening.District
 		}
-		if err := casefile.Apply(&c, &e); err != nil {
-			return fail(journal.Unreadable(err))
+
+		if err := casefile.Apply(&folded, &entry); err != nil {
+			return entryFailure(seq, journal.Unreadable(err))
 		}
-		if e.Migration != nil {
-			rulesHashes = append(rulesHashes, c.RulesHash)
-			v.doc.Version = c.Version
+		if entry.Migration != nil {
+			migratedTo = append(migratedTo, folded.RulesHash)
+			v.doc.Version = folded.Version
 		}
-		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, Service: e.Service, State: c.State, Unit: c.Holder.Unit}
-		if c.Visit.Active && !c.Visit.Due.IsZero() {
-			shown.Due = new(c.Visit.Due)
-		}
-		v.entries = append(v.entries, e)
-		v.doc.Entries = append(v.doc.Entries, shown)
+		v.entries = append(v.entries, entry)
+		v.doc.Entries = append(v.doc.Entries, verifiedEntry(&entry, &folded))
 	}
 	if len(v.entries) == 0 {
 		return i18n.NewError("it has no entries")
 	}
-	if !slices.EqualFunc(rulesHashes, v.proof.Migrations, func(rulesHash, definition string) bool { return rulesHash == procedure.RulesHashOf([]byte(definition)) }) {
+
+	isHashOf := func(rulesHash, definition string) bool { return rulesHash == procedure.RulesHashOf([]byte(definition)) }
+	if !slices.EqualFunc(migratedTo, v.proof.Migrations, isHashOf) {
 		return i18n.NewError("the definitions are not those of the versions that the case migrated to")
 	}
 	return nil
 }
 
+// checkOpening checks that the first entry opens a case of the seal's district, under the proof's definition. It takes
+// the procedure and its version from there.
+func (v *verifier) checkOpening(opening *casefile.Opening) error {
+	if opening == nil || opening.District != v.seal.District {
+		return entryFailure(1, i18n.T("it does not open a case of the seal's district"))
+	}
+	if opening.RulesHash != procedure.RulesHashOf([]byte(v.proof.Definition)) {
+		return i18n.NewError("the definition is not that of the case's procedure")
+	}
+
+	v.doc.Procedure = opening.Procedure
+	v.doc.Version = opening.Version
+	return nil
+}
+
+// entryFailure says why a proof fails at one of its entries.
+func entryFailure(seq int64, why i18n.Text) error {
+	return i18n.NewError("entry %d: %v", seq, why)
+}
+
+// verifiedEntry describes an entry of a proof, and the case after it.
+func verifiedEntry(entry *casefile.Entry, after *casefile.Case) view.VerifiedEntry {
+	shown := view.VerifiedEntry{
+		Seq:     entry.Seq,
+		At:      entry.At,
+		Kind:    entry.Kind,
+		Event:   entry.Event,
+		Actor:   entry.Actor,
+		Channel: entry.Channel,
+		Service: entry.Service,
+		State:   after.State,
+		Unit:    after.Holder.Unit,
+	}
+	if after.Visit.Active && !after.Visit.Due.IsZero() {
+		shown.Due = new(after.Visit.Due)
+	}
+	return shown
+}
+
 // checkTexts checks that the texts, if the proof has any, are those that the entries name.
 func (v *verifier) checkTexts() error {
-	var named []string
+	if len(v.proof.Texts) == 0 {
+		return nil
+	}
+
+	// Each entry that pins the case to a version names the texts of that version.
+	var textsHashes []string
 	for i := range v.entries {
-		if e := &v.entries[i]; e.Pins() != "" {
-			named = append(named, e.TextsHash())
+		if entry := &v.entries[i]; entry.Pins() != "" {
+			textsHashes = append(textsHashes, entry.TextsHash())
 		}
 	}
-	if len(v.proof.Texts) > 0 && !slices.EqualFunc(named, v.proof.Texts, func(textsHash, texts string) bool { return textsHash == procedure.TextsHashOf([]byte(texts)) }) {
+
+	isHashOf := func(textsHash, texts string) bool { return textsHash == procedure.TextsHashOf([]byte(texts)) }
+	if !slices.EqualFunc(textsHashes, v.proof.Texts, isHashOf) {
 		return i18n.NewError("the texts are not those of the case's procedure")
 	}
 	return nil
 }
 
 // checkRecords checks that the seal covers each calendar and unit, and that each entry's calendar is among them.
-func (v *verifier) checkRecords() (err error) {
+func (v *verifier) checkRecords() error {
+	notCovered := func(position int64) error {
+		return i18n.NewError("register, record %d: the seal does not cover this calendar or unit", position)
+	}
+
 	var records []register.Record
 	for i, leaf := range slices.Concat(v.proof.Calendars, v.proof.Units) {
-		kind := register.CalendarKind
+		wantKind := register.CalendarKind
 		if i >= len(v.proof.Calendars) {
-			kind = string(organisation.UnitFact)
+			wantKind = string(organisation.UnitFact)
 		}
-		r, err := register.Decode(leaf.Bytes)
-		if err != nil || r.Kind != kind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
-			return i18n.NewError("register, record %d: the seal does not cover this calendar or unit", leaf.Position)
+
+		rec, err := register.Decode(leaf.Bytes)
+		if err != nil {
+			return notCovered(leaf.Position)
 		}
-		records = append(records, r)
+		isSealed := seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(rec.Hash))
+		if rec.Kind != wantKind || !isSealed {
+			return notCovered(leaf.Position)
+		}
+		records = append(records, rec)
 	}
-	if v.register, err = register.Excerpt(v.seal.District, records); err != nil {
+
+	excerpt, err := register.Excerpt(v.seal.District, records)
+	if err != nil {
 		return i18n.NewError("register: %v", journal.Unreadable(err))
 	}
 	for i := range v.entries {
-		if e := &v.entries[i]; v.register.Calendar(e.Calendar) == nil {
-			return i18n.NewError("entry %d: its calendar %s is missing", e.Seq, e.Calendar)
+		if entry := &v.entries[i]; excerpt.Calendar(entry.Calendar) == nil {
+			return i18n.NewError("entry %d: its calendar %s is missing", entry.Seq, entry.Calendar)
 		}
 	}
-	v.doc.Zone = v.register.Zone()
+
+	v.register = excerpt
+	v.doc.Zone = excerpt.Zone()
 	return nil
 }
 
-// checkValues checks each value against the commitment of its name in its entry.
+// checkValues checks each private value that the proof discloses, and adds it to its entry in the result.
 func (v *verifier) checkValues() error {
 	for _, value := range v.proof.Values {
-		if value.Seq < 1 || value.Seq > int64(len(v.entries)) || len(value.Salt) != len(record.Salt(nil)) ||
-			record.Commitments(&v.entries[value.Seq-1])[value.Name] != record.Commitment(value.Salt, []byte(value.Value)) {
+		if !v.isCommittedTo(value.Seq, value.Name, value.Salt, []byte(value.Value)) {
 			return i18n.NewError("entry %d: the value %q is not the one that was recorded", value.Seq, value.Name)
 		}
+
 		shown := &v.doc.Entries[value.Seq-1]
 		if shown.Values == nil {
 			shown.Values = map[string]string{}
@@ -222,6 +312,15 @@ func (v *verifier) checkValues() error {
 		shown.Values[value.Name] = value.Value
 	}
 	return nil
+}
+
+// isCommittedTo reports whether the proof has an entry seq that commits to a value under a name.
+func (v *verifier) isCommittedTo(seq int64, name string, salt, value []byte) bool {
+	if seq < 1 || seq > int64(len(v.entries)) {
+		return false
+	}
+	commitment := record.Commitments(&v.entries[seq-1])[name]
+	return matchesCommitment(commitment, salt, value)
 }
 
 // entryHeader returns the seq and the previous hash that an encoded entry contains.

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is built.
+// limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is
+// built.
 type limitChanges struct {
 	calendars []calendarChange           // in the order of their records
 	adoptions map[string][]adoption      // likewise, by procedure
@@ -35,32 +36,48 @@ type adoption struct {
 	text    i18n.Text
 }
 
+// newLimitChanges collects the adoptions and the changes of the calendar from the district's register.
 func (a *audit) newLimitChanges() limitChanges {
-	y := limitChanges{adoptions: map[string][]adoption{}}
+	changes := limitChanges{adoptions: map[string][]adoption{}}
 	var before *calendar.Calendar
+
 	for i := range a.records {
-		switch r := &a.records[i]; {
-		case r.Kind == string(organisation.ProcedureFact) && r.Body != "":
-			text := i18n.T("put version %s of «%s» in force", r.Body, r.Key)
-			y.adoptions[r.Key] = append(y.adoptions[r.Key], adoption{r, a.machines[a.versions[version{r.Key, r.Body}]], text})
-		case r.Kind == register.CalendarKind:
-			after := a.state.Calendar(r.Key)
+		rec := &a.records[i]
+		switch {
+		case isAdoption(rec):
+			rulesHash := a.versions[version{rec.Key, rec.Body}]
+			changes.adoptions[rec.Key] = append(changes.adoptions[rec.Key], adoption{
+				record:  rec,
+				machine: a.machines[rulesHash],
+				text:    i18n.T("put version %s of «%s» in force", rec.Body, rec.Key),
+			})
+
+		case rec.Kind == register.CalendarKind:
+			after := a.state.Calendar(rec.Key)
 			isFirst := before == nil
 			if isFirst {
 				before = a.referenceCalendar(after)
 			}
+
 			if dates := changedDates(before, after); len(dates) > 0 {
 				text := i18n.T("set a calendar with its own working hours and closed days")
 				if hasSameSessions(before, after) {
-					text = describeDates(dates, after.DateOf(r.At), a.zone, isFirst)
+					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
 				}
-				y.calendars = append(y.calendars, calendarChange{r, before, after, dates, text})
+				change := calendarChange{record: rec, before: before, after: after, dates: dates, text: text}
+				changes.calendars = append(changes.calendars, change)
 			}
 			before = after
 		}
 	}
-	y.copies = findCopies(y.adoptions)
-	return y
+
+	changes.copies = findCopies(changes.adoptions)
+	return changes
+}
+
+// isAdoption reports whether a record puts a version in force. Its Key is then the procedure, and its Body the version.
+func isAdoption(rec *register.Record) bool {
+	return rec.Kind == string(organisation.ProcedureFact) && rec.Body != ""
 }
 
 // referenceCalendar returns the auditor's copy of the calendar on which a district's first is based. A district in
@@ -74,19 +91,27 @@ func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	return cmp.Or(reference, first)
 }
 
-// changedDates returns the dates that are open in one calendar and differ in another. Another zone, or
-// another rule for a due on a closed date, changes them all.
-func changedDates(before, after *calendar.Calendar) (dates []calendar.Date) {
-	was, is := before.Data(), after.Data()
+// changedDates returns the dates that are open in before, and have other hours in after. Another zone, or
+// another rule for a due date that falls on a closed day, changes them all.
+func changedDates(before, after *calendar.Calendar) []calendar.Date {
+	was := before.Data()
+	is := after.Data()
 	changesAll := was.Offset != is.Offset || was.Zone != is.Zone || was.NoRollForward != is.NoRollForward
-	for d := max(was.From, is.From); d <= was.To; d++ {
-		if hours := before.Hours(d); len(hours) > 0 && (changesAll || !slices.Equal(hours, after.Hours(d))) {
-			dates = append(dates, d)
+
+	var dates []calendar.Date
+	for date := max(was.From, is.From); date <= was.To; date++ {
+		hours := before.Hours(date)
+		if len(hours) == 0 {
+			continue
+		}
+		if changesAll || !slices.Equal(hours, after.Hours(date)) {
+			dates = append(dates, date)
 		}
 	}
 	return dates
 }
 
+// hasSameSessions reports whether two calendars have the same regular working days and hours.
 func hasSameSessions(a, b *calendar.Calendar) bool {
 	return slices.EqualFunc(a.Data().Sessions, b.Data().Sessions, func(x, y calendar.Sessions) bool {
 		return x.Days == y.Days && x.Season == y.Season && slices.Equal(x.Hours, y.Hours)
@@ -99,41 +124,58 @@ func (c *calendarChange) touches(from, to time.Time) bool {
 	return i < len(c.dates) && c.dates[i] <= c.before.DateOf(to)
 }
 
-// calendarWithout returns the calendar before the first of some changes, with the closures and hours that the others brought.
+// calendarWithout undoes the first of some changes. It returns the calendar before that change, with the closures and
+// hours that the others brought.
 func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
-	for _, c := range changes[1:] {
-		var o calendar.Overrides
-		for _, closure := range c.after.Data().Closures {
-			if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
-				o.Closures = append(o.Closures, closure)
-			}
+	for _, later := range changes[1:] {
+		next, err := later.applyTo(cal)
+		if err != nil {
+			continue // the later change depends on the first
 		}
-		next, err := cal.WithOverrides(o)
-		if err == nil && !hasSameSessions(c.before, c.after) {
-			d := next.Data()
-			d.Sessions = c.after.Data().Sessions // overrides could not add a working day to the week
-			next, err = calendar.New(d)
-		}
-		if err == nil { // otherwise the later change depends on the first
-			cal = next
-		}
+		cal = next
 	}
 	return cal
 }
 
-// describeDates describes the dates that a calendar of today has changed, and says so if one had passed.
+// applyTo returns another calendar with the closures and hours that the change brought.
+func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, error) {
+	var overrides calendar.Overrides
+	for _, closure := range c.after.Data().Closures {
+		if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
+			overrides.Closures = append(overrides.Closures, closure)
+		}
+	}
+
+	withClosures, err := cal.WithOverrides(overrides)
+	if err != nil {
+		return nil, err
+	}
+	if hasSameSessions(c.before, c.after) {
+		return withClosures, nil
+	}
+
+	// Overrides could not add a working day to the week, so the calendar is built anew.
+	data := withClosures.Data()
+	data.Sessions = c.after.Data().Sessions
+	return calendar.New(data)
+}
+
+// describeDates describes the sorted dates that a calendar has changed, and says so if one had passed. today is when
+// the calendar was recorded, and isFirst is true for the district's first one.
 func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {
 	if i, _ := slices.BinarySearch(dates, today); isFirst && i < len(dates) {
 		dates = dates[i:] // the district had no cases before
 	}
+
 	var shown []string
-	for _, d := range dates {
-		shown = append(shown, zone.FormatDate(d))
+	for _, date := range dates {
+		shown = append(shown, zone.FormatDate(date))
 	}
 	if len(shown) > maxCases {
 		shown = []string{shown[0], "…", shown[len(shown)-1]}
 	}
+
 	text := i18n.T("closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
 	if !isFirst && dates[0] < today {
 		return i18n.T("%v, after the date", text)

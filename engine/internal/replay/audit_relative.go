@@ -1,0 +1,196 @@
+package replay
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
+
+// auditPredecessor checks an opening's description of the case it follows against that case's
+// journal.
+func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
+	opening := entry.Opening
+
+	// A child follows no case, but it inherits the officers who are excluded from its parent.
+	var none casefile.Predecessor
+	if opening.Parent.Case != "" {
+		none.Excluded = opening.Predecessor.Excluded
+	}
+	if reflect.DeepEqual(opening.Predecessor, none) {
+		return nil
+	}
+
+	earlierID := cmp.Or(opening.Follows, opening.Predecessor.Namesake)
+	past, err := ca.readPredecessor(earlierID, opening.Predecessor.Seq)
+	if err != nil {
+		return err
+	}
+
+	// A case is never recounted by the due date of a namesake, which may be another person's case.
+	if opening.Follows != "" {
+		ca.predecessor = past.Predecessor(opening.Procedure)
+		ca.earlier = past.Case()
+	}
+
+	cal := ca.state.CalendarAt(entry.At)
+	if cal == nil || !past.Matches(entry, cal) {
+		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+	}
+	return nil
+}
+
+// storedMachine returns the procedure with a rules hash, or store.ErrNotFound.
+func (a *audit) storedMachine(rulesHash string) (*procedure.Machine, error) {
+	m := a.machines[rulesHash]
+	if m == nil {
+		return nil, store.ErrNotFound
+	}
+	return m, nil
+}
+
+// readPredecessor reads the journal of an earlier case, up to the entry seq. The case may be in this district, or in
+// one that this district continues after a merger.
+func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.PredecessorBuilder, error) {
+	past := &casefile.PredecessorBuilder{Machine: ca.storedMachine}
+	lineage := append([]string{ca.row.District}, ca.state.Timeline.Latest().Continues()...)
+	for _, district := range lineage {
+		if err := ca.feedPredecessor(past, district, id, seq); err != nil {
+			return nil, err
+		}
+	}
+	return past, nil
+}
+
+// feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
+func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
+	row, err := record.EncodeCase(&casefile.Case{ID: id, District: district}, [32]byte{})
+	if err != nil {
+		return ca.discrepancy(1, journal.Unreadable(err))
+	}
+
+	for rec, err := range ca.Journal(&row) {
+		if err != nil {
+			return ca.attribute(err, id, rec.Seq)
+		}
+		if rec.Seq > seq {
+			break
+		}
+
+		// Damage here is a discrepancy of the earlier case, and not of this one.
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
+		}
+		if err := past.Step(&entry); err != nil {
+			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
+		}
+	}
+	return nil
+}
+
+// auditChildNumbers checks that the numbers of the case's children derive from its own.
+func (ca *caseAudit) auditChildNumbers() error {
+	for i := range ca.c.Children {
+		child := &ca.c.Children[i]
+		row, err := ca.rowOfChild(child, ca.chain.Seq())
+		if err != nil {
+			return err
+		}
+
+		want := ca.row.Number.Part(i + 1)
+		isStored := row.Seq > 0
+		if !isStored || row.Number == want {
+			continue
+		}
+
+		// A child that is opened after a restore has the epoch's mark in its number, so that none is issued twice.
+		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(epoch register.Epoch) bool {
+			return row.Number == store.Number{Series: want.Series + epoch.ChildMark(ca.c.Opened), Count: want.Count}
+		})
+		if !isMarked {
+			d := ca.audit.discrepancy(child.ID, 1, journal.Differs("number", row.Number, want))
+			d.District = row.District
+			return d
+		}
+	}
+	return nil
+}
+
+// rowOfChild returns the row of a child, which is zero if this store does not have the child. A malformed id is a
+// discrepancy at the parent's entry seq.
+func (ca *caseAudit) rowOfChild(child *casefile.Child, seq int64) (*store.Row, error) {
+	key, err := record.Key(cmp.Or(child.District, ca.row.District), child.ID)
+	if err != nil {
+		return nil, ca.discrepancy(seq, journal.Unreadable(err))
+	}
+
+	rows, err := ca.Rows([]store.Key{key})
+	if err != nil {
+		return nil, ca.attribute(err, child.ID, 1)
+	}
+	return &rows[0], nil
+}
+
+// auditSilence checks that the case and each of its children agree on whether the child ended in silence, which means
+// that its office did not answer in time.
+func (ca *caseAudit) auditSilence() error {
+	for i := range ca.entries {
+		entry := &ca.entries[i]
+		if entry.Kind != casefile.ChildEnded {
+			continue
+		}
+
+		ending, err := ca.endingOf(ca.c.Child(entry.Child.ID), entry)
+		if err != nil {
+			return err
+		}
+		if ending != nil && ending.IsSilence != entry.IsSilence {
+			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether it ended in silence"))
+		}
+	}
+	return nil
+}
+
+// endingOf returns the entry of a child that its parent's ChildEnded entry reports. It returns nil if the audit cannot
+// read that entry: the child may be in another database, or a restore may have lost the entry.
+func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry) (*casefile.Entry, error) {
+	row, err := ca.rowOfChild(child, childEnded.Seq)
+	if err != nil {
+		return nil, err
+	}
+	reported := childEnded.Child
+	if reported.Seq == 0 || row.Seq < reported.Seq {
+		return nil, nil
+	}
+
+	for rec, err := range ca.Journal(row) {
+		if err != nil {
+			return nil, ca.attribute(err, child.ID, rec.Seq)
+		}
+		if rec.Seq != reported.Seq {
+			continue
+		}
+
+		ending, err := record.DecodeEntry(rec)
+		if err != nil {
+			break // the child's own audit reports the damage
+		}
+
+		// After a restore, another entry may have taken the seq of the one that was reported.
+		if ending.To == reported.State && ending.EffectiveAt().Equal(reported.EndedAt) {
+			return &ending, nil
+		}
+		break
+	}
+	return nil, nil
+}
