@@ -50,18 +50,28 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	if err != nil {
 		return Result{}, errmap.Wrap(err)
 	}
-	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
+
+	// An audit copy lacks what a full backup would need.
+	if source.ForAudit {
+		opts.ForAudit = true
+	}
+	if opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
 	}
+
 	logs, err := logsToCopy(ctx, host, opts.District)
 	if err != nil {
 		return Result{}, err
 	}
-	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && opts.Attachments != nil && !opts.ForAudit {
+
+	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them.
+	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
+	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && copiesAttachments {
 		if err := marked.CheckForCopy(ctx); err != nil {
 			return Result{}, err
 		}
 	}
+
 	result, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
 	return result, copyError(err)
 }
@@ -80,37 +90,56 @@ func Verify(ctx context.Context, s store.Store, written Result) error {
 func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	host := core.Unwrap(e)
 	districts, err := s.Districts(ctx)
-	for _, d := range districts {
-		if isOwn, err := isOwnDistrict(ctx, host, s, d.Name); !isOwn {
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+
+	for _, district := range districts {
+		isOwn, err := isOwnDistrict(ctx, host, s, district.Name)
+		if err != nil {
 			return false, errmap.Wrap(err)
 		}
+		if !isOwn {
+			return false, nil
+		}
 	}
-	return len(districts) > 0, errmap.Wrap(err)
+	return len(districts) > 0, nil
 }
 
-func isOwnDistrict(ctx context.Context, host *core.Engine, s store.Store, district string) (bool, error) {
-	ours, err := host.Store.Secret(ctx, district)
-	if errors.Is(err, store.ErrNotFound) {
+// isOwnDistrict is [IsOwn] for one district of a backup.
+func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, district string) (bool, error) {
+	ownSecret, ownErr := host.Store.Secret(ctx, district)
+	if errors.Is(ownErr, store.ErrNotFound) {
 		return false, nil
 	}
-	theirs, theirErr := s.Secret(ctx, district)
-	if err := errors.Join(err, theirErr); err != nil || !bytes.Equal(ours, theirs) {
+	backupSecret, backupErr := backup.Secret(ctx, district)
+	if err := errors.Join(ownErr, backupErr); err != nil {
 		return false, err
 	}
-	var epoch store.RegisterRecord
-	for rec, err := range s.Register(ctx, district, 0) {
+	if !bytes.Equal(ownSecret, backupSecret) {
+		return false, nil
+	}
+
+	// A restored database has the secret of its original, so only the epochs tell their backups apart.
+	var lastEpoch store.RegisterRecord
+	for rec, err := range backup.Register(ctx, district, 0) {
 		if err != nil {
 			return false, err
 		}
 		if rec.Kind == store.EpochKind {
-			epoch = rec
+			lastEpoch = rec
 		}
 	}
-	if epoch.Position == 0 {
+	if lastEpoch.Position == 0 {
 		return true, nil
 	}
-	for rec, err := range host.Store.Register(ctx, district, epoch.Position-1) {
-		return err == nil && rec.Hash == epoch.Hash, err
+
+	// The engine's register must have the same record at that position.
+	for rec, err := range host.Store.Register(ctx, district, lastEpoch.Position-1) {
+		if err != nil {
+			return false, err
+		}
+		return rec.Hash == lastEpoch.Hash, nil
 	}
 	return false, nil
 }
@@ -121,12 +150,18 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 	if district == "" {
 		return nil, nil
 	}
+
+	// Reading the register reports an unknown district.
 	if _, err := host.Districts.Register(ctx, district); err != nil {
 		return nil, err
 	}
+
 	logs, err := host.Districts.LineageLogs(ctx, district)
+	if err != nil {
+		return nil, err
+	}
 	slices.Sort(logs)
-	return logs, err
+	return logs, nil
 }
 
 // copyError turns the error of a backup or restore into an error of the engine.
@@ -138,13 +173,17 @@ func copyError(err error) error {
 		}
 		return refusal.WithHint("use an empty database")
 	}
+
 	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
 		return errs.New(errs.ErrConflict, "case %s is still being worked on with «%s», so the district cannot leave yet", tied.Number, tied.Other).
 			WithHint("finish that shared work first")
 	}
+
+	// The receiving store has the same version of a procedure with other rules.
 	if locked, ok := errors.AsType[*catalogue.LockedError](err); ok {
 		return errs.Invalid(locked)
 	}
+
 	switch {
 	case errors.Is(err, storecopy.ErrAhead):
 		return errs.New(errs.ErrInvalid, "the backup is dated in the future").

@@ -40,32 +40,40 @@ type Epochs struct {
 //   - [engine.ErrNotFound] if the backup does not contain opts.District;
 //   - [engine.ErrInvalid] if it would have to overwrite data, if the backup is an audit copy, if the store has the same
 //     version of a procedure with other rules, or if the store is not a [store.Atomic], as SQLite and PostgreSQL are;
-//   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other districts;
+//   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other
+//     districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
-func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
+func Restore(
+	ctx context.Context, e *engine.Engine, backup store.Store, opts Options,
+) (result Result, epochs []view.Epoch, err error) {
 	host := core.Unwrap(e)
 	from, err := openBackup(ctx, host, backup, opts.Attachments)
 	if err != nil {
-		return result, nil, err
+		return Result{}, nil, err
 	}
+
 	info, err := storecopy.CopyInfo(ctx, backup)
 	if err != nil {
-		return result, nil, errmap.Wrap(err)
+		return Result{}, nil, errmap.Wrap(err)
 	}
 	if info.ForAudit {
-		return result, nil, errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
+		return Result{}, nil, errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
 	}
+
 	logs, err := logsToCopy(ctx, from, opts.District)
 	if err != nil {
-		return result, nil, err
+		return Result{}, nil, err
 	}
 	if err := checkClockKind(ctx, host, from, logs); err != nil {
-		return result, nil, err
+		return Result{}, nil, err
 	}
+
 	result, begun, err := storecopy.Restore(ctx, host.Node, from.Node, logs, opts)
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
+
+	// Epochs can come with an error, if a step after the commit has failed.
 	for _, state := range begun {
 		epochs = append(epochs, presenter.LastEpoch(state))
 	}
@@ -73,7 +81,9 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 }
 
 // openBackup returns an engine that only reads a backup. It begins no epoch there, and does not compare the clocks.
-func openBackup(ctx context.Context, host *core.Engine, backup store.Store, attachments store.Attachments) (*core.Engine, error) {
+func openBackup(
+	ctx context.Context, host *core.Engine, backup store.Store, attachments store.Attachments,
+) (*core.Engine, error) {
 	config := *host.Config
 	config.Store = backup
 	config.Attachments = attachments
@@ -85,25 +95,35 @@ func openBackup(ctx context.Context, host *core.Engine, backup store.Store, atta
 // trusts the times of the two kinds differently, and would fail after such a restore.
 func checkClockKind(ctx context.Context, host, from *core.Engine, logs []string) error {
 	districts, err := from.Store.Districts(ctx, logs...)
-	if err != nil || len(districts) == 0 {
+	if err != nil {
 		return errmap.Wrap(err)
 	}
-	state, err := from.Districts.Register(ctx, districts[0].Name) // all districts of a store have the same kind
-	switch {
-	case err != nil || state.Virtual == host.Districts.IsVirtual:
+	if len(districts) == 0 {
+		return nil
+	}
+
+	// All districts of a store have the same kind of clock, so one is enough.
+	state, err := from.Districts.Register(ctx, districts[0].Name)
+	if err != nil {
 		return err
+	}
+
+	switch {
+	case state.Virtual == host.Districts.IsVirtual:
+		return nil
 	case state.Virtual:
 		return errs.New(errs.ErrInvalid, "the backup has a virtual clock, and the database a real one").
 			WithHint("restore it into a new database with a virtual clock")
+	default:
+		return errs.New(errs.ErrInvalid, "the backup has a real clock, and the database a virtual one").
+			WithHint("restore it into a new database")
 	}
-	return errs.New(errs.ErrInvalid, "the backup has a real clock, and the database a virtual one").
-		WithHint("restore it into a new database")
 }
 
 // BeginEpoch records that a district and its predecessors may have lost their latest work, and returns the new epochs.
 // The districts then await approval. An empty district means every district that has not left. Use BeginEpoch for a
-// loss that the engine cannot detect, such as a disk that was rolled back to a snapshot, and call it before anything else
-// is written.
+// loss that the engine cannot detect, such as a disk that was rolled back to a snapshot, and call it before anything
+// else is written.
 //
 // Naming a district that has left for another database reopens it. That cancels the transfer, and the work that was
 // done in the other database is lost.
@@ -111,91 +131,128 @@ func checkClockKind(ctx context.Context, host, from *core.Engine, logs []string)
 // The error is [engine.ErrNotFound] if the district is unknown.
 func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (Epochs, error) {
 	host := core.Unwrap(e)
-	doc := Epochs{Epochs: []view.Epoch{}}
+	begun := Epochs{Epochs: []view.Epoch{}}
 	logs, err := host.Districts.Logs(ctx, district)
 	if err != nil {
-		return doc, err
+		return begun, err
 	}
+
 	for _, log := range logs {
-		state, err := host.Districts.Register(ctx, log)
+		before, err := host.Districts.Register(ctx, log)
 		if err != nil {
-			return doc, err
+			return begun, err
 		}
-		if state.HasLeft() && district == "" {
+		// An epoch would reopen a district that has left, so such a district must be named.
+		if before.HasLeft() && district == "" {
 			continue
 		}
-		if state, err = host.Node.Epochs.Begin(ctx, log, register.Declared); err != nil {
-			return doc, errmap.Wrap(err)
+
+		after, err := host.Node.Epochs.Begin(ctx, log, register.Declared)
+		if err != nil {
+			return begun, errmap.Wrap(err)
 		}
-		doc.Epochs = append(doc.Epochs, presenter.LastEpoch(state))
+		begun.Epochs = append(begun.Epochs, presenter.LastEpoch(after))
 	}
-	return doc, nil
+	return begun, nil
 }
 
 // explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
 // can do.
-func explainOccupied(ctx context.Context, host *core.Engine, backup store.Store, occupied *storecopy.OccupiedError) error {
+func explainOccupied(
+	ctx context.Context, host *core.Engine, backup store.Store, occupied *storecopy.OccupiedError,
+) error {
 	name := occupied.District
-	if ends, _ := host.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
-		if loaded, _ := kv.Revision.Items(ctx, host.Store, name); len(loaded) > 0 {
-			return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
-				WithHint("restore into a new store with an engine that has no Files, and then open it with them")
-		}
+	if isOnlyFromFiles(ctx, host, name) {
+		return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
+			WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 	}
 	if occupied.IsOther {
 		return copyError(occupied)
 	}
-	isStale, staleErr := continues(ctx, host.Store, backup, name)
+
+	// Both stores have the district. The backup is older than the store, or newer, or the two have diverged.
+	isOlder, olderErr := continues(ctx, host.Store, backup, name)
 	isNewer, newerErr := continues(ctx, backup, host.Store, name)
-	state, err := host.Node.Registers.Refresh(ctx, name)
-	if err := errors.Join(staleErr, newerErr, err); err != nil {
+	state, stateErr := host.Node.Registers.Refresh(ctx, name)
+	if err := errors.Join(olderErr, newerErr, stateErr); err != nil {
 		return errmap.Wrap(err)
 	}
 	if isNewer {
 		return copyError(occupied)
 	}
+
 	refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed: the two copies have diverged; each has a history that the other lacks, and they cannot be joined", name)
-	if isStale {
+	if isOlder {
 		refusal = errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed: the file is older than what is here", name)
 	}
+
 	reopen := i18n.T("restore the file that this database wrote when the district left; what was done in the other database must be entered again")
 	switch {
-	case isStale && state.HasLeft():
+	case isOlder && state.HasLeft():
 		return refusal.WithHint("use the file that is written on leaving the database where the district works now; failing that, %s", reopen)
 	case state.HasLeft():
 		return refusal.WithHint("to open the district here again, %s", reopen)
-	case isStale:
+	case isOlder:
 		return refusal.WithHint("go on working here; to go back to the state of the file, use an empty database")
 	}
 	return refusal.WithHint("go on working here, have the district leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
+}
+
+// isOnlyFromFiles reports whether a district of the engine was loaded from Config.Files, and has no case yet. It only
+// selects a message, so a store that cannot be read counts as no.
+func isOnlyFromFiles(ctx context.Context, host *core.Engine, district string) bool {
+	found, _ := host.Store.Districts(ctx, district)
+	if len(found) == 0 || found[0].Log != 0 {
+		return false
+	}
+
+	revisions, _ := kv.Revision.Items(ctx, host.Store, district)
+	return len(revisions) > 0
 }
 
 // continues reports whether the store later continues the history of a district in the store earlier: whether it has
 // the records with which the district's register and log end there.
 func continues(ctx context.Context, later, earlier store.Store, district string) (bool, error) {
 	found, err := earlier.Districts(ctx, district)
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return false, err
 	}
-	var ends [2][]byte
-	for i, s := range []store.Store{later, earlier} {
-		for rec, err := range s.Register(ctx, district, max(found[0].Register-1, 0)) {
-			if err != nil {
-				return false, err
-			}
-			ends[i] = append(ends[i], rec.Bytes...)
-			break
-		}
-		if found[0].Log == 0 {
-			continue
-		}
-		for rec, err := range s.Log(ctx, district, found[0].Log-1) {
-			if err != nil {
-				return false, err
-			}
-			ends[i] = append(ends[i], rec.Bytes...)
-			break
-		}
+	if len(found) == 0 {
+		return false, nil
 	}
-	return slices.Equal(ends[0], ends[1]), nil
+
+	inLater, err := recordsAt(ctx, later, found[0])
+	if err != nil {
+		return false, err
+	}
+	inEarlier, err := recordsAt(ctx, earlier, found[0])
+	if err != nil {
+		return false, err
+	}
+	return slices.Equal(inLater, inEarlier), nil
+}
+
+// recordsAt returns the bytes of the register record and of the log entry that a store has at the given ends of a
+// district, one after the other. It leaves out what the store lacks.
+func recordsAt(ctx context.Context, s store.Store, end store.District) ([]byte, error) {
+	var joined []byte
+	for rec, err := range s.Register(ctx, end.Name, max(end.Register-1, 0)) {
+		if err != nil {
+			return nil, err
+		}
+		joined = append(joined, rec.Bytes...)
+		break
+	}
+	if end.Log == 0 {
+		return joined, nil
+	}
+
+	for rec, err := range s.Log(ctx, end.Name, end.Log-1) {
+		if err != nil {
+			return nil, err
+		}
+		joined = append(joined, rec.Bytes...)
+		break
+	}
+	return joined, nil
 }

@@ -26,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -43,40 +42,49 @@ const copyPage = 512
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
 ) (store.BackupResult, error) {
-	c := newCopier(from, to, districts, opts)
 	existing, err := to.Districts(ctx)
 	if err != nil {
-		return c.result, err
+		return store.BackupResult{}, err
 	}
 	if len(existing) > 0 {
-		return c.result, &OccupiedError{District: existing[0].Name}
+		return store.BackupResult{}, &OccupiedError{District: existing[0].Name}
 	}
-	first := register.Epoch{Cause: register.Restored}
+
+	// Districts that move out are closed first, so that nothing is written after the end of their copy.
+	cause := register.Restored
 	if opts.Leave {
-		first.Cause = register.Left
+		cause = register.Left
 		if err := leave(ctx, from, districts); err != nil {
-			return c.result, err
+			return store.BackupResult{}, err
 		}
 	}
+
+	c := newCopier(from, to, districts, opts)
 	if err := c.run(ctx); err != nil {
 		return c.result, err
 	}
-	first.Since = c.result.At
+
+	// Whoever first writes to the copy must begin an epoch. An audit copy is never written to.
 	if !opts.ForAudit {
-		if err := epoch.WriteRestoreItem(ctx, to, first); err != nil {
+		pending := register.Epoch{Cause: cause, Since: c.result.At}
+		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
 			return c.result, err
 		}
 	}
-	if s, ok := to.(store.CopyMarker); ok {
-		return c.result, s.MarkAsCopy(ctx, c.result.Copy)
+	if marker, ok := to.(store.CopyMarker); ok {
+		return c.result, marker.MarkAsCopy(ctx, c.result.Copy)
 	}
 	return c.result, nil
 }
 
 func newCopier(from *node.Node, to store.Store, districts []string, opts store.BackupOptions) *copier {
 	return &copier{
-		from: from, to: from.ForCopy(to), districts: districts, options: opts,
-		logs: map[string]*copiedLog{}, missing: map[casefile.Commitment]bool{},
+		from:      from,
+		to:        from.ForCopy(to),
+		districts: districts,
+		options:   opts,
+		logs:      map[string]*copiedLog{},
+		missing:   map[casefile.Commitment]bool{},
 	}
 }
 
@@ -85,6 +93,7 @@ func (c *copier) run(ctx context.Context) error {
 	if err := c.readStart(ctx); err != nil {
 		return err
 	}
+
 	for {
 		again, err := c.copyToEnd(ctx)
 		if err != nil {
@@ -124,6 +133,7 @@ type erasure struct {
 
 // copiedLog is how far the log of a district has been copied.
 type copiedLog struct {
+	// District has the ends of the log and of the register, up to which they are being copied.
 	store.District
 	cursors map[string]int64 // of its readers
 	cases   map[uuid.UUID]*copiedCase
@@ -140,42 +150,47 @@ type copiedCase struct {
 	seqAtStart int64
 }
 
-// readStart reads the data that must not be newer than the logs.
+// readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items.
 func (c *copier) readStart(ctx context.Context) error {
 	districts, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return err
 	}
-	for _, d := range districts {
-		l := c.logOf(d.Name)
-		cursors, err := c.from.Store.Cursors(ctx, d.Name)
+
+	for _, district := range districts {
+		log := c.logOf(district.Name)
+		cursors, err := c.from.Store.Cursors(ctx, district.Name)
 		if err != nil {
 			return err
 		}
-		maps.Copy(l.cursors, cursors[d.Name])
-		for row, err := range store.All(ctx, c.from.Store, store.Query{District: d.Name}) {
+		maps.Copy(log.cursors, cursors[district.Name])
+
+		for row, err := range store.All(ctx, c.from.Store, store.Query{District: district.Name}) {
 			if err != nil {
 				return err
 			}
-			l.caseOf(row.Case).seqAtStart = row.Seq
+			log.caseOf(row.Case).seqAtStart = row.Seq
 		}
 	}
+
 	c.items, err = kv.ReadSnapshot(ctx, c.from.Store, c.districts, c.options.ForAudit)
 	return err
 }
 
+// logOf returns the progress of a district, which it creates on first use.
 func (c *copier) logOf(district string) *copiedLog {
-	l := c.logs[district]
-	if l == nil {
-		l = &copiedLog{
+	if c.logs[district] == nil {
+		c.logs[district] = &copiedLog{
 			District: store.District{Name: district},
-			cursors:  map[string]int64{}, cases: map[uuid.UUID]*copiedCase{}, sum: newLogSum(),
+			cursors:  map[string]int64{},
+			cases:    map[uuid.UUID]*copiedCase{},
+			sum:      newLogSum(),
 		}
-		c.logs[district] = l
 	}
-	return l
+	return c.logs[district]
 }
 
+// caseOf returns the progress of a case, which it creates on first use.
 func (l *copiedLog) caseOf(id uuid.UUID) *copiedCase {
 	if l.cases[id] == nil {
 		l.cases[id] = &copiedCase{}
@@ -183,51 +198,57 @@ func (l *copiedLog) caseOf(id uuid.UUID) *copiedCase {
 	return l.cases[id]
 }
 
-// copyToEnd copies everything up to where it ends now. again reports that values were
-// erased meanwhile.
+// copyToEnd copies the definitions, and the registers and logs up to where they end now. again reports that values were
+// erased meanwhile. The copy may then lack a value without the entry that explains why, so it must go on.
 func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
-	if c.result.At, err = c.from.Clock.Trusted(ctx); err != nil {
-		return false, err
-	}
-	districts, err := c.from.Store.Districts(ctx, c.districts...)
+	c.result.At, err = c.from.Clock.Trusted(ctx)
 	if err != nil {
 		return false, err
 	}
-	definitions, err := c.from.Store.ListDefinitions(ctx, 0)
+	ends, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return false, err
 	}
-	if c.districts != nil {
-		definitions, err = c.districtDefinitions(ctx, definitions)
-	}
-	if err != nil {
+
+	// The definitions are read after the ends are fixed, so they include every version that the copy names.
+	if err := c.copyDefinitions(ctx); err != nil {
 		return false, err
 	}
-	if err := c.to.Store.PutDefinitions(ctx, definitions); err != nil {
-		return false, err
+
+	var totalEntries int64
+	for _, end := range ends {
+		totalEntries += end.Log
 	}
-	total := int64(0)
-	for _, d := range districts {
-		total += d.Log
-	}
-	for _, d := range districts {
-		c.result.At = calendar.Later(c.result.At, d.Last)
-		l := c.logOf(d.Name)
-		from := l.District
-		l.District = d
-		if err := c.copyRegister(ctx, l, from.Register); err != nil {
+	for _, end := range ends {
+		c.result.At = calendar.Later(c.result.At, end.Last)
+		log := c.logOf(end.Name)
+		copied := log.District
+		log.District = end
+
+		if err := c.copyRegister(ctx, log, copied.Register); err != nil {
 			return false, err
 		}
-		if err := c.copyLog(ctx, l, from.Log, total); err != nil {
+		if err := c.copyLog(ctx, log, copied.Log, totalEntries); err != nil {
 			return false, err
 		}
 	}
-	for _, d := range districts {
-		for rec, err := range c.from.Store.Log(ctx, d.Name, d.Log) {
+
+	return c.hasErasureAfter(ctx, ends)
+}
+
+// hasErasureAfter reports whether a log of the original has an Erased entry after the given end.
+func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bool, error) {
+	for _, end := range ends {
+		for rec, err := range c.from.Store.Log(ctx, end.Name, end.Log) {
 			if err != nil {
 				return false, err
 			}
-			if e, err := record.DecodeEntry(rec); err == nil && e.Kind == casefile.Erased {
+
+			entry, err := record.DecodeEntry(rec)
+			if err != nil {
+				continue // the damage is beyond the end of the copy
+			}
+			if entry.Kind == casefile.Erased {
 				return true, nil
 			}
 		}
@@ -235,82 +256,121 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	return false, nil
 }
 
-func (c *copier) copyRegister(ctx context.Context, l *copiedLog, after int64) error {
+// copyRegister copies the records of a district's register after a position. With the first ones, it copies the secret.
+func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) error {
 	var records []store.RegisterRecord
-	for rec, err := range c.from.Store.Register(ctx, l.Name, after) {
+	for rec, err := range c.from.Store.Register(ctx, log.Name, after) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > l.Register {
+		if rec.Position > log.Register {
 			break
 		}
-		l.sum.register.Write(rec.Bytes)
+
+		log.sum.register.Write(rec.Bytes)
 		records = append(records, rec)
 		if rec.Kind == store.EpochKind {
-			l.epoch = rec.At
+			log.epoch = rec.At
 		}
 	}
 	if len(records) == 0 {
 		return nil
 	}
-	if err := c.to.Store.Append(ctx, l.Name, after, records); err != nil || after > 0 || c.options.ForAudit {
+	if err := c.to.Store.Append(ctx, log.Name, after, records); err != nil {
 		return err
 	}
-	secret, err := c.from.Store.Secret(ctx, l.Name)
+
+	// The first record creates the district with a new secret. The copy needs the original's, from which the
+	// applicants' handles and the key of the seals derive. An auditor must not get it.
+	isNewDistrict := after == 0
+	if !isNewDistrict || c.options.ForAudit {
+		return nil
+	}
+	secret, err := c.from.Store.Secret(ctx, log.Name)
 	if err != nil {
 		return err
 	}
-	return c.to.Store.SetSecret(ctx, l.Name, secret)
+	return c.to.Store.SetSecret(ctx, log.Name, secret)
 }
 
-// finish writes everything that depends on the logs: summaries, cursors, erasures and items.
+// finish writes everything that depends on the logs: summaries, cursors, erasures and items. It completes c.result.
 func (c *copier) finish(ctx context.Context) error {
-	for _, l := range c.logs {
+	for _, log := range c.logs {
 		c.result.Districts++
-		if c.options.ForAudit {
-			if err := cmp.Or(c.sealCopy(ctx, l.District), c.copyDamage(ctx, l.Name)); err != nil {
-				return err
-			}
-		}
-		if err := c.copySummaries(ctx, l); err != nil {
+		if err := c.finishDistrict(ctx, log); err != nil {
 			return err
-		}
-		if err := c.copyLists(ctx, l.Name); err != nil {
-			return err
-		}
-		for reader, position := range l.cursors {
-			if reader != cursor.Delivery && reader != cursor.Correction && (!subscription.IsCursor(reader) || c.options.ForAudit) {
-				continue
-			}
-			if err := c.moveCursor(ctx, l.Name, reader, position); err != nil {
-				return err
-			}
 		}
 	}
-	for i := range c.erased {
-		if m := &c.erased[i]; !c.options.ForAudit {
-			if err := c.to.Cases.EraseOwn(ctx, m.key, &m.entry); err != nil {
-				return err
-			}
-			if err := c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, m.key.Case, &m.entry); err != nil {
-				return err
-			}
-			for _, file := range record.FilesOf(m.entry.Documents) {
-				delete(c.missing, file)
-			}
+	if !c.options.ForAudit { // an audit copy has nothing to erase
+		if err := c.repeatErasures(ctx); err != nil {
+			return err
 		}
 	}
 	if err := c.items.CopyTo(ctx, c.to.Store); err != nil {
 		return err
 	}
+
 	c.result.ForAudit = c.options.ForAudit
 	c.result.Missing = int64(len(c.missing))
 	for _, name := range c.names() {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
-	if c.from.Virtual {
-		if err := c.to.Store.Advance(ctx, c.result.At); err != nil && !errors.Is(err, store.ErrNotVirtual) {
+
+	// A virtual clock does not move by itself, and must not be behind the copied entries.
+	if !c.from.Virtual {
+		return nil
+	}
+	err := c.to.Store.Advance(ctx, c.result.At)
+	if errors.Is(err, store.ErrNotVirtual) {
+		return nil
+	}
+	return err
+}
+
+// finishDistrict writes what depends on the log of one district.
+func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
+	if c.options.ForAudit {
+		if err := cmp.Or(c.sealCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
 			return err
+		}
+	}
+	if err := c.copySummaries(ctx, log); err != nil {
+		return err
+	}
+	if err := c.copyLists(ctx, log.Name); err != nil {
+		return err
+	}
+
+	// Without these cursors, background work would start again from the beginning of the log or register.
+	for reader, position := range log.cursors {
+		isOfEngine := reader == cursor.Delivery || reader == cursor.Correction
+		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
+		if !isOfEngine && !isCopiedSubscription {
+			continue
+		}
+		if err := c.moveCursor(ctx, log.Name, reader, position); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// repeatErasures erases from the copy what the copied Erased entries name. A value or an attachment may have been
+// copied before it was erased in the original.
+func (c *copier) repeatErasures(ctx context.Context) error {
+	for i := range c.erased {
+		key := c.erased[i].key
+		entry := &c.erased[i].entry
+		if err := c.to.Cases.EraseOwn(ctx, key, entry); err != nil {
+			return err
+		}
+		if err := c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, key.Case, entry); err != nil {
+			return err
+		}
+
+		// An erased attachment does not count as missing.
+		for _, file := range record.FilesOf(entry.Documents) {
+			delete(c.missing, file)
 		}
 	}
 	return nil
@@ -325,16 +385,22 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 	return at.MoveTo(ctx, to)
 }
 
-// copyLists copies the lists of official systems, for an audit without their applicants. Unlike other
+// copyLists copies the lists of external cases, for an audit without their applicants. Unlike other
 // items they are read after the register, because a list is stored before its record.
 func (c *copier) copyLists(ctx context.Context, district string) error {
 	items, err := kv.List.Items(ctx, c.from.Store, district)
-	if err != nil || len(items) == 0 {
+	if err != nil {
 		return err
 	}
-	for i := 0; c.options.ForAudit && i < len(items); i++ {
-		list, _ := register.UnpackList(items[i].Value) // the audit reports one that cannot be read
-		items[i].Value = register.StoredList{Public: list.Public}.Pack()
+	if len(items) == 0 {
+		return nil
+	}
+
+	if c.options.ForAudit {
+		for i := range items {
+			list, _ := register.UnpackList(items[i].Value) // the audit reports one that cannot be read
+			items[i].Value = register.StoredList{Public: list.Public}.Pack()
+		}
 	}
 	return kv.Write(ctx, c.to.Store, district, items...)
 }
@@ -352,89 +418,143 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 //
 // An audit copy must not repair anything. It gets all summaries and their cursors as they are, except for the summaries
 // of cases that have moved since the end of the copy.
-func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
-	rebuild := map[uuid.UUID]bool{}
-	for id, k := range l.cases {
-		if k.seq > 0 && !c.options.ForAudit {
-			rebuild[id] = true
-		}
+func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
+	toRebuild, err := c.copyStoredSummaries(ctx, log)
+	if err != nil {
+		return err
 	}
-	q := store.SummaryQuery{District: l.Name, Limit: copyPage}
-	for more := true; more; {
-		rows, err := c.from.Store.Summaries(ctx, q)
-		if err != nil {
-			return err
-		}
-		if more = len(rows) == copyPage; len(rows) > 0 {
-			last := rows[len(rows)-1].PageKey(q.Order)
-			q.After = &last
-		}
-		slices.SortFunc(rows, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
-		var kept []store.Summary
-		for _, r := range rows {
-			copied := l.caseOf(r.Case).seq
-			isKept := r.Seq == copied || c.options.ForAudit
-			if isKept && r.Seq > copied {
-				current, err := c.from.Store.Rows(ctx, []store.Key{{District: l.Name, Case: r.Case}})
-				if err != nil {
-					return err
-				}
-				isKept = current[0].Seq <= copied
-			}
-			if isKept {
-				kept = append(kept, r)
-				delete(rebuild, r.Case)
-			} else if copied > 0 {
-				rebuild[r.Case] = true
-			}
-		}
-		if err := c.to.Store.Summarise(ctx, l.Name, cursor.Summary, 0, 0, kept); err != nil {
-			return err
-		}
-	}
-	if l.Log == 0 {
+	if log.Log == 0 {
 		return nil
 	}
-	state, err := c.to.Registers.Refresh(ctx, l.Name)
+
+	isComplete, err := c.rebuildSummaries(ctx, log.Name, toRebuild)
 	if err != nil {
 		return err
 	}
-	var errs concurrent.Errors
-	rows, _ := c.to.Summaries.Build(ctx, state, slices.SortedFunc(maps.Keys(rebuild), record.CompareIDs), c.result.At, &errs)
-	if err := errs.Join(); err != nil {
-		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", l.Name, "error", err)
-	}
-	if err := c.to.Store.Summarise(ctx, l.Name, cursor.Summary, 0, 0, rows); err != nil {
-		return err
-	}
+
 	if c.options.ForAudit {
-		if err := c.moveCursor(ctx, l.Name, cursor.RenewalEdition, l.cursors[cursor.RenewalEdition]); err != nil {
+		if err := c.moveCursor(ctx, log.Name, cursor.RenewalEdition, log.cursors[cursor.RenewalEdition]); err != nil {
 			return err
 		}
-	} else if errs.Join() == nil {
-		return c.moveCursor(ctx, l.Name, cursor.Summary, l.Log)
 	}
-	return c.moveCursor(ctx, l.Name, cursor.Summary, l.cursors[cursor.Summary]) // queries read the later cases themselves
+
+	// If the cursor stays where the original's was, queries read the later cases themselves.
+	summarised := log.cursors[cursor.Summary]
+	if isComplete && !c.options.ForAudit {
+		summarised = log.Log
+	}
+	return c.moveCursor(ctx, log.Name, cursor.Summary, summarised)
 }
 
-// sealCopy gives an audit copy the seal of a district as far as it was copied. A copy of an audit
-// copy keeps the seal that it has.
-func (c *copier) sealCopy(ctx context.Context, d store.District) error {
-	text, err := kv.Seal.Bytes(ctx, c.from.Store, d.Name, "")
-	if err != nil {
-		return err
-	}
-	if text == nil {
-		var t *logtree.Trees
-		if t, err = logtree.ReadTrees(ctx, c.from.Store, d); err != nil {
-			return err
+// copyStoredSummaries copies those summaries of the original that fit the copy. It returns the cases whose summaries
+// must be rebuilt.
+func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toRebuild map[uuid.UUID]bool, err error) {
+	// A summary that the original lacks is rebuilt too, except in an audit copy.
+	toRebuild = map[uuid.UUID]bool{}
+	for id, copied := range log.cases {
+		if copied.seq > 0 && !c.options.ForAudit {
+			toRebuild[id] = true
 		}
-		var s seal.Seal
-		s, err = t.Seal(ctx, false)
-		text = []byte(s.Text)
 	}
+
+	query := store.SummaryQuery{District: log.Name, Limit: copyPage}
+	for {
+		page, err := c.from.Store.Summaries(ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		if len(page) > 0 {
+			query.After = new(page[len(page)-1].PageKey(query.Order))
+		}
+
+		// Summarise needs its rows sorted by case.
+		slices.SortFunc(page, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
+		var kept []store.Summary
+		for _, summary := range page {
+			copiedSeq := log.caseOf(summary.Case).seq
+			fits, err := c.summaryFits(ctx, log.Name, &summary, copiedSeq)
+			if err != nil {
+				return nil, err
+			}
+			if fits {
+				kept = append(kept, summary)
+				delete(toRebuild, summary.Case)
+			} else if copiedSeq > 0 {
+				toRebuild[summary.Case] = true
+			}
+		}
+
+		if err := c.to.Store.Summarise(ctx, log.Name, cursor.Summary, 0, 0, kept); err != nil {
+			return nil, err
+		}
+		if len(page) != copyPage {
+			return toRebuild, nil
+		}
+	}
+}
+
+// summaryFits reports whether a summary is copied as it is, when its case has been copied up to the entry copiedSeq.
+func (c *copier) summaryFits(
+	ctx context.Context, district string, summary *store.Summary, copiedSeq int64,
+) (bool, error) {
+	if !c.options.ForAudit {
+		return summary.Seq == copiedSeq, nil
+	}
+	if summary.Seq <= copiedSeq {
+		return true, nil
+	}
+
+	// The summary is ahead of the copy. Unless its case is ahead too, the summary is wrong, and the auditor must see it.
+	rows, err := c.from.Store.Rows(ctx, []store.Key{{District: district, Case: summary.Case}})
+	if err != nil {
+		return false, err
+	}
+	return rows[0].Seq <= copiedSeq, nil
+}
+
+// rebuildSummaries computes the summaries of some cases from the copy, and stores them there. A case that cannot be
+// summarised does not fail the copy: it is logged, and isComplete is false.
+func (c *copier) rebuildSummaries(
+	ctx context.Context, district string, cases map[uuid.UUID]bool,
+) (isComplete bool, err error) {
+	state, err := c.to.Registers.Refresh(ctx, district)
+	if err != nil {
+		return false, err
+	}
+
+	var failures concurrent.Errors
+	ids := slices.SortedFunc(maps.Keys(cases), record.CompareIDs)
+	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures)
+	failure := failures.Join()
+	if failure != nil {
+		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", district, "error", failure)
+	}
+
+	if err := c.to.Store.Summarise(ctx, district, cursor.Summary, 0, 0, summaries); err != nil {
+		return false, err
+	}
+	return failure == nil, nil
+}
+
+// sealCopy gives an audit copy the seal of a district as far as it was copied. The copy lacks the secret, so it could
+// not sign one itself.
+func (c *copier) sealCopy(ctx context.Context, district store.District) error {
+	// A copy of an audit copy keeps the seal that it has.
+	inherited, err := kv.Seal.Bytes(ctx, c.from.Store, district.Name, "")
 	if err != nil {
 		return err
 	}
-	return kv.Seal.PutBytes(ctx, c.to.Store, d.Name, "", text)
+	if inherited != nil {
+		return kv.Seal.PutBytes(ctx, c.to.Store, district.Name, "", inherited)
+	}
+
+	trees, err := logtree.ReadTrees(ctx, c.from.Store, district)
+	if err != nil {
+		return err
+	}
+	signed, err := trees.Seal(ctx, false)
+	if err != nil {
+		return err
+	}
+	return kv.Seal.PutBytes(ctx, c.to.Store, district.Name, "", []byte(signed.Text))
 }

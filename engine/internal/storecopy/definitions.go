@@ -18,28 +18,56 @@ import (
 // not reword the procedures of the province that it joins.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}
-	for _, name := range c.districts {
-		records, err := c.from.Registers.Records(ctx, name, 0)
+	for _, district := range c.districts {
+		records, err := c.from.Registers.Records(ctx, district, 0)
 		if err != nil {
 			return nil, err
 		}
-		for _, r := range records {
-			if version, err := strconv.Atoi(r.Body); err == nil && r.Kind == string(organisation.ProcedureFact) {
-				isNeeded[catalogue.Version{Name: r.Key, Number: version}] = true
+		addAdoptedVersions(records, isNeeded)
+
+		// This reads the whole log, so it is skipped for a district that nobody can have asked.
+		if slices.ContainsFunc(records, admitsRequests) {
+			if err := addAskingVersions(ctx, c.from.Store, district, isNeeded); err != nil {
+				return nil, err
 			}
 		}
-		if !slices.ContainsFunc(records, admitsRequests) {
-			continue
-		}
-		if err := addAskingVersions(ctx, c.from.Store, name, isNeeded); err != nil {
-			return nil, err
-		}
 	}
+
 	existing, err := c.to.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
 	return c.from.Machines.ToTransfer(ctx, all, existing, isNeeded)
+}
+
+// copyDefinitions copies the procedures: all of them for a whole store, and otherwise those that the districts need.
+func (c *copier) copyDefinitions(ctx context.Context) error {
+	definitions, err := c.from.Store.ListDefinitions(ctx, 0)
+	if err != nil {
+		return err
+	}
+
+	if c.districts != nil {
+		definitions, err = c.districtDefinitions(ctx, definitions)
+		if err != nil {
+			return err
+		}
+	}
+	return c.to.Store.PutDefinitions(ctx, definitions)
+}
+
+// addAdoptedVersions adds to a set the versions that the records of a register put in force.
+func addAdoptedVersions(records []register.Record, versions map[catalogue.Version]bool) {
+	for _, rec := range records {
+		if rec.Kind != string(organisation.ProcedureFact) {
+			continue
+		}
+		number, err := strconv.Atoi(rec.Body)
+		if err != nil {
+			continue // a record without a version puts none in force
+		}
+		versions[catalogue.Version{Name: rec.Key, Number: number}] = true
+	}
 }
 
 // admitsRequests reports whether a record may have let another district ask this one for an opinion.
@@ -58,12 +86,18 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 		if rec.Seq != 1 {
 			continue
 		}
-		e, err := record.DecodeEntry(rec)
-		if err != nil || e.Opening == nil { // copying the log reports a damaged entry
+
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			continue // copying the log reports a damaged entry
+		}
+		opening := entry.Opening
+		if opening == nil {
 			continue
 		}
-		if parent, child := procedure.SplitOpinion(e.Opening.Procedure); child != "" {
-			versions[catalogue.Version{Name: parent, Number: e.Opening.Version}] = true
+
+		if asking, opinion := procedure.SplitOpinion(opening.Procedure); opinion != "" {
+			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}
 	}
 	return nil

@@ -10,57 +10,64 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// copyLog copies the entries of a log after a position.
-func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) error {
-	var changes []copiedChange
-	for rec, err := range c.from.Store.Log(ctx, l.Name, after) {
+// copyLog copies the entries of a log after a position, with their attachments. It groups the entries into changes, and
+// commits those a page at a time. total is the number of entries in all logs, for the progress.
+func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
+	var batch []copiedChange
+	for rec, err := range c.from.Store.Log(ctx, log.Name, after) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > l.Log {
+		if rec.Position > log.Log {
 			break
 		}
-		e, err := record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}
-		l.sum.log.Write(rec.Bytes)
-		if e.Kind == casefile.Erased {
-			c.erased = append(c.erased, erasure{key: store.Key{District: l.Name, Case: rec.Case}, entry: e})
+		log.sum.log.Write(rec.Bytes)
+
+		// The documents of an Erased entry name what was erased. Those of any other entry are handed in.
+		if entry.Kind == casefile.Erased {
+			key := store.Key{District: log.Name, Case: rec.Case}
+			c.erased = append(c.erased, erasure{key: key, entry: entry})
+		} else if err := c.copyAttachments(ctx, &entry); err != nil {
+			return err
 		}
-		if c.from.Attachments != nil && e.Kind != casefile.Erased {
-			if err := c.copyAttachments(ctx, &e); err != nil {
+
+		if len(batch) > 0 && batch[len(batch)-1].add(rec, &entry) {
+			continue
+		}
+
+		// The entry begins a new change, so those in the batch are complete.
+		if len(batch) == copyPage {
+			if err := c.commit(ctx, log, batch, total); err != nil {
 				return err
 			}
+			batch = batch[:0]
 		}
-		last := len(changes) - 1
-		if last < 0 || !changes[last].add(rec, &e) {
-			if len(changes) == copyPage {
-				if err := c.commit(ctx, l, changes, total); err != nil {
-					return err
-				}
-				changes = changes[:0]
-			}
-			changes = append(changes, copiedChange{id: rec.Case, first: rec.Position})
-			changes[len(changes)-1].add(rec, &e)
-		}
+		change := copiedChange{id: rec.Case, first: rec.Position}
+		change.add(rec, &entry)
+		batch = append(batch, change)
 	}
-	return c.commit(ctx, l, changes, total)
+	return c.commit(ctx, log, batch, total)
 }
 
 // copyAttachments copies the attachments that an entry hands in. An attachment without a file was erased,
 // or is stored elsewhere.
-func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
-	if c.options.Attachments == nil || c.options.ForAudit {
+func (c *copier) copyAttachments(ctx context.Context, entry *casefile.Entry) error {
+	if c.from.Attachments == nil || c.options.Attachments == nil || c.options.ForAudit {
 		return nil
 	}
-	for _, file := range record.FilesOf(e.Documents) {
+
+	for _, file := range record.FilesOf(entry.Documents) {
 		if err := c.copyAttachment(ctx, file); err != nil {
 			return err
 		}
@@ -68,15 +75,16 @@ func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
 	return nil
 }
 
-// copyAttachment copies an attachment unless an earlier backup has copied all of it. It never
-// replaces a longer file, because then the original is the truncated one.
+// copyAttachment copies an attachment unless an earlier backup has copied all of it. One that is in neither place is
+// added to c.missing.
 func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
 	name := txn.AttachmentName(commitment)
 	copiedSize, err := c.copiedSize(ctx, name)
 	if err != nil {
 		return err
 	}
-	from, err := c.from.Attachments.Open(ctx, name)
+
+	original, err := c.from.Attachments.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
 		if copiedSize < 0 {
 			c.missing[commitment] = true
@@ -86,12 +94,15 @@ func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitm
 	if err != nil {
 		return err
 	}
-	defer from.Close()
-	if copiedSize >= from.Size {
+	defer original.Close()
+
+	// A longer file is never replaced, because then the original is the truncated one.
+	if copiedSize >= original.Size {
 		return nil
 	}
+
 	err = c.options.Attachments.Put(ctx, func(w io.Writer) (string, error) {
-		_, err := io.Copy(w, from)
+		_, err := io.Copy(w, original)
 		return name, err
 	})
 	if err != nil {
@@ -110,6 +121,7 @@ func (c *copier) copiedSize(ctx context.Context, name string) (int64, error) {
 	if err != nil {
 		return -1, err
 	}
+
 	size := existing.Size
 	if err := existing.Close(); err != nil && !errors.Is(err, store.ErrNotFound) {
 		return size, err
@@ -128,15 +140,21 @@ type copiedChange struct {
 }
 
 // add appends the next entry of the log if it belongs to this change, and reports whether it did.
-func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
+func (s *copiedChange) add(rec store.Record, entry *casefile.Entry) bool {
+	// A store accepts at most one command in a change.
 	hasCommand := rec.Command != uuid.Nil
-	if rec.Case != s.id || s.hasCommand && hasCommand {
+	isSecondCommand := s.hasCommand && hasCommand
+	if rec.Case != s.id || isSecondCommand {
 		return false
 	}
+
 	s.hasCommand = s.hasCommand || hasCommand
-	s.hasPrivate = s.hasPrivate || len(record.Commitments(e)) > 0 || record.MayHaveFieldSearchValues(e)
-	s.at = e.At
-	rec.Case, rec.Position = uuid.Nil, 0
+	s.hasPrivate = s.hasPrivate || len(record.Commitments(entry)) > 0 || record.MayHaveFieldSearchValues(entry)
+	s.at = entry.At
+
+	// The receiving store fills these in.
+	rec.Case = uuid.Nil
+	rec.Position = 0
 	s.entries = append(s.entries, rec)
 	return true
 }
@@ -144,96 +162,139 @@ func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
 // seq returns the sequence of the last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit commits changes to the copy, and checks that they get the same
-// positions and numbers.
-func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange, total int64) error {
+// commit commits a batch of changes to the copy, and checks that they get the same positions and numbers as in the
+// original.
+func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChange, total int64) error {
 	if len(batch) == 0 {
 		return nil
 	}
-	rows, err := c.rowsAfter(ctx, l, batch)
+
+	rows, err := c.rowsAfter(ctx, log, batch)
 	if err != nil {
 		return err
 	}
 	changes := make([]store.Change, len(batch))
 	for i := range batch {
-		ch, progress := &batch[i], l.cases[batch[i].id]
-		changes[i] = store.Change{Expect: progress.seq, Since: progress.at, Register: l.Register, Epoch: l.epoch, Row: rows[i], Entries: ch.entries}
-		progress.seq, progress.at = ch.seq(), ch.at
-		if _, _, isChild := rows[i].Number.Parent(); !isChild {
-			changes[i].Row.Number.Count = 0 // the store counts it again
-		}
-		if !ch.hasPrivate || c.options.ForAudit {
-			continue
-		}
-		private, err := c.from.Store.Private(ctx, l.Name, ch.id)
+		changes[i], err = c.prepareChange(ctx, log, &batch[i], rows[i])
 		if err != nil {
 			return err
 		}
-		changes[i].Private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq <= changes[i].Expect || p.Seq > ch.seq() })
 	}
-	out, err := c.to.Store.Commit(ctx, changes)
+
+	outcomes, err := c.to.Store.Commit(ctx, changes)
 	if err != nil {
 		return err
 	}
+
 	for i := range batch {
-		ch, opens := &batch[i], changes[i].Expect == 0
+		copied := &batch[i]
+		outcome := &outcomes[i]
+		isOpening := changes[i].Expect == 0
+		corrupt := func(seq int64, why i18n.Text) error {
+			return &store.CorruptError{District: log.Name, Case: copied.id, Seq: seq, Why: why}
+		}
+
 		switch {
-		case out[i].Kind != store.Won:
-			why := journal.Differs("copy", out[i].Kind, store.Won)
-			return errors.Join(&store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: why}, out[i].Err)
-		case out[i].Position != ch.first:
-			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: journal.Differs("position", ch.first, out[i].Position)}
-		case opens && out[i].Count != rows[i].Number.Count:
-			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: 1, Why: journal.Differs("number", rows[i].Number.Count, out[i].Count)}
-		case opens:
+		case outcome.Kind != store.Won:
+			return errors.Join(corrupt(copied.seq(), journal.Differs("copy", outcome.Kind, store.Won)), outcome.Err)
+		case outcome.Position != copied.first:
+			return corrupt(copied.seq(), journal.Differs("position", copied.first, outcome.Position))
+		case isOpening && outcome.Count != rows[i].Number.Count:
+			return corrupt(1, journal.Differs("number", rows[i].Number.Count, outcome.Count))
+		}
+
+		if isOpening {
 			c.result.Cases++
 		}
-		c.result.Entries += int64(len(ch.entries))
+		c.result.Entries += int64(len(copied.entries))
 	}
+
 	if c.options.Progress != nil {
 		c.options.Progress(c.result.Entries, total)
 	}
 	return nil
 }
 
+// prepareChange returns what the receiving store is given for a change, after which the case has row. It advances the
+// progress of the case, because its next change may be in the same batch.
+func (c *copier) prepareChange(
+	ctx context.Context, log *copiedLog, copied *copiedChange, row store.Row,
+) (store.Change, error) {
+	if _, _, isChild := row.Number.Parent(); !isChild {
+		row.Number.Count = 0 // the store counts it again
+	}
+
+	progress := log.cases[copied.id]
+	change := store.Change{
+		Expect:   progress.seq,
+		Since:    progress.at,
+		Register: log.Register,
+		Epoch:    log.epoch,
+		Row:      row,
+		Entries:  copied.entries,
+	}
+	progress.seq = copied.seq()
+	progress.at = copied.at
+	if !copied.hasPrivate || c.options.ForAudit {
+		return change, nil
+	}
+
+	// The store returns the values of the whole case, but a change may only have those of its own entries.
+	values, err := c.from.Store.Private(ctx, log.Name, copied.id)
+	if err != nil {
+		return store.Change{}, err
+	}
+	change.Private = slices.DeleteFunc(values, func(value store.PrivateValue) bool {
+		return value.Seq <= change.Expect || value.Seq > copied.seq()
+	})
+	return change, nil
+}
+
 // rowsAfter returns the case row after each change. A row that a later change will
 // overwrite is left almost empty.
-func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, batch []copiedChange) ([]store.Row, error) {
+func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedChange) ([]store.Row, error) {
+	// The original row is needed for the number of a new case, and for any change that may be the last of its case.
 	rows := make([]store.Row, len(batch))
 	var keys []store.Key
-	var indexes []int
+	var indexInBatch []int // of each key
 	for i := range batch {
-		ch := &batch[i]
-		rows[i] = store.Row{District: l.Name, Case: ch.id, Seq: ch.seq(), At: ch.at}
-		if k := l.caseOf(ch.id); k.seq == 0 || ch.seq() >= k.seqAtStart {
-			keys = append(keys, store.Key{District: l.Name, Case: ch.id})
-			indexes = append(indexes, i)
+		change := &batch[i]
+		rows[i] = store.Row{District: log.Name, Case: change.id, Seq: change.seq(), At: change.at}
+
+		progress := log.caseOf(change.id)
+		if progress.seq == 0 || change.seq() >= progress.seqAtStart {
+			keys = append(keys, store.Key{District: log.Name, Case: change.id})
+			indexInBatch = append(indexInBatch, i)
 		}
 	}
-	found, err := c.from.Store.Rows(ctx, keys)
+
+	originals, err := c.from.Store.Rows(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
-	for k, i := range indexes {
-		ch := &batch[i]
+
+	for k, i := range indexInBatch {
+		change := &batch[i]
+		original := &originals[k]
 		switch {
-		case ch.seq() < l.cases[ch.id].seqAtStart:
-			rows[i].Number = found[k].Number
-		case found[k].Seq == ch.seq():
-			rows[i] = found[k]
+		case change.seq() < log.cases[change.id].seqAtStart: // a later change will overwrite the row
+			rows[i].Number = original.Number
+		case original.Seq == change.seq():
+			rows[i] = *original
 		default: // the case has changed since
-			if rows[i], err = c.rowAfter(ctx, l.Name, ch); err != nil {
+			rows[i], err = c.rowAfter(ctx, log.Name, change)
+			if err != nil {
 				return nil, err
 			}
-			rows[i].Number = found[k].Number
+			rows[i].Number = original.Number
 		}
 	}
 	return rows, nil
 }
 
-// rowAfter folds a case up to a change, and computes its next timer at that point.
-func (c *copier) rowAfter(ctx context.Context, district string, ch *copiedChange) (store.Row, error) {
-	folded, err := c.from.Cases.Fold(ctx, store.Key{District: district, Case: ch.id}, ch.seq())
+// rowAfter computes the row that a case had after a change, from its journal. The row lacks the case's number.
+func (c *copier) rowAfter(ctx context.Context, district string, change *copiedChange) (store.Row, error) {
+	folded, err := c.from.Cases.Fold(ctx, store.Key{District: district, Case: change.id}, change.seq())
 	if err != nil {
 		return store.Row{}, err
 	}
@@ -241,12 +302,18 @@ func (c *copier) rowAfter(ctx context.Context, district string, ch *copiedChange
 	if err != nil {
 		return store.Row{}, err
 	}
+
+	// Deciding without a command, at the time of the last entry, gives the time of the next timer.
 	var next casefile.Decision
 	cal := state.Calendar(folded.Case.Calendar)
 	if err := casefile.Decide(folded.Machine, cal, state.Timeline, folded.Case, nil, folded.Case.At, &next); err != nil {
 		return store.Row{}, err
 	}
+
 	row, err := record.EncodeCase(folded.Case, folded.Stored().Head)
+	if err != nil {
+		return store.Row{}, err
+	}
 	row.Wake = next.Wake
-	return row, err
+	return row, nil
 }

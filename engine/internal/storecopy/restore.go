@@ -19,6 +19,7 @@ import (
 
 // OccupiedError reports that a restore would overwrite a district, or add a whole backup to it.
 type OccupiedError struct {
+	// District is the one that the receiving store has.
 	District string
 	// IsOther is true if the backup does not have that district.
 	IsOther bool
@@ -30,7 +31,10 @@ func (e *OccupiedError) Error() string {
 
 // TiedError reports that a district cannot leave, because an open case waits for or answers to a case of
 // a district that would stay behind.
-type TiedError struct{ Number, Other string }
+type TiedError struct {
+	Number string // of the open case
+	Other  string // the district that would stay behind
+}
 
 func (e *TiedError) Error() string {
 	return fmt.Sprintf("open case %s has a relative in district %q", e.Number, e.Other)
@@ -43,76 +47,101 @@ var ErrAhead = errors.New("the backup is dated in the future")
 // ErrDiffers means that a copy was not read back as it was written.
 var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrCorrupt)
 
-// Restore copies the store of the node from into that of n in one transaction, verifies it, and begins
-// an epoch in each district. It copies the named districts, or all into an empty store. A district that
-// has left the store of n goes on from where it was closed. A repeat copies only the attachments that are missing.
+// Restore copies the store of the node from into that of owner in one transaction, verifies it, and begins an epoch in
+// each district. It copies the named districts, or all into an empty store. A district that has left the store of owner
+// goes on from where it was closed. A repeat copies only the attachments that are missing.
 //
 // It returns the registers in which an epoch began.
 func Restore(
-	ctx context.Context, n, from *node.Node, districts []string, opts store.BackupOptions,
+	ctx context.Context, owner, from *node.Node, districts []string, opts store.BackupOptions,
 ) (result store.BackupResult, begun []*register.State, err error) {
-	atomic, ok := n.Store.(store.Atomic)
+	atomic, ok := owner.Store.(store.Atomic)
 	if !ok {
 		return result, nil, fmt.Errorf("%w: this kind of store cannot restore in one transaction", store.ErrInvalid)
 	}
-	now, err := n.Clock.Now(ctx)
+	now, err := owner.Clock.Now(ctx)
 	if err != nil {
 		return result, nil, err
 	}
-	err = atomic.Atomically(ctx, func(to store.Store) error {
-		c := newCopier(from, to, districts, store.BackupOptions{Attachments: n.Attachments, Progress: opts.Progress})
-		begun, err = c.restore(ctx, n, now)
+
+	err = atomic.Atomically(ctx, func(to store.Store) (err error) {
+		c := newCopier(from, to, districts, store.BackupOptions{Attachments: owner.Attachments, Progress: opts.Progress})
+		begun, err = c.restore(ctx, owner, now)
 		result = c.result
 		return err
 	})
-	if err == nil && result.IsRepeat {
-		c := newCopier(from, n.Store, districts, store.BackupOptions{Attachments: n.Attachments})
-		err = c.copyMissingAttachments(ctx)
-		result.Attachments = c.result.Attachments
-		result.Missing = int64(len(c.missing))
-		result.IsRepeat = c.result.Attachments == 0
-		return result, nil, err
-	}
 	if err != nil {
 		return result, nil, err
 	}
-	return result, begun, n.Epochs.AfterRestore(ctx)
+	if !result.IsRepeat {
+		return result, begun, owner.Epochs.AfterRestore(ctx)
+	}
+
+	// The data is there already, but the earlier restore may not have had all attachments.
+	c := newCopier(from, owner.Store, districts, store.BackupOptions{Attachments: owner.Attachments})
+	err = c.copyMissingAttachments(ctx)
+	result.Attachments = c.result.Attachments
+	result.Missing = int64(len(c.missing))
+	result.IsRepeat = c.result.Attachments == 0
+	return result, nil, err
 }
 
 // restore is the transaction of [Restore]. owner is the node of the receiving store.
 func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (begun []*register.State, err error) {
-	hasOthers, err := c.meet(ctx)
-	if err != nil || c.result.IsRepeat {
+	hasOthers, err := c.compareStores(ctx)
+	if err != nil {
 		return nil, err
 	}
+	if c.result.IsRepeat {
+		return nil, nil
+	}
+
 	if err := c.run(ctx); err != nil {
 		return nil, err
 	}
-	if hasOthers && !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump {
+	isAhead := !owner.Virtual && c.result.At.Sub(now) >= clock.MaxJump
+	if isAhead && hasOthers {
 		return nil, ErrAhead
 	}
 	if err := Verify(ctx, c.to.Store, c.result, c.districts...); err != nil {
 		return nil, err
 	}
-	e, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
+
+	return c.beginEpochs(ctx, owner)
+}
+
+// beginEpochs begins an epoch in each restored district, and returns the registers of those that are open.
+func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*register.State, err error) {
+	// Any store can be restored from, and only a backup has the item.
+	next, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
-	switch isMove := c.districts != nil || e.Cause == register.Left; {
+
+	isMove := c.districts != nil || next.Cause == register.Left
+	switch {
 	case isMove && c.isCalledOff:
-		e.Cause = register.Reopened
+		next.Cause = register.Reopened
 	case isMove:
-		e.Cause = register.Joined
+		next.Cause = register.Joined
 	default:
-		e.Cause = register.Restored
+		next.Cause = register.Restored
 	}
-	e.Since, e.Occasion = c.result.At, record.RandomID()
+	next.Since = c.result.At
+	next.Occasion = record.RandomID()
+
+	// The epochs are written inside the transaction, but by the owner's clock.
 	receiver := node.New(node.Config{
-		Store: c.to.Store, Log: owner.Log, LocalNow: owner.LocalNow, Skew: owner.Skew, Virtual: owner.Virtual,
+		Store:    c.to.Store,
+		Log:      owner.Log,
+		LocalNow: owner.LocalNow,
+		Skew:     owner.Skew,
+		Virtual:  owner.Virtual,
 	})
-	if err := receiver.Epochs.BeginRestored(ctx, e, c.districts...); err != nil {
+	if err := receiver.Epochs.BeginRestored(ctx, next, c.districts...); err != nil {
 		return nil, err
 	}
+
 	for _, name := range c.names() {
 		state, err := receiver.Registers.Refresh(ctx, name)
 		if err != nil {
@@ -125,10 +154,10 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 	return begun, nil
 }
 
-// meet compares the districts that the receiving store has with those to copy. It prepares to go on
-// with those that have left it, finds out whether this restore has been done before, and refuses
-// anything else. hasOthers reports districts that the restore does not touch.
-func (c *copier) meet(ctx context.Context) (hasOthers bool, err error) {
+// compareStores compares the districts that the receiving store has with those to copy. It prepares to go on with those
+// that have left it, sets c.result.IsRepeat if this restore has been done before, and refuses anything else with an
+// *OccupiedError. hasOthers reports districts that the restore does not touch.
+func (c *copier) compareStores(ctx context.Context) (hasOthers bool, err error) {
 	wanted, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return false, err
@@ -141,67 +170,99 @@ func (c *copier) meet(ctx context.Context) (hasOthers bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	var done []string
-	for _, has := range existing {
-		i := slices.IndexFunc(wanted, func(d store.District) bool { return d.Name == has.Name })
-		if i < 0 {
-			return false, &OccupiedError{District: has.Name, IsOther: true}
-		}
-		ours, err := c.from.Registers.Refresh(ctx, has.Name)
+
+	var restored []string
+	for _, district := range existing {
+		isRestored, err := c.compareDistrict(ctx, district, wanted)
 		if err != nil {
 			return false, err
 		}
-		theirs, err := c.to.Registers.Refresh(ctx, has.Name)
-		if err != nil {
-			return false, err
-		}
-		// An epoch's id is random, so a register that has it descends from the one in which it began.
-		isDescendant := slices.ContainsFunc(ours.Epochs(), func(e register.Epoch) bool { return e.ID == theirs.Epoch().ID })
-		switch {
-		case theirs.HasLeft() && isDescendant && c.districts == nil && ours.Head == theirs.Head && len(wanted) > 1:
-			done = append(done, has.Name) // the backup has it closed, too
-		case theirs.HasLeft() && isDescendant:
-			c.isCalledOff = c.isCalledOff || ours.Epoch().ID == theirs.Epoch().ID
-			err = c.resume(ctx, has, theirs)
-		case has.Log == wanted[i].Log && theirs.Position > ours.Position && theirs.HeadBeforeEpochs() == ours.HeadBeforeEpochs():
-			done = append(done, has.Name)
-		default:
-			err = &OccupiedError{District: has.Name}
-		}
-		if err != nil {
-			return false, err
+		if isRestored {
+			restored = append(restored, district.Name)
 		}
 	}
-	if len(done) == 0 {
+	if len(restored) == 0 {
 		return len(listed) > len(existing), nil
 	}
-	if c.result.IsRepeat = len(done) == len(wanted); !c.result.IsRepeat {
-		return false, &OccupiedError{District: done[0]}
+
+	// A restore is one transaction, so an earlier run of this one would have brought all of its districts.
+	if len(restored) != len(wanted) {
+		return false, &OccupiedError{District: restored[0]}
 	}
+	c.result.IsRepeat = true
 	return false, c.describeRepeat(ctx, wanted)
+}
+
+// compareDistrict is compareStores for one district that the receiving store has. It reports whether that district
+// looks as this restore would have left it. wanted are the districts to copy.
+func (c *copier) compareDistrict(
+	ctx context.Context, existing store.District, wanted []store.District,
+) (isRestored bool, err error) {
+	i := slices.IndexFunc(wanted, func(district store.District) bool { return district.Name == existing.Name })
+	if i < 0 {
+		return false, &OccupiedError{District: existing.Name, IsOther: true}
+	}
+
+	inBackup, err := c.from.Registers.Refresh(ctx, existing.Name)
+	if err != nil {
+		return false, err
+	}
+	here, err := c.to.Registers.Refresh(ctx, existing.Name)
+	if err != nil {
+		return false, err
+	}
+
+	// An epoch's id is random, so a register that has it descends from the one in which it began.
+	isDescendant := slices.ContainsFunc(inBackup.Epochs(), func(e register.Epoch) bool { return e.ID == here.Epoch().ID })
+	if here.HasLeft() && isDescendant {
+		// A backup of a whole store can have the district closed, too. It is not returning then.
+		isWholeStore := c.districts == nil && len(wanted) > 1
+		if isWholeStore && inBackup.Head == here.Head {
+			return true, nil
+		}
+
+		// The district returns. If it has begun no epoch since it left, the move is called off.
+		if inBackup.Epoch().ID == here.Epoch().ID {
+			c.isCalledOff = true
+		}
+		return false, c.resume(ctx, existing, here)
+	}
+
+	// A restore leaves the log of the backup, and its register with an epoch added.
+	hasAddedEpoch := here.Position > inBackup.Position && here.HeadBeforeEpochs() == inBackup.HeadBeforeEpochs()
+	if existing.Log == wanted[i].Log && hasAddedEpoch {
+		return true, nil
+	}
+	return false, &OccupiedError{District: existing.Name}
 }
 
 // describeRepeat fills the result of a restore that has been done before. Equal lengths do not
 // prove that, so it compares the logs.
 func (c *copier) describeRepeat(ctx context.Context, districts []store.District) (err error) {
-	for _, d := range districts {
-		ours, theirs := newLogSum(), newLogSum()
-		if err := errors.Join(ours.read(ctx, c.from.Store, d), theirs.read(ctx, c.to.Store, d)); err != nil {
+	for _, district := range districts {
+		inBackup := newLogSum()
+		here := newLogSum()
+		err := errors.Join(inBackup.read(ctx, c.from.Store, district), here.read(ctx, c.to.Store, district))
+		if err != nil {
 			return err
 		}
-		if ours.chain(c.result.Sum, d.Name) != theirs.chain(c.result.Sum, d.Name) {
-			return &OccupiedError{District: d.Name}
+
+		sum := inBackup.chain(c.result.Sum, district.Name)
+		if sum != here.chain(c.result.Sum, district.Name) {
+			return &OccupiedError{District: district.Name}
 		}
-		c.result.Sum = ours.chain(c.result.Sum, d.Name)
+
+		c.result.Sum = sum
 		c.result.Districts++
-		c.result.Entries += d.Log
-		for _, err := range store.All(ctx, c.from.Store, store.Query{District: d.Name}) {
+		c.result.Entries += district.Log
+		for _, err := range store.All(ctx, c.from.Store, store.Query{District: district.Name}) {
 			if err != nil {
 				return err
 			}
 			c.result.Cases++
 		}
 	}
+
 	c.result.At, err = c.from.Clock.Trusted(ctx)
 	return err
 }
@@ -212,86 +273,121 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 	if c.from.Attachments == nil || c.options.Attachments == nil {
 		return nil
 	}
+
 	districts, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
 		return err
 	}
-	attachments := map[casefile.Commitment]bool{} // false once erased
-	for _, d := range districts {
-		err := eachEntry(ctx, c.to.Store, d.Name, 0, func(rec store.Record, e *casefile.Entry) error {
-			for _, file := range record.FilesOf(e.Documents) {
-				if _, isSeen := attachments[file]; e.Kind == casefile.Erased || !isSeen && rec.Position <= d.Log {
-					attachments[file] = e.Kind != casefile.Erased
+	attachments, err := c.restoredAttachments(ctx, districts)
+	if err != nil {
+		return err
+	}
+
+	var failure error
+	for file, isKept := range attachments {
+		if !isKept {
+			continue
+		}
+		failure = c.copyAttachment(ctx, file)
+		if failure != nil {
+			break
+		}
+	}
+
+	// People may be at work, and an attachment may have been erased just before it was copied. So erasures are
+	// repeated even if the copying has failed or was interrupted.
+	ctx = context.WithoutCancel(ctx)
+	removeIfErased := func(rec store.Record, entry *casefile.Entry) error {
+		if entry.Kind != casefile.Erased {
+			return nil
+		}
+		return c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, rec.Case, entry)
+	}
+	for _, district := range districts {
+		failure = errors.Join(failure, eachEntry(ctx, c.to.Store, district.Name, district.Log, removeIfErased))
+	}
+	return failure
+}
+
+// restoredAttachments returns the attachments that the entries of the backup's districts hand in. It reads the
+// receiving store, whose logs may have grown since. An attachment that has been erased there maps to false.
+func (c *copier) restoredAttachments(
+	ctx context.Context, districts []store.District,
+) (map[casefile.Commitment]bool, error) {
+	isKept := map[casefile.Commitment]bool{}
+	for _, district := range districts {
+		err := eachEntry(ctx, c.to.Store, district.Name, 0, func(rec store.Record, entry *casefile.Entry) error {
+			isInBackup := rec.Position <= district.Log
+			for _, file := range record.FilesOf(entry.Documents) {
+				_, isSeen := isKept[file]
+				switch {
+				case entry.Kind == casefile.Erased:
+					isKept[file] = false
+				case isInBackup && !isSeen:
+					isKept[file] = true
 				}
 			}
 			return nil
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	for file, isKept := range attachments {
-		if isKept && err == nil {
-			err = c.copyAttachment(ctx, file)
-		}
-	}
-	// People may be at work, and an erasure may have come just before its attachment. So this is done even
-	// if the copying has failed or was interrupted.
-	ctx = context.WithoutCancel(ctx)
-	for _, d := range districts {
-		err = errors.Join(err, eachEntry(ctx, c.to.Store, d.Name, d.Log, func(rec store.Record, e *casefile.Entry) error {
-			if e.Kind != casefile.Erased {
-				return nil
-			}
-			return c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, rec.Case, e)
-		}))
-	}
-	return err
+	return isKept, nil
 }
 
 // eachEntry calls visit for the entries of a district's log after a position, until one fails.
-func eachEntry(ctx context.Context, s store.Store, district string, after int64, visit func(store.Record, *casefile.Entry) error) error {
+func eachEntry(
+	ctx context.Context, s store.Store, district string, after int64, visit func(store.Record, *casefile.Entry) error,
+) error {
 	for rec, err := range s.Log(ctx, district, after) {
 		if err != nil {
 			return err
 		}
-		e, err := record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}
-		if err := visit(rec, &e); err != nil {
+		if err := visit(rec, &entry); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// resume makes the copy of a district begin where the receiving store's ends.
-func (c *copier) resume(ctx context.Context, has store.District, state *register.State) error {
-	l := c.logOf(has.Name)
-	l.District, l.epoch = has, state.Epoch().At
-	c.result.Entries += has.Log
-	for row, err := range store.All(ctx, c.to.Store, store.Query{District: has.Name}) {
+// resume makes the copy of a returning district begin where it ends in the receiving store. existing and state describe
+// the district there.
+func (c *copier) resume(ctx context.Context, existing store.District, state *register.State) error {
+	log := c.logOf(existing.Name)
+	log.District = existing
+	log.epoch = state.Epoch().At
+	c.result.Entries += existing.Log
+
+	for row, err := range store.All(ctx, c.to.Store, store.Query{District: existing.Name}) {
 		if err != nil {
 			return err
 		}
-		copied := l.caseOf(row.Case)
+		copied := log.caseOf(row.Case)
 		copied.seq = row.Seq
 		copied.at = row.At
 		c.result.Cases++
 	}
+
 	// What the district has deleted meanwhile, such as a token or a name, must not return. Children that
 	// others have asked of it still wait.
-	if err := kv.Clear(ctx, c.to.Store, has.Name, kv.Child); err != nil {
+	if err := kv.Clear(ctx, c.to.Store, existing.Name, kv.Child); err != nil {
 		return err
 	}
-	return l.sum.read(ctx, c.from.Store, has)
+
+	// The part that is not copied is summed from the backup, so that Verify notices if the two stores differ in it.
+	return log.sum.read(ctx, c.from.Store, existing)
 }
 
-// leave closes districts for good, unless a *TiedError forbids it.
+// leave closes districts that move to another database. It checks them all first, and closes none if it returns a
+// *TiedError.
 func leave(ctx context.Context, n *node.Node, districts []string) error {
 	for _, name := range districts {
-		if n.Registers.HasLeft(ctx, name) {
+		if n.Registers.HasLeft(ctx, name) { // as after a backup that failed
 			continue
 		}
 		for row, err := range store.All(ctx, n.Store, store.Query{District: name, Status: store.Open}) {
@@ -303,6 +399,7 @@ func leave(ctx context.Context, n *node.Node, districts []string) error {
 			}
 		}
 	}
+
 	for _, name := range districts {
 		if _, err := n.Epochs.Begin(ctx, name, register.Left); err != nil {
 			return err
@@ -312,21 +409,23 @@ func leave(ctx context.Context, n *node.Node, districts []string) error {
 }
 
 // checkUntied returns a *TiedError if an open case has a parent, or a child that has not answered,
-// outside some districts.
-func checkUntied(row *store.Row, districts []string) error {
-	c, _, err := record.DecodeCase(row)
+// outside the districts that are leaving.
+func checkUntied(row *store.Row, leaving []string) error {
+	open, _, err := record.DecodeCase(row)
 	if err != nil {
 		return err
 	}
-	others := []string{c.Parent.District}
-	for _, child := range c.Children {
+
+	tiedTo := []string{open.Parent.District}
+	for _, child := range open.Children {
 		if child.Outcome == "" {
-			others = append(others, child.District)
+			tiedTo = append(tiedTo, child.District)
 		}
 	}
-	for _, other := range others {
-		if other != "" && !slices.Contains(districts, other) {
-			return &TiedError{Number: row.Number.String(), Other: other}
+
+	for _, district := range tiedTo {
+		if district != "" && !slices.Contains(leaving, district) {
+			return &TiedError{Number: row.Number.String(), Other: district}
 		}
 	}
 	return nil

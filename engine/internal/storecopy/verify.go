@@ -13,12 +13,13 @@ import (
 // check found in the original.
 func CheckDistrict(ctx context.Context, s store.Store, district string) error {
 	damage, found, err := kv.Get[store.CorruptError](ctx, s, kv.Damage, district, "")
-	if found {
-		return &damage
-	}
 	if err != nil {
 		return err
 	}
+	if found {
+		return &damage
+	}
+
 	if checker, ok := s.(store.Checker); ok {
 		return checker.CheckDistrict(ctx, district)
 	}
@@ -32,25 +33,29 @@ func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
 // chain combines this sum with the sum of the preceding districts.
 func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
-	return sha256.Sum256(s.log.Sum(s.register.Sum(append(before[:], district...))))
+	data := append(before[:], district...)
+	data = s.register.Sum(data)
+	data = s.log.Sum(data)
+	return sha256.Sum256(data)
 }
 
-// read adds the register and the log of a district, up to the ends that d gives.
-func (s logSum) read(ctx context.Context, from store.Store, d store.District) error {
-	for rec, err := range from.Register(ctx, d.Name, 0) {
+// read adds the register and the log of a district, up to the given ends.
+func (s logSum) read(ctx context.Context, from store.Store, end store.District) error {
+	for rec, err := range from.Register(ctx, end.Name, 0) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > d.Register {
+		if rec.Position > end.Register {
 			break
 		}
 		s.register.Write(rec.Bytes)
 	}
-	for rec, err := range from.Log(ctx, d.Name, 0) {
+
+	for rec, err := range from.Log(ctx, end.Name, 0) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > d.Log {
+		if rec.Position > end.Log {
 			break
 		}
 		s.log.Write(rec.Bytes)
@@ -65,14 +70,16 @@ func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names
 	if err != nil {
 		return err
 	}
+
 	var sum [sha256.Size]byte
-	for _, d := range districts {
-		one := newLogSum()
-		if err := one.read(ctx, s, d); err != nil {
+	for _, district := range districts {
+		ofDistrict := newLogSum()
+		if err := ofDistrict.read(ctx, s, district); err != nil {
 			return err
 		}
-		sum = one.chain(sum, d.Name)
+		sum = ofDistrict.chain(sum, district.Name)
 	}
+
 	if sum != copied.Sum {
 		return ErrDiffers
 	}
