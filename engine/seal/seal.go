@@ -78,11 +78,12 @@ type earlyPart struct {
 
 func (a earlyPart) Seals(district string) ([]Kept, error) {
 	all, err := a.all.Seals(district)
-	return slices.DeleteFunc(slices.Clone(all), func(k Kept) bool { return k.Received.After(a.until) }), err
+	isTooLate := func(kept Kept) bool { return kept.Received.After(a.until) }
+	return slices.DeleteFunc(slices.Clone(all), isTooLate), err
 }
 
 func (a earlyPart) Districts() (districts []string, err error) {
-	all, err := a.all.Districts()
+	all, listErr := a.all.Districts()
 	for _, district := range all {
 		seals, err := a.Seals(district)
 		if err != nil {
@@ -92,7 +93,7 @@ func (a earlyPart) Districts() (districts []string, err error) {
 			districts = append(districts, district)
 		}
 	}
-	return districts, err
+	return districts, listErr
 }
 
 const (
@@ -111,12 +112,14 @@ func (c Checkpoint) body(key string) string {
 // Sign returns the seal of a checkpoint. Its key is derived from the district's secret, and the
 // same arguments always give the same text.
 func (c Checkpoint) Sign(secret []byte) (Seal, error) {
+	// GenerateKey reads the seed in place of random bytes, so the key needs no storage of its own.
 	seed := hmac.New(sha256.New, secret)
 	seed.Write([]byte("motcua-seal-key-1\n"))
 	private, public, err := note.GenerateKey(bytes.NewReader(seed.Sum(nil)), originPrefix+c.District)
 	if err != nil {
 		return Seal{}, err
 	}
+
 	signer, err := note.NewSigner(private)
 	if err != nil {
 		return Seal{}, err
@@ -138,26 +141,42 @@ var (
 
 // Parse reads exactly one seal and verifies its signature. The error is an [i18n.Error].
 func Parse(text string) (Seal, error) {
-	m := form.FindStringSubmatch(text)
-	if m == nil {
+	parts := form.FindStringSubmatch(text)
+	if parts == nil {
 		return Seal{}, errForm
 	}
-	s := Seal{Checkpoint: Checkpoint{District: m[1], Log: parseTree(m[2], m[3]), Register: parseTree(m[4], m[5])}, Key: m[7], Text: text}
-	if m[6] != noEpoch {
-		s.Epoch = m[6]
+	checkpoint := Checkpoint{
+		District: parts[1],
+		Log:      parseTree(parts[2], parts[3]),
+		Register: parseTree(parts[4], parts[5]),
 	}
-	verifier, err := note.NewVerifier(s.Key)
-	if err != nil || verifier.Name() != originPrefix+s.District || !strings.HasPrefix(text, s.body(s.Key)) {
+	if epoch := parts[6]; epoch != noEpoch {
+		checkpoint.Epoch = epoch
+	}
+	key := parts[7]
+
+	// Writing the body again shows whether the text says exactly what was read from it.
+	if !strings.HasPrefix(text, checkpoint.body(key)) {
+		return Seal{}, errForm
+	}
+
+	verifier, err := note.NewVerifier(key)
+	if err != nil {
+		return Seal{}, errForm
+	}
+	if verifier.Name() != originPrefix+checkpoint.District {
 		return Seal{}, errForm
 	}
 	signed, err := note.Open([]byte(text), note.VerifierList(verifier))
 	if err != nil {
 		return Seal{}, errSignature
 	}
-	if _, err := base64.StdEncoding.Strict().DecodeString(signed.Sigs[0].Base64); err != nil { // so that a seal has one text
+
+	// Package note accepts several spellings of one signature in base64, but a seal must have only one text.
+	if _, err := base64.StdEncoding.Strict().DecodeString(signed.Sigs[0].Base64); err != nil {
 		return Seal{}, errForm
 	}
-	return s, nil
+	return Seal{Checkpoint: checkpoint, Key: key, Text: text}, nil
 }
 
 // parseTree reads a size and a root. What it cannot read is written differently afterwards, which
@@ -172,23 +191,30 @@ func parseTree(size, root string) (t tlog.Tree) {
 // ParseAll reads one or more seals that follow each other, as a person may have pasted them: it
 // ignores empty lines, and spaces around a line. The error is an [i18n.Error].
 func ParseAll(text string) (all []Seal, err error) {
+	text = strings.TrimPrefix(text, "\ufeff") // the byte order mark that some editors add
+
 	var body strings.Builder
-	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
-		if line = strings.TrimSpace(line); line == "" {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
-		if !strings.HasPrefix(line, "— ") {
+		if isSignature := strings.HasPrefix(line, "— "); !isSignature {
 			body.WriteString(line + "\n")
 			continue
 		}
-		s, err := Parse(body.String() + "\n" + line + "\n")
+
+		// The signature ends a seal, and has an empty line before it.
+		parsed, err := Parse(body.String() + "\n" + line + "\n")
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, s)
+		all = append(all, parsed)
 		body.Reset()
 	}
-	if len(all) == 0 || body.Len() > 0 {
+
+	hasUnsignedRest := body.Len() > 0
+	if len(all) == 0 || hasUnsignedRest {
 		return nil, errForm
 	}
 	return all, nil
@@ -234,21 +260,31 @@ func (s Seal) Extends(last Seal, proof *Consistency) error {
 	if s.Key != last.Key {
 		return i18n.NewError("it is signed with another key")
 	}
-	p := cmp.Or(proof, &Consistency{})
-	for _, t := range []struct {
-		name     i18n.Text
-		old, new tlog.Tree
-		proof    Hashes
+
+	proofs := cmp.Or(proof, &Consistency{})
+	trees := []struct {
+		name          i18n.Text
+		before, after tlog.Tree
+		proof         Hashes
 	}{
-		{i18n.T("the log"), last.Log, s.Log, p.Log},
-		{i18n.T("the register"), last.Register, s.Register, p.Register},
-	} {
-		switch {
-		case t.new.N < t.old.N:
-			return i18n.NewError("%v has shrunk from %d to %d", t.name, t.old.N, t.new.N)
-		case t.old.N == 0, t.new.N > t.old.N && proof == nil:
-		case tlog.CheckTree(t.proof.decode(), t.new.N, t.new.Hash, t.old.N, t.old.Hash) != nil:
-			return i18n.NewError("%v was changed within its first %d entries", t.name, t.old.N)
+		{i18n.T("the log"), last.Log, s.Log, proofs.Log},
+		{i18n.T("the register"), last.Register, s.Register, proofs.Register},
+	}
+
+	for _, tree := range trees {
+		before := tree.before
+		after := tree.after
+		if after.N < before.N {
+			return i18n.NewError("%v has shrunk from %d to %d", tree.name, before.N, after.N)
+		}
+
+		// Any tree extends an empty one. One that has not grown needs no proof: its root must be the same.
+		lacksProof := after.N > before.N && proof == nil
+		if before.N == 0 || lacksProof {
+			continue
+		}
+		if err := tlog.CheckTree(tree.proof.decode(), after.N, after.Hash, before.N, before.Hash); err != nil {
+			return i18n.NewError("%v was changed within its first %d entries", tree.name, before.N)
 		}
 	}
 	return nil

@@ -55,7 +55,9 @@ type Stream struct {
 
 // Append adds a leaf.
 func (s *Stream) Append(leaf tlog.Hash) {
-	copy(s.edge[:], must(tlog.StoredHashesForRecordHash(s.size, leaf, tlog.HashReaderFunc(s.readEdge))))
+	// The new hashes are those of the subtrees that the leaf completes, by height, beginning with the leaf itself.
+	completed := must(tlog.StoredHashesForRecordHash(s.size, leaf, tlog.HashReaderFunc(s.readEdge)))
+	copy(s.edge[:], completed)
 	s.size++
 }
 
