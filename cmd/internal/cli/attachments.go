@@ -11,13 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Attachments returns the attachments of a database: the folder or bucket of --attachments if db is --db, otherwise a folder next to
-// the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
+// Attachments returns the attachments of a database: the folder or bucket of --attachments if db is --db, otherwise a
+// folder next to the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
 func (a *App) Attachments(db string) (store.Attachments, error) {
 	place := a.AttachmentPlace(db)
 	if !IsBucket(place) {
 		return folder.NewAttachments(place), nil
 	}
+
 	bucket, err := attachmentbucket.New(place, a.Getenv)
 	if err != nil {
 		return nil, BadInput("--attachments: %v", i18n.ErrorText(err))
@@ -25,11 +26,13 @@ func (a *App) Attachments(db string) (store.Attachments, error) {
 	return bucket, nil
 }
 
-// AttachmentPlace returns the folder or the address that [App.Attachments] opens. Once that has succeeded, it holds no secret.
+// AttachmentPlace returns the folder or the address that [App.Attachments] opens. Once that has succeeded, the address
+// is known to hold no secret.
 func (a *App) AttachmentPlace(db string) string {
 	if db == a.DB && a.AttachmentsAt != "" {
 		return a.AttachmentsAt
 	}
+
 	parent := filepath.Dir(db)
 	if IsPostgres(db) {
 		parent = "."

@@ -16,17 +16,27 @@ import (
 
 // Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
 // the attachments and the progress of the options.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (render.Backup, error) {
+func (a *App) Backup(
+	ctx context.Context, from *engine.Engine, to string, options backup.Options,
+) (render.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
 	return DescribeBackup(ctx, from, to, result), err
 }
 
 // DescribeBackup returns the document of a copy that was written to a database.
-func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, r backup.Result) render.Backup {
+func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result backup.Result) render.Backup {
 	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
 	return render.Backup{
-		To: Redact(to), At: r.At, ForAudit: r.ForAudit, Districts: r.Districts, Cases: r.Cases, Entries: r.Entries,
-		Missing: r.Missing, Documents: r.Attachments, IsRepeat: r.IsRepeat, Zone: zone,
+		To:        Redact(to),
+		At:        result.At,
+		ForAudit:  result.ForAudit,
+		Districts: result.Districts,
+		Cases:     result.Cases,
+		Entries:   result.Entries,
+		Missing:   result.Missing,
+		Documents: result.Attachments,
+		IsRepeat:  result.IsRepeat,
+		Zone:      zone,
 	}
 }
 
@@ -35,13 +45,16 @@ func KeepsVirtualClock(h engine.Health) bool {
 	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
 }
 
-func (a *App) backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (result backup.Result, err error) {
+func (a *App) backup(
+	ctx context.Context, from *engine.Engine, to string, options backup.Options,
+) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
 		return result, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
 	case isMalformedAddress(to):
 		return result, openError(to, Create, store.ErrInvalid)
 	}
+
 	health, err := from.Health(ctx)
 	if err != nil {
 		return result, err
@@ -52,31 +65,41 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 	if options.Attachments, err = a.Attachments(to); err != nil {
 		return result, err
 	}
-	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
+
 	bar := a.Progress(-1, a.Say("Backing up"))
 	defer bar.Done()
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
-	fill := func(s *sqlite.Store) (err error) {
-		result, err = backup.Write(ctx, from, s, options)
+
+	config := sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}
+	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
+	fill := func(draft *sqlite.Store) (err error) {
+		result, err = backup.Write(ctx, from, draft, options)
 		return err
 	}
-	check := func(s *sqlite.Store) error { return backup.Verify(ctx, s, result) }
-	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}, forAudit, fill, check)
-	if errors.Is(err, fs.ErrExist) && forAudit {
-		return result, BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)
+	check := func(draft *sqlite.Store) error { return backup.Verify(ctx, draft, result) }
+	if err := sqlite.WriteAtomically(ctx, config, forAudit, fill, check); err != nil {
+		return result, backupWriteError(to, forAudit, err)
 	}
+	return result, nil
+}
+
+// backupWriteError explains why a backup could not be written to a file.
+func backupWriteError(file string, forAudit bool, err error) error {
 	if errors.Is(err, fs.ErrExist) {
-		return result, BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", to)
+		if forAudit {
+			return BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", file)
+		}
+		return BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", file)
 	}
-	var engineErr *engine.Error
-	switch {
-	case err == nil:
-	case !errors.As(err, &engineErr):
-		err = WriteError(to, err)
-	case errors.Is(err, engine.ErrUnavailable) && engineErr.Err != nil: // drops the engine's advice to resend the command
-		err = WriteError(to, engineErr.Err)
+
+	engineErr, ok := errors.AsType[*engine.Error](err)
+	if !ok {
+		return WriteError(file, err)
 	}
-	return result, err
+	if errors.Is(err, engine.ErrUnavailable) && engineErr.Err != nil {
+		return WriteError(file, engineErr.Err) // drops the engine's advice to resend the command
+	}
+	return err
 }
 
 // BackupFile is what a file turns out to be when it is read as a backup.
@@ -89,45 +112,56 @@ type BackupFile struct {
 	Secrets map[string][]byte
 }
 
-// ReadBackupFile says what a file is to an engine, which may be nil. It changes no byte of the file, and fails if that is
-// missing, damaged or not a database.
-func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (f BackupFile, err error) {
-	s, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
+// ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. It changes no byte
+// of the file, and fails if the file is missing, damaged or not a database.
+func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (BackupFile, error) {
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
 	if err != nil {
-		return f, err
+		return BackupFile{}, err
 	}
-	defer s.Close()
-	mark, err := s.CopyInfo(ctx)
-	if err != nil || mark.At.IsZero() || mark.ForAudit {
-		return f, err
+	defer st.Close()
+
+	info, err := st.CopyInfo(ctx)
+	if err != nil {
+		return BackupFile{}, err
 	}
-	districts, err := s.Districts(ctx)
-	f.Secrets = map[string][]byte{}
-	for _, d := range districts {
-		if secret, err := s.Secret(ctx, d.Name); err == nil {
-			f.Secrets[d.Name] = secret
+	if isFullBackup := !info.At.IsZero() && !info.ForAudit; !isFullBackup {
+		return BackupFile{}, nil
+	}
+
+	found := BackupFile{At: info.At, Secrets: map[string][]byte{}}
+	districts, err := st.Districts(ctx)
+	if err != nil {
+		return found, err
+	}
+	found.HasData = len(districts) > 0
+	for _, district := range districts {
+		if secret, err := st.Secret(ctx, district.Name); err == nil {
+			found.Secrets[district.Name] = secret
 		}
 	}
-	if f.At, f.HasData = mark.At, len(districts) > 0; f.HasData && eng != nil {
-		f.IsOwn, err = backup.IsOwn(ctx, eng, s)
+
+	if found.HasData && eng != nil {
+		found.IsOwn, err = backup.IsOwn(ctx, eng, st)
 	}
-	return f, err
+	return found, err
 }
 
-// checkReplaceable refuses to replace the backup of another database or release, or any backup while the database awaits
-// approval. The store refuses to replace a file that is no backup.
+// checkReplaceable refuses to replace the backup of another database or release, or any backup while the database
+// awaits approval. The store refuses to replace a file that is no backup.
 func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
 	old, err := ReadBackupFile(ctx, from, file)
 	switch {
 	case errors.Is(err, store.ErrEdition):
 		return Failed(openError(file, ReadOnly, err), "choose another name for the backup")
-	case !old.HasData:
+	case !old.HasData: // also if the file is missing or unreadable
 		return nil
 	case err != nil:
 		return err
 	case !old.IsOwn:
 		return BadInput("%q is a backup of another database, so it was not overwritten; choose another name", file)
 	}
+
 	awaits, err := AwaitsApproval(ctx, from)
 	if awaits {
 		return BadInput("the database awaits approval, so the backup %q was not overwritten; choose another name", file)
@@ -138,9 +172,14 @@ func checkReplaceable(ctx context.Context, from *engine.Engine, file string) err
 // AwaitsApproval reports whether any district awaits approval. Such a database may be a copy for testing, and must not
 // delete the backups of its original.
 func AwaitsApproval(ctx context.Context, eng *engine.Engine) (bool, error) {
-	if isEmpty, err := admin.IsEmpty(ctx, eng); isEmpty || err != nil {
+	isEmpty, err := admin.IsEmpty(ctx, eng)
+	if err != nil {
 		return false, err
 	}
+	if isEmpty {
+		return false, nil
+	}
+
 	approval, err := admin.For(eng.Operator()).Approval(ctx)
 	return len(approval.Epochs) > 0, err
 }

@@ -10,35 +10,50 @@ import (
 
 // HasDesktop reports whether somebody probably sits at a screen of this machine.
 func (a *App) HasDesktop() bool {
-	hasScreen := runtime.GOOS == "windows" || runtime.GOOS == "darwin" || a.Getenv("DISPLAY")+a.Getenv("WAYLAND_DISPLAY") != ""
-	return hasScreen && a.Getenv("SSH_CONNECTION") == ""
+	alwaysHasScreen := runtime.GOOS == "windows" || runtime.GOOS == "darwin"
+	hasDisplay := a.Getenv("DISPLAY") != "" || a.Getenv("WAYLAND_DISPLAY") != ""
+	isRemote := a.Getenv("SSH_CONNECTION") != ""
+	return (alwaysHasScreen || hasDisplay) && !isRemote
 }
 
-// OpenBrowser shows a page in the browser. The page replaces the previous file of that name, which only the user can read.
+// OpenBrowser shows a page in the browser. It saves the page in a file that only the user can read, replacing the
+// previous file of that name.
 func (a *App) OpenBrowser(file string, page []byte) error {
-	dir, err := os.UserCacheDir()
+	cache, err := os.UserCacheDir()
 	if err != nil {
 		return err
 	}
-	dir = filepath.Join(dir, "motcua")
+	dir := filepath.Join(cache, "motcua")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	name := filepath.Join(dir, file)
-	if err := os.WriteFile(name, page, 0o600); err != nil {
+
+	path := filepath.Join(dir, file)
+	if err := os.WriteFile(path, page, 0o600); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.Out, name)
-	open := map[string][]string{"windows": {"rundll32", "url.dll,FileProtocolHandler"}, "darwin": {"open"}}[runtime.GOOS]
-	if own := os.Getenv("BROWSER"); own != "" {
-		open = []string{own}
-	} else if open == nil {
-		open = []string{"xdg-open"}
-	}
-	browser := exec.Command(open[0], append(open[1:], name)...)
-	// some browsers run in the terminal
+	fmt.Fprintln(a.Out, path)
+
+	// Some browsers run in the terminal, and need its streams.
+	browser := browserCommand(path)
 	browser.Stdin = a.In
 	browser.Stdout = a.Out
 	browser.Stderr = a.Err
 	return browser.Run()
+}
+
+// browserCommand returns the command that opens a file in the user's browser.
+func browserCommand(path string) *exec.Cmd {
+	if browser := os.Getenv("BROWSER"); browser != "" {
+		return exec.Command(browser, path)
+	}
+
+	switch runtime.GOOS {
+	case "windows":
+		return exec.Command("rundll32", "url.dll,FileProtocolHandler", path)
+	case "darwin":
+		return exec.Command("open", path)
+	default:
+		return exec.Command("xdg-open", path)
+	}
 }

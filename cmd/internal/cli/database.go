@@ -35,62 +35,93 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 	if IsPostgres(db) {
 		return a.openPostgres(ctx, db, mode, virtual)
 	}
+
 	if mode == Existing || mode == ReadOnly {
 		if err := CheckNotTruncated(db); err != nil {
 			return nil, err
 		}
 	}
 	if mode != ReadOnly && HasForeignWAL(db) {
-		return nil, &ExitError{Status: StatusFailed, Cause: store.ErrCorrupt, Message: i18n.T("%q was replaced, and the -wal file next to it belongs to the earlier database", db)}
+		message := i18n.T("%q was replaced, and the -wal file next to it belongs to the earlier database", db)
+		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
 	}
-	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly, Migrate: sqlite.Create}[mode]
-	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
+
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: sqliteModes[mode], Virtual: virtual})
 	if err != nil {
 		return nil, openError(db, mode, err)
 	}
 	return st, nil
 }
 
-// HasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the two.
-// The process must not have the database open, because closing any descriptor of a file drops its locks.
+var sqliteModes = map[OpenMode]sqlite.Mode{
+	Existing: sqlite.Existing,
+	Create:   sqlite.Create,
+	ReadOnly: sqlite.ReadOnly,
+	Migrate:  sqlite.Create,
+}
+
+// HasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the
+// two. The process must not have the database open, because closing any descriptor of a file drops its locks.
 func HasForeignWAL(db string) bool {
-	if wal, err := os.Stat(db + "-wal"); err != nil || wal.Size() == 0 {
-		return false
-	}
-	f, err := os.Open(db)
+	wal, err := os.Stat(db + "-wal")
 	if err != nil {
 		return false
 	}
-	defer f.Close()
-	const formatOffset, withoutWAL = 18, 1 // in SQLite's header; a backup gets a WAL when it is first opened for writing
+	if wal.Size() == 0 {
+		return false
+	}
+
+	file, err := os.Open(db)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	// One byte of SQLite's header says whether the file uses a WAL. A backup gets a WAL only
+	// when it is first opened for writing.
+	const formatOffset, withoutWAL = 18, 1
 	var format [1]byte
-	_, err = f.ReadAt(format[:], formatOffset)
-	return err == nil && format[0] == withoutWAL
+	if _, err := file.ReadAt(format[:], formatOffset); err != nil {
+		return false
+	}
+	return format[0] == withoutWAL
 }
 
-// CheckNotTruncated refuses a database file of zero bytes, as a failed copy leaves it. SQLite would take it for a new one.
+// CheckNotTruncated refuses a database file of zero bytes, as a failed copy leaves it. SQLite would take it for a new
+// database.
 func CheckNotTruncated(db string) error {
-	if info, err := os.Stat(db); err != nil || !info.Mode().IsRegular() || info.Size() > 0 {
+	info, err := os.Stat(db)
+	if err != nil {
+		return nil // other problems show when the database is opened
+	}
+	if !info.Mode().IsRegular() || info.Size() > 0 {
 		return nil
 	}
 	return BadInput("%q is an empty file, as a failed copy leaves it; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
-	storeMode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly, Migrate: postgres.Migrate}[mode]
-	st, err := postgres.Open(ctx, postgres.Config{URL: db, Mode: storeMode, Virtual: virtual, Unsafe: a.Unsafe})
+	st, err := postgres.Open(ctx, postgres.Config{URL: db, Mode: postgresModes[mode], Virtual: virtual, Unsafe: a.Unsafe})
 	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
 		return nil, unsafeServerError(unsafe)
 	}
 	if err != nil {
 		return nil, openError(db, mode, err)
 	}
+
 	if a.Unsafe {
-		for _, s := range st.Refused() {
-			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Say("UNSAFE"), s.Text().In(a.Lang))
+		for _, setting := range st.Refused() {
+			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Say("UNSAFE"), setting.Text().In(a.Lang))
 		}
 	}
 	return st, nil
+}
+
+var postgresModes = map[OpenMode]postgres.Mode{
+	Existing: postgres.Existing,
+	Create:   postgres.Create,
+	ReadOnly: postgres.ReadOnly,
+	Migrate:  postgres.Migrate,
 }
 
 // OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that holds data.
@@ -99,15 +130,17 @@ func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error
 	if err != nil {
 		return nil, err
 	}
+
 	districts, err := st.Districts(ctx)
-	if err == nil && len(districts) == 0 {
-		return st, nil
-	}
-	_ = st.Close() // the first error is the one to report
 	if err != nil {
+		_ = st.Close() // the first error is the one to report
 		return nil, Failed(err, "cannot read database %q", Redact(db))
 	}
-	return nil, NotEmptyError(db)
+	if len(districts) > 0 {
+		_ = st.Close()
+		return nil, NotEmptyError(db)
+	}
+	return st, nil
 }
 
 // NotEmptyError refuses a database that should be empty.
@@ -121,12 +154,13 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 		_, err := os.Stat(a.DB)
 		return errors.Is(err, fs.ErrNotExist)
 	}
+
 	st, err := postgres.Open(ctx, postgres.Config{URL: a.DB, Mode: postgres.ReadOnly, Unsafe: true})
 	if err != nil {
 		return errors.Is(err, store.ErrMissing)
 	}
 	_ = st.Close()
-	return errors.Is(err, store.ErrMissing)
+	return false
 }
 
 // unsafeServerError lists the settings for which a server is refused, one per line.
@@ -144,8 +178,9 @@ func openError(db string, mode OpenMode, err error) error {
 	if edition, ok := errors.AsType[*store.EditionError](err); ok {
 		return incompatibleError(name, edition)
 	}
+
 	switch {
-	case sqlState(err) == "3D000":
+	case sqlState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
@@ -168,7 +203,7 @@ func openError(db string, mode OpenMode, err error) error {
 	case errors.Is(err, postgres.ErrNotGranted):
 		return Failed(RedactError(db, err),
 			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
-	case sqlState(err) == "42501":
+	case sqlState(err) == stateInsufficientPrivilege:
 		return Failed(RedactError(db, err),
 			"the role in %q lacks privileges; ask an administrator to run create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
@@ -203,9 +238,15 @@ func IsPostgres(db string) bool {
 // isMalformedAddress reports whether db looks like a mistyped address. It must not be used as a file name or printed,
 // because it may contain a password.
 func isMalformedAddress(db string) bool {
+	if IsPostgres(db) {
+		return false
+	}
+
 	lower := strings.ToLower(db)
-	return !IsPostgres(db) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
-		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:") || otherAddress.MatchString(lower))
+	hasScheme := strings.Contains(lower, "://") ||
+		strings.HasPrefix(lower, "postgres:") ||
+		strings.HasPrefix(lower, "postgresql:")
+	return hasScheme || strings.Contains(lower, "password=") || otherAddress.MatchString(lower)
 }
 
 // otherAddress matches the ways in which other programs name a database. A host or a user has at least two letters,

@@ -22,21 +22,26 @@ func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	return OpenFile(file)
 }
 
-// OpenFile opens a file for reading and returns its size in bytes, or -1 if the size is unknown. It refuses a directory.
+// OpenFile opens a file for reading and returns its size in bytes, or -1 if the size is unknown. It refuses a
+// directory.
 func OpenFile(file string) (io.ReadCloser, int64, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, 0, ReadError(file, err)
 	}
+
 	info, err := f.Stat()
 	switch {
-	case err == nil && info.IsDir():
+	case err != nil:
+		return f, -1, nil // the file may be readable all the same
+	case info.IsDir():
 		_ = f.Close() // nothing was read
 		return nil, 0, ReadError(file, syscall.EISDIR)
-	case err == nil && info.Mode().IsRegular():
+	case info.Mode().IsRegular():
 		return f, info.Size(), nil
+	default: // a pipe or a device
+		return f, -1, nil
 	}
-	return f, -1, nil
 }
 
 // maxFile is the limit for ReadFile, in bytes. It is far above the size of any definition or settings file.
@@ -44,19 +49,20 @@ const maxFile = 16 << 20
 
 // ReadFile reads a file of at most 16 MB. Its errors are for the user.
 func ReadFile(file string) ([]byte, error) {
-	f, _, err := OpenFile(file)
+	in, _, err := OpenFile(file)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	defer in.Close()
+
+	content, err := io.ReadAll(io.LimitReader(in, maxFile+1))
 	if err != nil {
 		return nil, ReadError(file, err)
 	}
-	if len(b) > maxFile {
+	if len(content) > maxFile {
 		return nil, BadInput("file %q is larger than %d MB", file, maxFile>>20)
 	}
-	return b, nil
+	return content, nil
 }
 
 // maxLine is the limit for a line of AnswerLines, in bytes.
@@ -70,26 +76,35 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		return err
 	}
 	defer in.Close()
-	r := bufio.NewReaderSize(in, 1<<16)
-	w := bufio.NewWriterSize(a.Out, 1<<16)
-	out := NewJSONEncoder(w)
+
+	reader := bufio.NewReaderSize(in, 1<<16)
+	writer := bufio.NewWriterSize(a.Out, 1<<16)
+	encoder := NewJSONEncoder(writer)
+
 	var line []byte
-	for err != io.EOF {
-		if line, err = readLine(r, line[:0]); err != nil && err != io.EOF {
-			return errors.Join(w.Flush(), ReadError(file, err))
+	for {
+		line, err = readLine(reader, line[:0])
+		if err != nil && err != io.EOF {
+			return errors.Join(writer.Flush(), ReadError(file, err))
 		}
 		if len(line) == 0 {
-			break
+			return nil
 		}
-		failed := out.Encode(a.answerLine(line, answer))
-		if failed == nil && r.Buffered() == 0 { // the writer of the input may be waiting for this answer
-			failed = w.Flush()
+		isLast := err == io.EOF // the last line need not end in a newline
+
+		if err := encoder.Encode(a.answerLine(line, answer)); err != nil {
+			return Failed(err, "cannot write")
 		}
-		if failed != nil {
-			return Failed(failed, "cannot write")
+		if reader.Buffered() == 0 { // the writer of the input may be waiting for this answer
+			if err := writer.Flush(); err != nil {
+				return Failed(err, "cannot write")
+			}
+		}
+
+		if isLast {
+			return nil
 		}
 	}
-	return nil
 }
 
 func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
@@ -194,8 +209,10 @@ func isDatabaseFile(name string) bool {
 
 // openDraft creates a private file next to target, or opens target itself if it is not a regular file.
 func openDraft(target string) (*os.File, error) {
-	if info, err := os.Stat(target); err == nil && !info.Mode().IsRegular() {
-		return os.OpenFile(target, os.O_WRONLY, 0)
+	if info, err := os.Stat(target); err == nil {
+		if !info.Mode().IsRegular() {
+			return os.OpenFile(target, os.O_WRONLY, 0)
+		}
 	}
 	return os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*.part")
 }

@@ -32,33 +32,39 @@ const placeholderAnnotation = "placeholder"
 func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
 	usage := f.app.Say(msg, args...)
-	switch v := value.(type) {
+
+	switch target := value.(type) {
 	case *bool:
-		f.set.BoolVar(v, name, *v, usage)
+		f.set.BoolVar(target, name, *target, usage)
 	case *string:
-		f.set.StringVar(v, name, *v, usage)
+		f.set.StringVar(target, name, *target, usage)
 	case *int:
-		f.set.IntVar(v, name, *v, usage)
+		f.set.IntVar(target, name, *target, usage)
 	case *int64:
-		f.set.Int64Var(v, name, *v, usage)
+		f.set.Int64Var(target, name, *target, usage)
 	case *uint64:
-		f.set.Uint64Var(v, name, *v, usage)
+		f.set.Uint64Var(target, name, *target, usage)
 	case *time.Duration:
-		f.set.DurationVar(v, name, *v, usage)
+		f.set.DurationVar(target, name, *target, usage)
 	case *[]string:
-		if f.set.StringArrayVar(v, name, *v, usage); strings.Contains(placeholder, ",") {
+		f.set.StringArrayVar(target, name, *target, usage)
+		if strings.Contains(placeholder, ",") {
 			added := f.set.Lookup(name)
 			added.Value = listValue{added.Value}
 		}
 	case *map[string]string:
-		f.set.StringToStringVar(v, name, *v, usage)
+		f.set.StringToStringVar(target, name, *target, usage)
 	case **string:
-		f.set.Func(name, usage, func(s string) error { *v = &s; return nil })
+		f.set.Func(name, usage, func(typed string) error {
+			*target = &typed
+			return nil
+		})
 	case func(string) error:
-		f.set.Func(name, usage, v)
+		f.set.Func(name, usage, target)
 	default:
 		panic(fmt.Sprintf("%s: no flag of type %T", flag, value))
 	}
+
 	must(f.set.SetAnnotation(name, placeholderAnnotation, []string{placeholder}))
 	return f.set.Lookup(name)
 }
@@ -75,6 +81,7 @@ func (f Flags) Require(value *string, flag string, msg i18n.Msg, args ...any) {
 func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 	name, list, _ := strings.Cut(flag, " ")
 	words := strings.Split(list, "|")
+
 	added := f.Add(value, flag, msg, args...)
 	added.Value = checkedValue{added.Value, func() error {
 		if *value == added.DefValue || slices.Contains(words, *value) {
@@ -83,6 +90,7 @@ func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 		last := len(words) - 1
 		return BadInput("%s must be %s or %s, not %q", name, strings.Join(words[:last], ", "), words[last], *value)
 	}}
+
 	Complete(f.verb, added.Name, words...)
 }
 
@@ -95,6 +103,7 @@ func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, arg
 	if *value < least {
 		added.DefValue = "" // the value means "not given", which the help must not offer
 	}
+
 	added.Value = checkedValue{added.Value, func() error {
 		switch {
 		case least <= *value && *value <= most:

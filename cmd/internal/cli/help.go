@@ -17,27 +17,30 @@ import (
 // localiseHelp replaces cobra's English help, for root and all its commands, with help in the user's language.
 func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Say("Show help for the command"))
-	root.SetUsageFunc(func(c *cobra.Command) error {
-		_, err := fmt.Fprint(c.OutOrStderr(), a.usage(c))
+	root.SetUsageFunc(func(cmd *cobra.Command) error {
+		_, err := fmt.Fprint(cmd.OutOrStderr(), a.usage(cmd))
 		return err
 	})
-	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(cmp.Or(c.Long, c.Short), "\n"), "\n")
-		if !c.IsAdditionalHelpTopicCommand() {
-			fmt.Fprint(c.OutOrStdout(), "\n", a.usage(c))
+	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
+		fmt.Fprint(cmd.OutOrStdout(), strings.TrimRight(cmp.Or(cmd.Long, cmd.Short), "\n"), "\n")
+		if !cmd.IsAdditionalHelpTopicCommand() {
+			fmt.Fprint(cmd.OutOrStdout(), "\n", a.usage(cmd))
 		}
 	})
+
+	// Cobra would add its own two commands only when it runs, too late to replace their texts.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	for _, c := range root.Commands() {
-		switch c.Name() {
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
 		case "help":
-			c.Use, c.Long = "help [COMMAND]", ""
-			c.Short = a.Say("Show help for a command")
+			cmd.Use = "help [COMMAND]"
+			cmd.Long = ""
+			cmd.Short = a.Say("Show help for a command")
 		case "completion":
-			c.Long = ""
-			c.Short = a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
-			for _, shell := range c.Commands() {
+			cmd.Long = ""
+			cmd.Short = a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
+			for _, shell := range cmd.Commands() {
 				shell.Short = a.Say("Generate the completion script for ") + shell.Name()
 				shell.Long = a.Say("Print the completion script for %s. Load it from the shell's start-up file.", shell.Name())
 			}
@@ -45,69 +48,83 @@ func (a *App) localiseHelp(root *cobra.Command) {
 	}
 }
 
-func (a *App) usage(c *cobra.Command) string {
-	p := render.NewPrinter(a.Lang)
-	p.Line("%s", p.Say("Usage:"))
-	if c.Runnable() {
-		line := translatePlaceholders(c.UseLine()).In(a.Lang)
-		if c.HasAvailableFlags() {
-			line = strings.TrimSuffix(line, "[flags]") + p.Say("[flags]")
+// usage returns the part of a command's help that follows its description.
+func (a *App) usage(cmd *cobra.Command) string {
+	out := render.NewPrinter(a.Lang)
+	out.Line("%s", out.Say("Usage:"))
+	if cmd.Runnable() {
+		line := translatePlaceholders(cmd.UseLine()).In(a.Lang)
+		if cmd.HasAvailableFlags() { // cobra has appended the English word
+			line = strings.TrimSuffix(line, "[flags]") + out.Say("[flags]")
 		}
-		p.Line("  %s", line)
+		out.Line("  %s", line)
 	}
-	if c.HasAvailableSubCommands() {
-		p.Line("  %s %s", c.CommandPath(), p.Say("[command]"))
+	if cmd.HasAvailableSubCommands() {
+		out.Line("  %s %s", cmd.CommandPath(), out.Say("[command]"))
 	}
-	if c.HasExample() {
-		p.Line("\n%s\n%s", p.Say("Examples:"), c.Example)
+
+	if cmd.HasExample() {
+		out.Line("\n%s\n%s", out.Say("Examples:"), cmd.Example)
 	}
-	if c.HasAvailableSubCommands() {
-		rest := &cobra.Group{Title: p.Say("Commands")}
-		if len(c.Groups()) > 0 {
-			rest.Title = p.Say("Other commands")
+
+	if cmd.HasAvailableSubCommands() {
+		printSubcommands(out, cmd)
+	}
+	for _, sub := range cmd.Commands() {
+		if sub.IsAdditionalHelpTopicCommand() {
+			out.Line("\n%s help %s\n  %s", cmd.CommandPath(), sub.Name(), sub.Short)
 		}
-		for _, section := range append(c.Groups(), rest) {
-			p.Line("\n%s:", section.Title)
-			for _, sub := range c.Commands() {
-				if sub.GroupID == section.ID && (sub.IsAvailableCommand() || sub.Name() == "help") {
-					p.Line("  %-*s  %s", sub.NamePadding(), sub.Name(), sub.Short)
-				}
+	}
+
+	if cmd.HasAvailableLocalFlags() {
+		out.Line("\n%s", out.Say("Flags:"))
+		printFlags(out, cmd.LocalFlags())
+	}
+	if cmd.HasAvailableInheritedFlags() {
+		out.Line("\n%s", out.Say("Global flags:"))
+		printFlags(out, cmd.InheritedFlags())
+	}
+
+	if cmd.HasAvailableSubCommands() {
+		out.Line("\n%s", out.Say("Use \"%s [command] --help\" for more information about a command.", cmd.CommandPath()))
+	}
+	return out.String()
+}
+
+// printSubcommands lists the commands below cmd by section. Those that belong to no section come last.
+func printSubcommands(out *render.Printer, cmd *cobra.Command) {
+	rest := &cobra.Group{Title: out.Say("Commands")}
+	if len(cmd.Groups()) > 0 {
+		rest.Title = out.Say("Other commands")
+	}
+
+	for _, section := range append(cmd.Groups(), rest) {
+		out.Line("\n%s:", section.Title)
+		for _, sub := range cmd.Commands() {
+			isListed := sub.IsAvailableCommand() || sub.Name() == "help" // cobra does not count help as available
+			if sub.GroupID == section.ID && isListed {
+				out.Line("  %-*s  %s", sub.NamePadding(), sub.Name(), sub.Short)
 			}
 		}
 	}
-	for _, sub := range c.Commands() {
-		if sub.IsAdditionalHelpTopicCommand() {
-			p.Line("\n%s help %s\n  %s", c.CommandPath(), sub.Name(), sub.Short)
-		}
-	}
-	if c.HasAvailableLocalFlags() {
-		p.Line("\n%s", p.Say("Flags:"))
-		printFlags(p, c.LocalFlags())
-	}
-	if c.HasAvailableInheritedFlags() {
-		p.Line("\n%s", p.Say("Global flags:"))
-		printFlags(p, c.InheritedFlags())
-	}
-	if c.HasAvailableSubCommands() {
-		p.Line("\n%s", p.Say("Use \"%s [command] --help\" for more information about a command.", c.CommandPath()))
-	}
-	return p.String()
 }
 
-func printFlags(p *render.Printer, set *pflag.FlagSet) {
+func printFlags(out *render.Printer, set *pflag.FlagSet) {
 	var rows [][]string
-	set.VisitAll(func(f *pflag.Flag) {
-		if f.Hidden {
+	set.VisitAll(func(flag *pflag.Flag) {
+		if flag.Hidden {
 			return
 		}
-		name := "    --" + f.Name
-		if f.Shorthand != "" {
-			name = "-" + f.Shorthand + ", --" + f.Name
+
+		name := "    --" + flag.Name
+		if flag.Shorthand != "" {
+			name = "-" + flag.Shorthand + ", --" + flag.Name
 		}
-		name += " " + translatePlaceholders(Placeholder(f)).In(p.Lang)
-		rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(f, p.Lang)})
+		name += " " + translatePlaceholders(Placeholder(flag)).In(out.Lang)
+		rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(flag, out.Lang)})
 	})
-	p.Table("  ", 2, rows...)
+
+	out.Table("  ", 2, rows...)
 }
 
 // DescribeFlag returns the description of a flag for the help, with its default and whether it is required.
@@ -225,17 +242,22 @@ var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$
 // the library's own words, which may give a reason that the message lacks.
 func translateUsageError(err error) i18n.Text {
 	problem := i18n.Compose(func(in func(i18n.Text) string) string {
-		for _, c := range cobraErrors {
-			translation := in(i18n.T(c.msg))
-			if translation != string(c.msg) && c.pattern.MatchString(err.Error()) {
-				return c.pattern.ReplaceAllString(err.Error(), translation)
+		for _, known := range cobraErrors {
+			translation := in(i18n.T(known.msg))
+			isTranslated := translation != string(known.msg)
+			if isTranslated && known.pattern.MatchString(err.Error()) {
+				return known.pattern.ReplaceAllString(err.Error(), translation)
 			}
 		}
 		return goDetail.ReplaceAllString(err.Error(), "")
 	})
+
 	hint := i18n.T("see --help")
-	if m := argumentCount.FindStringSubmatch(err.Error()); m != nil && m[2] > m[1] {
-		hint = i18n.T("put a value with spaces in quotes, or see --help")
+	if match := argumentCount.FindStringSubmatch(err.Error()); match != nil {
+		accepted, received := match[1], match[2] // single digits, so they compare as strings
+		if received > accepted {
+			hint = i18n.T("put a value with spaces in quotes, or see --help")
+		}
 	}
 	return i18n.T("%s; %s", problem, hint)
 }

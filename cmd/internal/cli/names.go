@@ -18,58 +18,78 @@ import (
 func checkCommand(root *cobra.Command, args []string) error {
 	words := commandWords(root, args)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
-		return nil
+		return nil // the shell asks for completions of an unfinished line
 	}
+
 	wantsHelp := slices.Contains(args, "--help") || slices.Contains(args, "-h")
 	if len(words) > 0 && words[0] == "help" {
-		words, wantsHelp = words[1:], true
+		words = words[1:]
+		wantsHelp = true
 	}
-	c, rest, err := root.Find(words)
-	switch {
-	case err != nil, !c.HasSubCommands(), len(rest) == 0:
-		return nil
-	case !wantsHelp && c.ValidateArgs(rest) == nil:
+
+	parent, rest, err := root.Find(words)
+	if err != nil {
+		return nil // left to cobra
+	}
+	if !parent.HasSubCommands() || len(rest) == 0 {
 		return nil
 	}
+	if !wantsHelp && parent.ValidateArgs(rest) == nil {
+		return nil // the words are arguments, such as the files that motcua takes without a command
+	}
+	return unknownCommandError(parent, rest[0])
+}
+
+// unknownCommandError refuses a word that names no command of parent. It suggests similar names, and the commands that
+// have the word as their verb, such as "case open" for "open".
+func unknownCommandError(parent *cobra.Command, typed string) error {
+	isTyped := func(verb *cobra.Command) bool { return verb.Name() == typed }
 	var known, withNoun []string
-	for _, sub := range c.Commands() {
+	for _, sub := range parent.Commands() {
 		known = append(known, sub.Name())
-		if slices.ContainsFunc(sub.Commands(), func(verb *cobra.Command) bool { return verb.Name() == rest[0] }) {
-			withNoun = append(withNoun, sub.Name()+" "+rest[0])
+		if slices.ContainsFunc(sub.Commands(), isTyped) {
+			withNoun = append(withNoun, sub.Name()+" "+typed)
 		}
 	}
-	message := i18n.T("unknown command %q for %q", rest[0], c.CommandPath())
-	return withSuggestion(message, append(withNoun, nearNames("", rest[0], known)...))
+
+	message := i18n.T("unknown command %q for %q", typed, parent.CommandPath())
+	return withSuggestion(message, append(withNoun, nearNames("", typed, known)...))
 }
 
 // commandWords returns the arguments that may name a command: those before the first flag that is not global.
 func commandWords(root *cobra.Command, args []string) (words []string) {
 	for i := 0; i < len(args); i++ {
-		name, _, hasValue := strings.Cut(strings.TrimPrefix(args[i], "--"), "=")
-		switch global := root.PersistentFlags().Lookup(name); {
-		case !strings.HasPrefix(args[i], "-"):
+		if !strings.HasPrefix(args[i], "-") {
 			words = append(words, args[i])
-		case global == nil:
+			continue
+		}
+
+		name, _, hasValue := strings.Cut(strings.TrimPrefix(args[i], "--"), "=")
+		global := root.PersistentFlags().Lookup(name)
+		if global == nil {
 			return words
-		case !hasValue && global.NoOptDefVal == "":
-			i++
+		}
+		if needsValue := global.NoOptDefVal == ""; needsValue && !hasValue {
+			i++ // the next argument is the value
 		}
 	}
 	return words
 }
 
 // suggestFlag adds the flag that was probably meant to the error for an unknown one.
-func suggestFlag(c *cobra.Command, err error) error {
+func suggestFlag(cmd *cobra.Command, err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok || unknown.GetSpecifiedShortnames() != "" {
 		return err
 	}
+
 	var known []string
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			known = append(known, f.Name)
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !flag.Hidden {
+			known = append(known, flag.Name)
 		}
 	})
+
 	typed := unknown.GetSpecifiedName()
 	return withSuggestion(i18n.T("unknown flag: --%s", typed), nearNames("--", typed, known))
 }
@@ -79,7 +99,8 @@ func nearNames(prefix, typed string, known []string) (near []string) {
 	letters := slices.Sorted(slices.Values([]rune(typed)))
 	for _, name := range known {
 		isShuffled := slices.Equal(letters, slices.Sorted(slices.Values([]rune(name))))
-		if isShuffled || i18n.IsNear(typed, name) || len(typed) > 2 && strings.HasPrefix(name, typed) {
+		isAbbreviated := len(typed) > 2 && strings.HasPrefix(name, typed)
+		if isShuffled || isAbbreviated || i18n.IsNear(typed, name) {
 			near = append(near, prefix+name)
 		}
 	}

@@ -12,20 +12,30 @@ type Progress struct{ bar *progressbar.ProgressBar }
 
 // Progress starts a bar with size steps, or -1 if the size is unknown.
 func (a *App) Progress(size int64, description string, extra ...progressbar.Option) Progress {
-	f, ok := a.Err.(*os.File)
-	if !ok {
+	if !isTerminal(a.Err) {
 		return Progress{}
 	}
-	if info, err := f.Stat(); err != nil || info.Mode()&os.ModeCharDevice == 0 {
-		return Progress{}
-	}
+
 	options := append([]progressbar.Option{
-		progressbar.OptionSetWriter(f),
+		progressbar.OptionSetWriter(a.Err),
 		progressbar.OptionSetDescription(description),
 		progressbar.OptionClearOnFinish(),
 		progressbar.OptionSetWidth(30),
 	}, extra...)
 	return Progress{progressbar.NewOptions64(size, options...)}
+}
+
+func isTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+
+	info, err := file.Stat()
+	if err != nil {
+		return false
+	}
+	return info.Mode()&os.ModeCharDevice != 0
 }
 
 // ByteProgress starts a bar that counts bytes.

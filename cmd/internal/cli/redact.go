@@ -18,29 +18,39 @@ func Redact(db string) string {
 	if !IsPostgres(db) {
 		return db
 	}
-	u, err := url.Parse(db)
+
+	address, err := url.Parse(db)
 	if err != nil {
 		return "postgres://…"
 	}
-	q := u.Query()
-	for name := range q {
+
+	// URL.Redacted hides only the password before the host.
+	query := address.Query()
+	for name := range query {
 		if strings.Contains(strings.ToLower(name), "password") {
-			q.Set(name, redacted)
-			u.RawQuery = q.Encode()
+			query.Set(name, redacted)
+			address.RawQuery = query.Encode()
 		}
 	}
-	return u.Redacted()
+	return address.Redacted()
 }
 
 // RedactError wraps err so that its message does not contain the password of db.
 func RedactError(db string, err error) error {
-	u, parsed := url.Parse(db)
-	if parsed != nil || !IsPostgres(db) {
+	if !IsPostgres(db) {
 		return err
 	}
+	address, parseErr := url.Parse(db)
+	if parseErr != nil {
+		return err
+	}
+
+	password, _ := address.User.Password()
+	query := address.Query()
+	secrets := []string{password, query.Get("password"), query.Get("sslpassword"), os.Getenv("PGPASSWORD")}
+
 	text := strings.ReplaceAll(err.Error(), db, Redact(db))
-	password, _ := u.User.Password()
-	for _, secret := range []string{password, u.Query().Get("password"), u.Query().Get("sslpassword"), os.Getenv("PGPASSWORD")} {
+	for _, secret := range secrets {
 		if secret != "" {
 			text = strings.ReplaceAll(text, secret, redacted)
 		}

@@ -36,49 +36,60 @@ func envName(flag string) string {
 // LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
 // same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
 // that check returns.
-func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
+func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
 		return nil, err
 	}
+
 	var all []Setting
 	var faults []i18n.Text
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Name == "help" || f.Name == "config" || f.Hidden {
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Name == "help" || flag.Name == "config" || flag.Hidden {
 			return
 		}
-		value, source := "", sourceDefault
-		variable := envName(f.Name)
-		fromEnv := a.Getenv(variable)
-		fromFile, found := inFile[f.Name]
-		delete(inFile, f.Name)
-		switch {
-		case f.Changed:
-			source = i18n.T("command line")
-		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale
-			value = fromEnv
-			source = i18n.T("environment, %s", variable)
-		case found:
-			value = fromFile
-			source = i18n.T("file %s", file)
-		}
+
+		value, source := a.findSetting(flag, file, inFile)
+		delete(inFile, flag.Name) // the names that remain are unknown
 		if value != "" {
-			if err := c.Flags().Set(f.Name, value); err != nil {
-				faults = append(faults, i18n.T("%v: invalid value for %s", source, f.Name))
+			if err := cmd.Flags().Set(flag.Name, value); err != nil {
+				faults = append(faults, i18n.T("%v: invalid value for %s", source, flag.Name))
 			}
 		}
-		all = append(all, Setting{Name: f.Name, Value: printableValue(f), Source: source})
+		all = append(all, Setting{Name: flag.Name, Value: printableValue(flag), Source: source})
 	})
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
 		faults = append(faults, unknownSetting(file, name, all))
 	}
-	if _, err := a.Attachments(a.DB); err != nil { // a faulty address may hold a key, and must not be printed
+
+	// A faulty address of attachments may hold a key, so the settings must not be printed.
+	if _, err := a.Attachments(a.DB); err != nil {
 		return nil, err
 	}
-	if faults = append(faults, check()...); len(faults) == 0 {
-		return all, nil
+
+	faults = append(faults, check()...)
+	if len(faults) > 0 {
+		return all, &ExitError{Status: StatusBadInput, Message: i18n.Join(faults, "\n  ")}
 	}
-	return all, &ExitError{Status: StatusBadInput, Message: i18n.Join(faults, "\n  ")}
+	return all, nil
+}
+
+// findSetting says where the value of a flag comes from. It returns the value too, unless the flag has it already.
+func (a *App) findSetting(flag *pflag.Flag, file string, inFile map[string]string) (value string, source i18n.Text) {
+	if flag.Changed {
+		return "", i18n.T("command line")
+	}
+
+	// MOTCUA_LANG has been read already. It may name a locale, which --lang would refuse.
+	variable := envName(flag.Name)
+	if value := a.Getenv(variable); value != "" && flag.Name != "lang" {
+		return value, i18n.T("environment, %s", variable)
+	}
+
+	if value, ok := inFile[flag.Name]; ok {
+		return value, i18n.T("file %s", file)
+	}
+	return "", sourceDefault
 }
 
 func unknownSetting(file, name string, all []Setting) i18n.Text {
@@ -92,22 +103,24 @@ func unknownSetting(file, name string, all []Setting) i18n.Text {
 }
 
 func readSettings(file string) (map[string]string, error) {
-	in := map[string]string{}
+	settings := map[string]string{}
 	if file == "" {
-		return in, nil
+		return settings, nil
 	}
-	b, err := ReadFile(file)
+
+	text, err := ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	if err := yaml.Unmarshal(b, &in); err != nil {
+
+	if err := yaml.Unmarshal(text, &settings); err != nil {
 		line := ""
 		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
 			line = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
 		return nil, BadInput("file %s%s is not a list of settings; expected lines like listen: 127.0.0.1:8080", file, line)
 	}
-	return in, nil
+	return settings, nil
 }
 
 func printableValue(f *pflag.Flag) string {
@@ -125,16 +138,20 @@ func printableValue(f *pflag.Flag) string {
 
 // PrintSettings prints a heading and one line for each setting that was given, or nothing if all have their defaults.
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
-	all = slices.DeleteFunc(slices.Clone(all), func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault })
-	if len(all) > 0 {
-		fmt.Fprintln(w, a.Say("Settings that were given, and their sources:"))
+	isUnset := func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault }
+	given := slices.DeleteFunc(slices.Clone(all), isUnset)
+	if len(given) == 0 {
+		return
 	}
+
 	nameWidth, valueWidth := 0, 0
-	for _, s := range all {
+	for _, s := range given {
 		nameWidth = max(nameWidth, len(s.Name))
 		valueWidth = max(valueWidth, len(s.Value))
 	}
-	for _, s := range all {
+
+	fmt.Fprintln(w, a.Say("Settings that were given, and their sources:"))
+	for _, s := range given {
 		fmt.Fprintf(w, "  %-*s  %-*s  %s\n", nameWidth, s.Name, valueWidth, s.Value, s.Source.In(a.Lang))
 	}
 }

@@ -62,11 +62,12 @@ func Failed(cause error, msg i18n.Msg, args ...any) error {
 
 // Interruptible lets Ctrl-C cancel the context of a command, and reports an interrupted run as a failure.
 func Interruptible(run RunFunc) RunFunc {
-	return func(c *cobra.Command, args []string) error {
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
+	return func(cmd *cobra.Command, args []string) error {
+		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt)
 		defer stop()
-		c.SetContext(ctx)
-		err := run(c, args)
+		cmd.SetContext(ctx)
+
+		err := run(cmd, args)
 		if ctx.Err() != nil {
 			return &ExitError{Status: StatusFailed, Message: i18n.T("interrupted"), Cause: ctx.Err()}
 		}
@@ -83,38 +84,52 @@ func ReadError(file string, cause error) error {
 // classify gives any error its exit status and message. An error without a translated text is a
 // failed write to standard output, or else cobra's complaint about usage.
 func classify(err error) (status int, message i18n.Text) {
-	if e, ok := errors.AsType[*ExitError](err); ok {
-		return e.Status, e.Message
+	if exit, ok := errors.AsType[*ExitError](err); ok {
+		return exit.Status, exit.Message
 	}
+
 	translated, ok := errors.AsType[i18n.Error](err)
 	if !ok {
-		if e, ok := errors.AsType[*fs.PathError](err); ok && e.Op == "write" {
+		if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Op == "write" {
 			return classify(Failed(err, "cannot write"))
 		}
 		return StatusBadInput, translateUsageError(err)
 	}
-	message, status = translated.Text(), StatusBadInput
+
+	status = statusOf(err)
+	message = translated.Text()
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		hint := cmp.Or(hintForRefusal(refused.Refusal), hintFor(err))
+		return status, view.WithAlternatives(withHint(message, "; ", hint), refused.Refusal)
+	}
+
+	engineErr, ok := errors.AsType[*engine.Error](err)
+	if !ok {
+		return status, message
+	}
+	if status != StatusFailed && !errors.Is(err, store.ErrNoSpace) {
+		return status, withHint(engineErr.Message, "; ", hintFor(err))
+	}
+
+	// A failure is shown with its cause. But the cause of a wrong clock is advice for a program,
+	// and that of a full disk only repeats the message.
+	message = engineErr.Message
+	if engineErr.Noun != errs.NounTime && !errors.Is(err, store.ErrNoSpace) {
+		message = withCause(message, engineErr.Err)
+	}
+	return status, withHint(message, "\n  ", hintFor(err))
+}
+
+// statusOf returns the exit status for an error that has a translated text.
+func statusOf(err error) int {
 	switch {
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict), errors.Is(err, engine.ErrDenied):
-		status = StatusRejected
+		return StatusRejected
 	case errors.Is(err, engine.ErrCorrupt), errors.Is(err, engine.ErrUnavailable):
-		status = StatusFailed
+		return StatusFailed
+	default:
+		return StatusBadInput
 	}
-	if r, ok := errors.AsType[*engine.RefusedError](err); ok {
-		hint := cmp.Or(hintForRefusal(r.Refusal), hintFor(err))
-		return status, view.WithAlternatives(withHint(message, "; ", hint), r.Refusal)
-	}
-	e, ok := errors.AsType[*engine.Error](err)
-	switch {
-	case !ok:
-		return status, message
-	case e.Noun == errs.NounTime && status == StatusFailed, // its cause is advice for a program
-		errors.Is(err, store.ErrNoSpace): // its cause only repeats the message
-		return status, withHint(e.Message, "\n  ", hintFor(err))
-	case status == StatusFailed:
-		return status, withHint(withCause(e.Message, e.Err), "\n  ", hintFor(err))
-	}
-	return status, withHint(e.Message, "; ", hintFor(err))
 }
 
 func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
@@ -125,12 +140,15 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 }
 
 // hintForRefusal names the flag for the officer or the answer that a built-in event lacks.
-func hintForRefusal(r *casefile.Refusal) i18n.Text {
-	namesFields := casefile.BuiltinTitle(r.Event).IsZero() || casefile.IsCorrection(r.Event) // which may have any name
-	if namesFields || r.Code != casefile.CodeNeeds || r.Args["problem"] == "not_accepted" {
+func hintForRefusal(refusal *casefile.Refusal) i18n.Text {
+	// The refusal of a move or a correction names fields, and a field may be called "officer" too.
+	namesFields := casefile.BuiltinTitle(refusal.Event).IsZero() || casefile.IsCorrection(refusal.Event)
+	lacksSomething := refusal.Code == casefile.CodeNeeds && refusal.Args["problem"] != "not_accepted"
+	if namesFields || !lacksSomething {
 		return i18n.Text{}
 	}
-	for _, name := range r.Names {
+
+	for _, name := range refusal.Names {
 		if name == "officer" || name == "answer" {
 			return i18n.T("use --%s", name)
 		}
@@ -141,37 +159,44 @@ func hintForRefusal(r *casefile.Refusal) i18n.Text {
 // hintFor says what to do about an error of the engine. The engine knows no commands or flags, so this table adds them:
 // after its suggestions for an unknown name, and in place of any other hint.
 func hintFor(err error) i18n.Text {
-	e := &engine.Error{}
-	errors.As(err, &e)
-	isUnknown := e.Kind == engine.ErrNotFound
-	isName := e.Noun == errs.NounOfficer || e.Noun == errs.NounUnit // as a filter, an unknown one is ErrInvalid
-	for _, r := range []struct {
-		is  bool
-		msg i18n.Msg
+	engineErr, ok := errors.AsType[*engine.Error](err)
+	if !ok {
+		engineErr = &engine.Error{} // the rules about the store may still apply
+	}
+	noun := engineErr.Noun
+	isUnknown := engineErr.Kind == engine.ErrNotFound
+	isUnavailable := engineErr.Kind == engine.ErrUnavailable
+	isName := noun == errs.NounOfficer || noun == errs.NounUnit // as a filter, an unknown one is ErrInvalid
+
+	rules := []struct {
+		applies bool
+		msg     i18n.Msg
 	}{
-		{isUnknown && e.Noun == errs.NounCase, "see motcua case list"},
-		{isUnknown && e.Noun == errs.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
-		{e.Noun == errs.NounDistrict, "name the district with --district"},
+		{isUnknown && noun == errs.NounCase, "see motcua case list"},
+		{isUnknown && noun == errs.NounDistrict, "see motcua district show, or load one with motcua district load FILE or the name of a sample"},
+		{noun == errs.NounDistrict, "name the district with --district"},
 		{isName, "see motcua district show"},
-		{e.Noun == errs.NounClock || e.Noun == errs.NounEntry, "see motcua case show"},
-		{e.Noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
-		{e.Noun == errs.NounCalendar, "see motcua case show --json"},
-		{e.Noun == errs.NounDocument && e.Kind == engine.ErrUnavailable, "check --attachments, and the disk or the bucket"},
-		{e.Noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
-		{e.Noun == signin.NounToken, "see motcua token list"},
+		{noun == errs.NounClock || noun == errs.NounEntry, "see motcua case show"},
+		{noun == errs.NounTime, "correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
+		{noun == errs.NounCalendar, "see motcua case show --json"},
+		{isUnavailable && noun == errs.NounDocument, "check --attachments, and the disk or the bucket"},
+		{noun == errs.NounDocument, "attach it with --doc DOCUMENT=FILE"},
+		{noun == signin.NounToken, "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "run motcua audit replay; if the damaged file is a backup, use an earlier one"},
 		{errors.Is(err, store.ErrNotVirtual), "leave the time out, or create the database with migrate --virtual-clock"},
-	} {
-		hint := i18n.T(r.msg)
-		switch {
-		case !r.is:
-		case (isUnknown || isName) && !e.Hint.IsZero():
-			return withHint(e.Hint, "; ", hint)
-		default:
-			return hint
-		}
 	}
-	return e.Hint
+
+	hasSuggestions := (isUnknown || isName) && !engineErr.Hint.IsZero()
+	for _, rule := range rules {
+		if !rule.applies {
+			continue
+		}
+		if hasSuggestions {
+			return withHint(engineErr.Hint, "; ", i18n.T(rule.msg))
+		}
+		return i18n.T(rule.msg)
+	}
+	return engineErr.Hint
 }
 
 // PrintError prints the message of err, if it has one, and returns the exit status. The status of nil is 0.
@@ -192,6 +217,7 @@ func withCause(message i18n.Text, cause error) i18n.Text {
 	if cause == nil {
 		return message
 	}
+
 	explanation, isComplete := explainCause(cause)
 	if !explanation.IsZero() {
 		message = i18n.T("%v: %v", message, explanation)
@@ -202,22 +228,36 @@ func withCause(message i18n.Text, cause error) i18n.Text {
 	return i18n.T("%v\n  technical detail: %s", message, cause.Error())
 }
 
+// The primary result codes of SQLite that have an explanation.
+const (
+	sqliteBusy     = 5
+	sqliteLocked   = 6
+	sqliteFull     = 13
+	sqliteCantOpen = 14
+)
+
+// The SQLSTATE codes of PostgreSQL that have an explanation.
+const (
+	stateClassAuthorisation    = "28" // the first two characters of several codes
+	stateUnknownDatabase       = "3D000"
+	stateInsufficientPrivilege = "42501"
+	stateDiskFull              = "53100"
+)
+
 // explainCause translates a system error, if it is a known one. The explanation is complete if the original text adds
 // nothing.
 func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return translated.Text(), true
 	}
-	var sqlite interface{ Code() int }
-	code := 0
-	if errors.As(err, &sqlite) {
-		code = sqlite.Code() & 0xff // the primary result code
-	}
-	var unknown *net.DNSError
-	var unreached *net.OpError
+
+	code := sqliteCode(err)
 	state := sqlState(err)
-	for _, r := range []struct {
-		is         bool
+	_, isUnknownHost := errors.AsType[*net.DNSError](err)
+	_, isUnreachable := errors.AsType[*net.OpError](err)
+
+	rules := []struct {
+		applies    bool
 		msg        i18n.Msg
 		isComplete bool
 	}{
@@ -229,18 +269,29 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 		{errors.Is(err, store.ErrReadOnly), "this account has read-only access", true},
 		{errors.Is(err, syscall.EROFS), "the disk is read-only", true},
 		{errors.Is(err, syscall.EADDRINUSE), "the address is already in use", true},
-		{code == 13 || state == "53100", "the disk is full", true},
-		{code == 5 || code == 6, "the database is locked by another program; try again later", true},
-		{code == 14, "the folder does not exist or is not writable", false},
-		{strings.HasPrefix(state, "28"), "wrong user name or password", false},
-		{errors.As(err, &unknown), "unknown host", false},
-		{errors.As(err, &unreached), "cannot connect to the server", false},
+		{code == sqliteFull || state == stateDiskFull, "the disk is full", true},
+		{code == sqliteBusy || code == sqliteLocked, "the database is locked by another program; try again later", true},
+		{code == sqliteCantOpen, "the folder does not exist or is not writable", false},
+		{strings.HasPrefix(state, stateClassAuthorisation), "wrong user name or password", false},
+		{isUnknownHost, "unknown host", false},
+		{isUnreachable, "cannot connect to the server", false},
 		{errors.Is(err, context.DeadlineExceeded), "timed out", false},
 		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "it is corrupt or not a database", false},
-	} {
-		if r.is {
-			return i18n.T(r.msg), r.isComplete
+	}
+
+	for _, rule := range rules {
+		if rule.applies {
+			return i18n.T(rule.msg), rule.isComplete
 		}
 	}
-	return explanation, false
+	return i18n.Text{}, false
+}
+
+// sqliteCode returns the primary result code of an error of SQLite, or 0.
+func sqliteCode(err error) int {
+	var withCode interface{ Code() int }
+	if errors.As(err, &withCode) {
+		return withCode.Code() & 0xff // the higher bits extend the code
+	}
+	return 0
 }
